@@ -312,6 +312,7 @@ var englishMessages = {
 	"probably-requested-by": "Probably credential {requester}",
 	"on-behalf-of": "{id} for {onBehalfOf}",
 	reason: "Reason: \"{reason}\"",
+	"reason-erased": "The reason was erased.",
 	unreported: "No callback reported this change.",
 	imported: "Imported from a file.",
 	"one-wrong": "NOT VERIFIED: 1 problem was found.",
@@ -636,6 +637,13 @@ async function* splitLines(chunks) {
 // libs/room/src/events.ts
 /** The ID is always shown, because a name need not be unique and some issuers let people choose it. */
 var formatCredential = ({ id, name = id }) => name === id ? id : `${name} (${id})`;
+/** @param reason As in a request event: null if it was erased, and undefined if none was given. */
+var toStatedReason = (reason) => {
+	if (reason === void 0) return {};
+	return reason === null ? { reasonErased: true } : { reason };
+};
+/** Formats a reason for a CSV file, in which an empty cell means that none was given. */
+var formatReasonCell = ({ reason, reasonErased }) => reasonErased ? "[erased]" : reason;
 /** True if the callback came from an imported file instead of the vendor. It accepts stored events and their in-memory form. */
 var isImported = ({ metadata, backfilled }) => backfilled?.isImported ?? metadata.callback?.receivedFrom === "import";
 // libs/room/src/fact-types.ts
@@ -1641,7 +1649,8 @@ var buildRow = (change, wording) => {
 	const remarks = [
 		sinceWithin && say("unreported"),
 		imported && say("imported"),
-		request?.reason && say("reason", { reason: request.reason })
+		request?.reason && say("reason", { reason: request.reason }),
+		request?.reason === null && say("reason-erased")
 	];
 	return [
 		sinceWithin ? formatBounds(sinceWithin) : formatTime(at),
@@ -1676,7 +1685,7 @@ var csvColumns = {
 	requestedBy: ({ request }) => request?.requestedBy.id,
 	onBehalfOf: ({ request }) => request?.requestedBy.onBehalfOf,
 	attribution: ({ attribution }) => attribution,
-	reason: ({ request }) => request?.reason,
+	reason: ({ request }) => formatReasonCell(toStatedReason(request?.reason)),
 	imported: ({ imported }) => imported ?? false,
 	eventId: ({ eventId }) => eventId,
 	requestedByName: ({ request }) => request?.requestedBy.name
@@ -1954,6 +1963,7 @@ var messageCatalogs = {
 		"probably-requested-by": "可能是凭据 {requester}",
 		"on-behalf-of": "{id}（代表 {onBehalfOf}）",
 		reason: "原因：“{reason}”",
+		"reason-erased": "原因已被抹除。",
 		unreported: "没有回调上报此变更。",
 		imported: "从文件导入。",
 		"one-wrong": "未通过验证：发现 1 个问题。",

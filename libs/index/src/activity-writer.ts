@@ -19,7 +19,7 @@ export const createActivityWriter = (db: DatabaseSync): TableWriter => {
   const deleteActions = db.prepare('DELETE FROM actions WHERE room_id = ? AND revision = ?')
   const insertPerson = db.prepare('INSERT OR IGNORE INTO people VALUES (?)')
   const selectOwnRequest = db.prepare(
-    `SELECT 1 FROM operations WHERE operation_id = ? AND ? IN (requested_by, on_behalf_of, view ->> '$.requestedBy.name')`,
+    `SELECT 1 FROM operations WHERE operation_id = ? AND ? IN (requested_by, requester_name, on_behalf_of)`,
   )
 
   return (change) => {

@@ -1,5 +1,5 @@
 import { packTime, unpackColumn } from '#index/derived'
-import type { Fact, Operation, OperationStatus, Request, Requester } from '#room'
+import type { Fact, Operation, OperationStatus, Request, Requester, StatedReason } from '#room'
 import { parseViewColumn, periodConditions, type PagedQuery, type PageRequest, type Row } from './paging.js'
 
 export interface ActivityFilter {
@@ -11,7 +11,7 @@ export interface ActivityFilter {
 }
 
 /** A change that a person made at the vendor, or a command that they sent through this service. */
-export interface ActivityItem {
+export interface ActivityItem extends StatedReason {
   readonly at: string
   readonly roomId: string
   readonly type: Fact['type'] | Request['type']
@@ -24,7 +24,6 @@ export interface ActivityItem {
   readonly operationId?: string
   /** The current status of the operation. */
   readonly status?: OperationStatus
-  readonly reason?: string
   /** The credential that sent the command. */
   readonly requestedBy?: Requester
   /** The account that an owner change made the owner, or that a request asked for. */
@@ -55,6 +54,7 @@ export const toActivityItem = (row: Row): ActivityItem => {
     ...(row['operation_id'] !== null && { operationId: String(row['operation_id']) }),
     ...(operation && { status: operation.status }),
     ...(typeof operation?.reason === 'string' && { reason: operation.reason }),
+    ...(operation?.reasonErased && { reasonErased: true }),
     ...(operation && { requestedBy: operation.requestedBy }),
     ...(typeof newOwner === 'string' && { newOwner }),
     ...(isImported === 1 && { imported: true }),

@@ -1,7 +1,7 @@
 import { packTime } from '#index/derived'
 import { isOperationOpen, type OperationStatus } from '#room'
 import type { OperationFilter, RoomFilter } from './query-types.js'
-import { anyOfCondition, optionalCondition, type SqlCondition, type PagedQuery } from './paging.js'
+import { anyOfCondition, matchAnyColumn, optionalCondition, type SqlCondition, type PagedQuery } from './paging.js'
 
 const sortColumns = { updatedAt: 'updated_at', createdAt: 'created_at', roomId: 'room_id' } as const
 /** The name that SQLite gives to the primary key index. */
@@ -57,10 +57,21 @@ export const textSearchCondition = (text: string): SqlCondition => {
   ]
 }
 
-export const operationConditions = ({ status, roomId, requestedBy, onBehalfOf, since }: OperationFilter): readonly SqlCondition[] => [
+/** The columns that a filter for a requester matches, as `isRequester` does. */
+export const requesterColumns = ['requested_by', 'requester_name']
+
+/** Builds the query for a page of operations, newest first. */
+export const buildOperationsQuery = ({ requestedBy, ...filter }: OperationFilter): PagedQuery => ({
+  table: 'operations',
+  ...(requestedBy !== undefined && { oneOf: matchAnyColumn(requesterColumns, requestedBy) }),
+  where: operationConditions(filter),
+  order: ['requested_at', 'operation_id'],
+  descending: true,
+})
+
+const operationConditions = ({ status, roomId, onBehalfOf, since }: OperationFilter): readonly SqlCondition[] => [
   ...(status === undefined ? [] : statusConditions(status)),
   ...optionalCondition(roomId, 'room_id = ?'),
-  ...optionalCondition(requestedBy, 'requested_by = ?'),
   ...optionalCondition(onBehalfOf, 'on_behalf_of = ?'),
   ...optionalCondition(since, 'requested_at >= ?'),
 ]

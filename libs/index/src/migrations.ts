@@ -1,5 +1,10 @@
 import type { ReadModelSchema } from '#index/derived'
 
+const operations = `*, view ->> '$.requestedBy.name'`
+
+/** Earlier versions did not keep whether an operation without a reason lost it to an erasure. Only the events tell. */
+export const unmigratableRowsSql = `SELECT 1 FROM operations WHERE folded_reason IS NULL AND instr(view, 'erased:')`
+
 export const migrations: ReadModelSchema['migrations'] = {
   // Version 0.3.0 stored times, IDs, and views as text.
   26: {
@@ -7,7 +12,8 @@ export const migrations: ReadModelSchema['migrations'] = {
       folded_id, folded_name`,
     ownerships: `account, pack_time(since), room_id, pack_id(event_id), view ->> 'life', view ->> 'link' = 'first', pack_json(view)`,
     owner_changes: `room_id, pack_time(at), sequence, life, view ->> 'revision', from_account, to_account, actor, requested_by,
-      on_behalf_of, pack_json(view)`,
+      on_behalf_of, view ->> '$.requestedBy.name', pack_json(view)`,
+    operations,
     actions: `room_id, revision, person, pack_time(at), operation_id, pack_json(json_array(type, event_id, role, is_imported))`,
     broadcasts: `id, room_id, life, end_ms, view -> 'roomName', pack_json(view)`,
     broadcast_figures: `change, broadcast, iif(owners IS NULL, NULL, pack_json(owners)), iif(on_air IS NULL, NULL, pack_json(on_air)),
@@ -16,5 +22,11 @@ export const migrations: ReadModelSchema['migrations'] = {
     on_air_events: `room_id, pack_time(occurred_at), pack_id(event_id), pack_json(view), retry_key`,
     anomalies: `room_id, pack_id(event_id), kind, pack_time(known_at), pack_time(occurred_at), is_reviewed, is_routine, pack_json(view)`,
     named_owners: `account, room_id, pack_time(known_at), pack_time(since), pack_time(until)`,
+  },
+  // Versions 0.4.0 and 0.5.0 had the requester's name only in the views.
+  27: {
+    operations,
+    owner_changes: `room_id, at, sequence, life, revision, from_account, to_account, actor, requested_by, on_behalf_of,
+      unpack_json(view) ->> '$.requestedBy.name', view`,
   },
 }

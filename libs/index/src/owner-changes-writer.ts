@@ -13,11 +13,11 @@ interface TrailChange {
 /** Maintains the `owner_changes` table. Call it after the room's operations are written, because it reads the requester from them. */
 export const createOwnerChangesWriter = (db: DatabaseSync) => {
   const selectOperation = db.prepare('SELECT view FROM operations WHERE operation_id = ? AND room_id = ?')
-  const upsertRow = db.prepare('INSERT OR REPLACE INTO owner_changes VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)')
+  const upsertRow = db.prepare('INSERT OR REPLACE INTO owner_changes VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)')
   // Usually, only the end of the owner's period changes. Unlike the upsert, this statement leaves the table's indexes alone.
   const updateView = db.prepare(
     `UPDATE owner_changes SET view = ? WHERE room_id = ? AND at = ? AND sequence = ?
-     AND (life, revision, +from_account, +to_account, +actor, +requested_by, +on_behalf_of) IS (?, ?, ?, ?, ?, ?, ?)`,
+     AND (life, revision, +from_account, +to_account, +actor, +requested_by, +on_behalf_of, +requester_name) IS (?, ?, ?, ?, ?, ?, ?, ?)`,
   )
   const deleteRow = db.prepare('DELETE FROM owner_changes WHERE room_id = ? AND at = ? AND sequence = ?')
   const selectLastSequence = db.prepare('SELECT max(sequence) AS sequence FROM owner_changes WHERE room_id = ? AND at = ?')
@@ -27,8 +27,9 @@ export const createOwnerChangesWriter = (db: DatabaseSync) => {
     const row = operationId === undefined ? undefined : selectOperation.get(operationId, roomId)
     const operation = row && parseViewColumn<Operation>(row)
     const requestedBy = operation?.requestedBy
-    const view = packJson({ roomId, roomName: null, ...change, requestedBy, reason: operation?.reason ?? undefined })
-    const people = [from, to, actor.id, requestedBy?.id ?? null, requestedBy?.onBehalfOf ?? null]
+    const { reason, reasonErased } = operation ?? {}
+    const view = packJson({ roomId, roomName: null, ...change, requestedBy, reason: reason ?? undefined, reasonErased })
+    const people = [from, to, actor.id, requestedBy?.id ?? null, requestedBy?.onBehalfOf ?? null, requestedBy?.name ?? null]
     const columns = [roomId, packTime(at), sequence, life, revision, ...people]
     if (!hasRow || updateView.run(view, ...columns).changes === 0) {
       upsertRow.run(...columns, view)

@@ -1,6 +1,8 @@
 import { packTime } from '#index/derived'
-import type { OwnerChange } from '#room'
+import type { OwnerChange, StatedReason } from '#room'
+import { requesterColumns } from './filters.js'
 import {
+  matchAnyColumn,
   optionalCondition,
   parseViewColumn,
   periodConditions,
@@ -17,13 +19,13 @@ export interface OwnerChangeFilter {
   readonly roomId?: string | undefined
   /** Matches the previous, last known, or new owner. */
   readonly account?: string | undefined
-  /** Matches the actor of a reported change, the requesting credential, or the person that the credential acted for. */
+  /** Matches the actor of a reported change, the requester's ID or name, or the person that the requester acted for. */
   readonly by?: string | undefined
   /** Default: `desc`. */
   readonly order?: 'asc' | 'desc' | undefined
 }
 
-export interface IndexedOwnerChange extends OwnerChange {
+export interface IndexedOwnerChange extends OwnerChange, Pick<StatedReason, 'reasonErased'> {
   readonly roomId: string
   /** The last known name of the room in that broadcast. */
   readonly roomName: string | null
@@ -64,7 +66,7 @@ export const buildOwnerChangesQuery = (filter: OwnerChangeFilter & Pick<PageRequ
   const inRange = periodConditions(filter, query.descending)
   const hasAccount = optionalCondition(account, `? IN (coalesce(from_account, ${lastKnownOwner}), to_account)`)
   // The actor of an unreported change only discovered it.
-  const isMadeBy = optionalCondition(by, '? IN (iif(from_account IS NULL, NULL, actor), requested_by, on_behalf_of)')
+  const isMadeBy = optionalCondition(by, `? IN (iif(from_account IS NULL, NULL, actor), ${requesterColumns.join()}, on_behalf_of)`)
   if (roomId !== undefined) {
     return { ...query, where: [['room_id = ?', roomId], ...inRange, ...hasAccount, ...isMadeBy] }
   }
@@ -76,7 +78,7 @@ export const buildOwnerChangesQuery = (filter: OwnerChangeFilter & Pick<PageRequ
     }
   }
   if (by !== undefined) {
-    return { ...query, oneOf: matchAnyColumn(['actor', 'requested_by', 'on_behalf_of'], by), where: [...inRange, ...isMadeBy] }
+    return { ...query, oneOf: matchAnyColumn(['actor', ...requesterColumns, 'on_behalf_of'], by), where: [...inRange, ...isMadeBy] }
   }
   return { ...query, where: inRange }
 }
@@ -88,10 +90,3 @@ const matchLastKnownOwner = (account: string): SqlCondition => [
   account,
   account,
 ]
-
-/** Returns one condition per column. Each excludes the rows of the earlier ones, so that no row is listed twice. */
-const matchAnyColumn = (columns: readonly string[], value: string): readonly SqlCondition[] =>
-  columns.map((column, index) => {
-    const exclusions = columns.slice(0, index).map((earlier) => ` AND ${earlier} IS NOT ${column}`)
-    return [`${column} = ?${exclusions.join('')}`, value]
-  })

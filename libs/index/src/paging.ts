@@ -39,6 +39,13 @@ export const anyOfCondition = (anyOf: AnyOf | undefined, column: string): SqlCon
   return [[`${column} IN (${values.map(() => '?').join()})`, ...values]]
 }
 
+/** Returns one condition per column, for `oneOf`. Each excludes the rows of the earlier ones, so that no row is listed twice. */
+export const matchAnyColumn = (columns: readonly string[], value: string): readonly SqlCondition[] =>
+  columns.map((column, index) => {
+    const exclusions = columns.slice(0, index).map((earlier) => ` AND ${earlier} IS NOT ${column}`)
+    return [`${column} = ?${exclusions.join('')}`, value]
+  })
+
 /**
  * Returns the conditions `from` ≤ `at` < `to` for a list that is sorted by `at`. After the first page, a unary `+` keeps SQLite from
  * starting at the edge of the period, so that it starts at the cursor instead.

@@ -6,7 +6,7 @@ import { buildActivityQuery, toActivityItem, type ActivityFilter } from './activ
 import { createAnomalyReader } from './anomalies.js'
 import { createBroadcastDetailsReader } from './broadcast-details.js'
 import { createBroadcastReader } from './broadcasts.js'
-import { operationConditions, buildRoomsQuery } from './filters.js'
+import { buildOperationsQuery, buildRoomsQuery } from './filters.js'
 import { createOnAirHistoryReader } from './on-air-history.js'
 import { createOnAirReader } from './on-air-reader.js'
 import { buildOwnerChangesQuery, toOwnerChange, type OwnerChangeFilter } from './owner-changes.js'
@@ -91,8 +91,7 @@ export const createIndexQueries = (db: DatabaseSync) => {
       return row && { roomId: String(row['room_id']) }
     },
     /** Lists operations, newest first. */
-    listOperations: (query: OperationFilter & PageRequest) =>
-      readPage<Operation>(db, query, { table: 'operations', where: operationConditions(query), ...operationOrder }),
+    listOperations: (query: OperationFilter & PageRequest) => readPage<Operation>(db, query, buildOperationsQuery(query)),
     /** Lists the operations that are still pending, oldest first. `after` is the last operation of the previous page. */
     openOperations: ({ limit, after }: OpenOperationsRequest): readonly Operation[] =>
       selectOpenOperations.all(after?.requestedAt ?? '', after?.operationId ?? '', limit).map(parseViewColumn<Operation>),
@@ -142,5 +141,4 @@ export const createIndexQueries = (db: DatabaseSync) => {
 }
 export type IndexQueries = ReturnType<typeof createIndexQueries>
 
-const operationOrder = { order: ['requested_at', 'operation_id'], descending: true }
 const ownershipOrder = { order: ['since', 'room_id', 'event_id'], packers: { since: packTime, event_id: packId }, descending: true }

@@ -23,6 +23,7 @@ export interface OperationFilter {
   /** Matches operations with any of these statuses. */
   readonly status?: readonly OperationStatus[]
   readonly roomId?: string
+  /** Matches the requester's ID or name. */
   readonly requestedBy?: string
   readonly onBehalfOf?: string
   /** Matches operations that were requested at or after this time (RFC 3339, UTC, with milliseconds). */

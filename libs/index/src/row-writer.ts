@@ -117,7 +117,7 @@ const createRoomsWriter = (db: DatabaseSync): TableWriter => {
 }
 
 const createOperationsWriter = (db: DatabaseSync): TableWriter => {
-  const insertRow = db.prepare('INSERT OR REPLACE INTO operations VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)')
+  const insertRow = db.prepare('INSERT OR REPLACE INTO operations VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)')
   return ({ state, previous }) => {
     for (const [index, operation] of state.operations.entries()) {
       if (previous?.operations[index] === operation) {
@@ -125,9 +125,10 @@ const createOperationsWriter = (db: DatabaseSync): TableWriter => {
       }
       const { operationId, roomId, status, requestedBy, requestedAt, reason } = operation
       const isOpen = Number(isOperationOpen(operation))
-      const { id: credentialId, onBehalfOf = null } = requestedBy
+      const { id: credentialId, name = null, onBehalfOf = null } = requestedBy
       const foldedReason = reason && normalizeForSearch(reason)
-      insertRow.run(operationId, roomId, status, isOpen, credentialId, requestedAt, onBehalfOf, foldedReason, JSON.stringify(operation))
+      const view = JSON.stringify(operation)
+      insertRow.run(operationId, roomId, status, isOpen, credentialId, requestedAt, onBehalfOf, foldedReason, view, name)
     }
   }
 }

@@ -1,5 +1,5 @@
 import type { ReadModelSchema } from '#index/derived'
-import { migrations } from './migrations.js'
+import { migrations, unmigratableRowsSql } from './migrations.js'
 
 /**
  * The columns that rooms are filtered by. A search with few matches scans all rooms, so these columns are stored separately from the large
@@ -40,12 +40,13 @@ const tables = `
 
   CREATE TABLE operations (
     operation_id TEXT PRIMARY KEY, room_id TEXT NOT NULL, status TEXT NOT NULL, is_open INTEGER NOT NULL, requested_by TEXT NOT NULL,
-    requested_at TEXT NOT NULL, on_behalf_of TEXT, folded_reason TEXT, view TEXT NOT NULL
+    requested_at TEXT NOT NULL, on_behalf_of TEXT, folded_reason TEXT, view TEXT NOT NULL, requester_name TEXT
   ) STRICT;
   CREATE INDEX operations_by_time ON operations (requested_at, operation_id);
   CREATE INDEX operations_of_room ON operations (room_id, requested_at, operation_id);
   CREATE INDEX operations_of_status ON operations (status, requested_at, operation_id);
   CREATE INDEX operations_of_requester ON operations (requested_by, requested_at, operation_id);
+  CREATE INDEX operations_of_requester_name ON operations (requester_name, requested_at, operation_id) WHERE requester_name IS NOT NULL;
   CREATE INDEX operations_on_behalf_of ON operations (on_behalf_of, requested_at, operation_id) WHERE on_behalf_of IS NOT NULL;
   CREATE INDEX operation_reasons ON operations (requested_at, folded_reason) WHERE folded_reason IS NOT NULL;
   CREATE INDEX open_operations ON operations (requested_at, operation_id) WHERE is_open = 1;
@@ -58,7 +59,7 @@ const tables = `
 
   CREATE TABLE owner_changes (
     room_id TEXT NOT NULL, at ANY NOT NULL, sequence INTEGER NOT NULL, life INTEGER NOT NULL, revision INTEGER NOT NULL, from_account TEXT,
-    to_account TEXT NOT NULL, actor TEXT NOT NULL, requested_by TEXT, on_behalf_of TEXT, view BLOB NOT NULL,
+    to_account TEXT NOT NULL, actor TEXT NOT NULL, requested_by TEXT, on_behalf_of TEXT, requester_name TEXT, view BLOB NOT NULL,
     PRIMARY KEY (room_id, at, sequence)
   ) STRICT, WITHOUT ROWID;
   CREATE INDEX owner_changes_by_time ON owner_changes (at, room_id, sequence);
@@ -66,6 +67,7 @@ const tables = `
   CREATE INDEX owner_changes_to ON owner_changes (to_account, at, room_id, sequence);
   CREATE INDEX owner_changes_of_actor ON owner_changes (actor, at, room_id, sequence);
   CREATE INDEX owner_changes_of_requester ON owner_changes (requested_by, at, room_id, sequence) WHERE requested_by IS NOT NULL;
+  CREATE INDEX owner_changes_of_requester_name ON owner_changes (requester_name, at, room_id, sequence) WHERE requester_name IS NOT NULL;
   CREATE INDEX owner_changes_on_behalf_of ON owner_changes (on_behalf_of, at, room_id, sequence) WHERE on_behalf_of IS NOT NULL;
 
   CREATE TABLE actions (
@@ -145,7 +147,7 @@ export const perRoomTables = [
 ]
 
 /** Increment `formatVersion` whenever the tables above or their contents change, and add a migration from the last release. */
-export const roomIndexSchema: ReadModelSchema = { formatVersion: 27, tables, migrations }
+export const roomIndexSchema: ReadModelSchema = { formatVersion: 28, tables, migrations, unmigratableRowsSql }
 
 /** Selects the newest `recorded_at`. This value never decreases, because the indexer corrects for clock skew. */
 export const newestRecordedAtSql = 'SELECT max(recorded_at) AS recorded_at FROM room_views'

@@ -12,7 +12,7 @@ const createIndex = (rowCount: number): DatabaseSync => {
   const view = `x'${packJson({}).toString('hex')}'`
   const rows = `WITH RECURSIVE numbers (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < ${rowCount})
     SELECT n, printf('t%06d', n) AS at, iif(n % ${rowCount / 30} = 0, 'rare', 'common') AS name FROM numbers`
-  db.exec(`INSERT INTO owner_changes SELECT name, at, 0, 1, n, name, 'next', name, 'dashboard', 'staff', ${view} FROM (${rows})`)
+  db.exec(`INSERT INTO owner_changes SELECT name, at, 0, 1, n, name, 'next', name, 'dashboard', 'staff', 'maya', ${view} FROM (${rows})`)
   db.exec(`INSERT INTO actions SELECT name, n, name, at, NULL, ${view} FROM (${rows})`)
   return db
 }
@@ -49,6 +49,7 @@ describe.each([{}, { from: 't', to: 'u' }])('a page in an index ten times as lar
     { by: 'rare' },
     { by: 'dashboard' },
     { by: 'staff' },
+    { by: 'maya' },
   ])('examines at most twice as many owner changes for %j', (filter) =>
     expectConstantCost((cursor) => buildOwnerChangesQuery({ ...period, ...filter, cursor })),
   )

@@ -6,6 +6,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { openRoomIndex } from '../src/index.js'
 import { recordMigrationEvents } from './support/migration-events.js'
 import { createTempDirectory, getPageItems, openTempStore, startTestIndex, waitUntilCaughtUp } from './support/open.js'
+import { created, ownerChanged, ownerChangeRequested, record, roomEvent } from './support/room-events.js'
 
 const createOldIndex = async (damageSql = '') => {
   const store = await openTempStore()
@@ -57,5 +58,45 @@ describe('the room index of version 0.3.0', () => {
     expect(roomIndex.messages.join()).toContain('could not be migrated')
     expect(roomIndex.messages.join()).not.toContain('anna')
     expect(getPageItems(roomIndex.listOnAirPeriods('show', { limit: 9 }))).toMatchObject([{ account: 'anna' }])
+  })
+})
+
+describe('the room index of version 0.5.0', () => {
+  /** Builds the current index of one transfer by a person with a name, and removes what version 0.5.0 did not have. */
+  const downgradeIndex = async (newOwner: string, reason: string | null) => {
+    const store = await openTempStore()
+    const request = ownerChangeRequested('show', 'op1', { newOwner })
+    const data = { ...request.data, reason, requestedBy: { kind: 'oidc', id: 'f3a1', name: 'Maya' } }
+    const change = roomEvent(ownerChanged('show', 'anna', newOwner), 20, { operationId: 'op1' })
+    await record(store, 'show', roomEvent(created('show', 'anna'), 0), roomEvent({ ...request, data }, 19), change)
+    const file = join(createTempDirectory(), 'directory.db')
+    const roomIndex = await startTestIndex(store, { file })
+    await waitUntilCaughtUp(roomIndex)
+    await roomIndex.stop()
+    const oldFile = join(createTempDirectory(), 'directory.db')
+    fs.copyFileSync(file, oldFile)
+    using db = new DatabaseSync(oldFile)
+    for (const table of ['operations', 'owner_changes']) {
+      db.exec(`DROP INDEX ${table}_of_requester_name; ALTER TABLE ${table} DROP COLUMN requester_name`)
+    }
+    db.exec(`UPDATE operations SET view = json_remove(view, '$.reasonErased'); PRAGMA user_version = 27`)
+    return { store, file: oldFile }
+  }
+
+  it('finds a requester by name without a rebuild', async () => {
+    const { store, file } = await downgradeIndex('ben', 'T-1')
+    const roomIndex = await startTestIndex(store, { file })
+
+    expect(roomIndex.messages.join()).not.toContain('Rebuilding')
+    expect(getPageItems(roomIndex.listOwnerChanges({ by: 'Maya', limit: 9 }))).toMatchObject([{ to: 'ben' }])
+    expect(getPageItems(roomIndex.listOperations({ requestedBy: 'Maya', limit: 9 }))).toMatchObject([{ operationId: 'op1' }])
+  })
+
+  it('is rebuilt if an erasure may have removed a reason', async () => {
+    const { store, file } = await downgradeIndex('erased:1', null)
+    const roomIndex = await startTestIndex(store, { file })
+    await waitUntilCaughtUp(roomIndex)
+
+    expect(getPageItems(roomIndex.listOperations({ limit: 9 }))).toMatchObject([{ reasonErased: true }])
   })
 })

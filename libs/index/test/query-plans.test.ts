@@ -3,7 +3,7 @@ import { createReadModelFile } from '#index/derived'
 import type { OperationStatus } from '#room'
 import type { AnomalyFilter, OperationFilter, RoomFilter, RoomSort } from '../src/index.js'
 import { anomalyConditions, anomalyOrder } from '../src/anomalies.js'
-import { operationConditions, buildRoomsQuery } from '../src/filters.js'
+import { buildOperationsQuery, buildRoomsQuery } from '../src/filters.js'
 import { buildPageSql } from '../src/paging.js'
 import { ownedRoomCandidatesSql } from '../src/queries.js'
 import { roomIndexSchema } from '../src/schema.js'
@@ -75,29 +75,14 @@ describe('the SQLite query plan', () => {
   it('reads operations without sorting for any single filter', () => {
     const filters: OperationFilter[] = [{}, { status: ['accepted'] }, { roomId: 'r1' }, { requestedBy: 'dashboard' }, { since: 'x' }]
     for (const filter of filters) {
-      const plan = explainQuery(
-        buildPageSql({
-          table: 'operations',
-          where: operationConditions(filter),
-          order: ['requested_at', 'operation_id'],
-          descending: true,
-        }),
-      )
+      const plan = explainQuery(buildPageSql(buildOperationsQuery(filter)))
       expect(plan).toContain('USING COVERING INDEX operations_')
       expect(plan).not.toContain('TEMP B-TREE')
     }
   })
 
   it('filters operations by several statuses without sorting, and uses the partial index for pending operations', () => {
-    const explainStatusQuery = (...status: OperationStatus[]): string =>
-      explainQuery(
-        buildPageSql({
-          table: 'operations',
-          where: operationConditions({ status }),
-          order: ['requested_at', 'operation_id'],
-          descending: true,
-        }),
-      )
+    const explainStatusQuery = (...status: OperationStatus[]): string => explainQuery(buildPageSql(buildOperationsQuery({ status })))
     expect(explainStatusQuery('accepted', 'unresolved')).toBe('SCAN operations USING INDEX open_operations')
     expect(explainStatusQuery('rejected', 'unresolved')).toBe('SCAN operations USING INDEX operations_by_time')
   })

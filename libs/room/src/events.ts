@@ -52,6 +52,28 @@ export interface Requester {
 export const formatCredential = ({ id, name = id }: { readonly id: string; readonly name?: string | undefined }): string =>
   name === id ? id : `${name} (${id})`
 
+/** The rule of every filter for a person: the credential's ID, or the name beside it. The room index applies it in SQL. */
+export const isRequester = ({ id, name }: { readonly id: string; readonly name?: string | undefined }, person: string): boolean =>
+  id === person || name === person
+
+/** The reason of a command, as lists show it. Both fields are absent if no reason was given. */
+export interface StatedReason {
+  readonly reason?: string
+  /** Present if a reason was given, and an erasure has removed it. */
+  readonly reasonErased?: true
+}
+
+/** @param reason As in a request event: null if it was erased, and undefined if none was given. */
+export const toStatedReason = (reason: string | null | undefined): StatedReason => {
+  if (reason === undefined) {
+    return {}
+  }
+  return reason === null ? { reasonErased: true } : { reason }
+}
+
+/** Formats a reason for a CSV file, in which an empty cell means that none was given. */
+export const formatReasonCell = ({ reason, reasonErased }: StatedReason): string | undefined => (reasonErased ? '[erased]' : reason)
+
 /**
  * The parameters of a command. Creating a room uses `owner` and the room attributes, updating a room uses the attributes, and changing the
  * owner uses `newOwner`.

@@ -34,6 +34,8 @@ export interface FieldChange {
   readonly field: string
   /** The value that the field had just before the event occurred. It is `null` if that value is unknown or the change was not applied. */
   readonly before: HistoryValue
+  /** Present if an erasure removed the previous value, which may have been the same as `after`. */
+  readonly beforeErased?: true
   readonly after: HistoryValue
   /**
    * Whether the change took effect. It is false if the room had already been destroyed, or if a newer value of the field had already been
@@ -50,6 +52,8 @@ export interface HistoryEntry extends Omit<HistoryProjectionEntry, 'from' | 'to'
    */
   readonly life: number
   readonly changes: readonly FieldChange[]
+  /** The fields whose values an erasure removed from the event. They are not in `changes`, because it is unknown whether they changed. */
+  readonly erasedFields?: readonly string[]
   /** Whether the event was recorded after a newer event of the same broadcast. */
   readonly late: boolean
   /** Whether the room had already been destroyed, in which case the event had no effect. */
@@ -129,14 +133,25 @@ export const readHistory = (
       // A late change is not applied if a newer value of the same field was recorded before it.
       const isApplied = (field: string): boolean => !afterDestroy && !outdatedFields.has(field)
       const currentValues = valuesByLife.get(life) ?? new Map<string, HistoryValue>()
-      const changes = buildChanges(values, currentValues, isApplied)
+      // Only a deletion of metadata reports null. Any other null is the work of an erasure.
+      const isErased = ([, value]: FieldValue): boolean => value === null && fact.type !== 'RoomMetadataDeleted'
+      const erasedFields = values.filter(isErased).map(([field]) => field)
+      const changes = buildChanges(
+        values.filter((value) => !isErased(value)),
+        currentValues,
+        isApplied,
+      )
       if (!afterDestroy) {
         for (const [field, value] of values) {
           currentValues.set(field, value)
         }
       }
       valuesByLife.set(life, currentValues)
-      return Object.assign(entry, { occurredAt: at, life, changes, omitted, late: isLate, afterDestroy })
+      return Object.assign(
+        entry,
+        { occurredAt: at, life, changes, omitted, late: isLate, afterDestroy },
+        erasedFields.length > 0 ? { erasedFields } : undefined,
+      )
     })
     .filter(({ occurredAt }) => asOf.at === undefined || occurredAt <= asOf.at)
     .toSorted((a, b) => a.revision - b.revision)
@@ -194,6 +209,8 @@ const buildChanges = (
   const admins = values.filter(isAdminField)
   const appliedAdmins = admins.filter(([field]) => isApplied(field))
   const others = values.filter((value) => !isAdminField(value))
+  // A null metadata value may also be a deleted key.
+  const wasErased = (field: string): boolean => previousValues.get(field) === null && !field.startsWith('metadata.')
   const applied = [
     ...others.filter(([field]) => isApplied(field)).map(([field, after]) => ({ field, before: previousValues.get(field) ?? null, after })),
     // An event's administrator changes are merged into one change. It counts as applied if at least one of them was applied.
@@ -208,7 +225,7 @@ const buildChanges = (
   return [
     ...applied
       .filter(({ before, after }) => JSON.stringify(before) !== JSON.stringify(after))
-      .map((change) => ({ ...change, applied: true })),
+      .map((change) => ({ ...change, ...(wasErased(change.field) && { beforeErased: true as const }), applied: true })),
     ...notApplied.map(([field, after]) => ({ field, before: null, after, applied: false })),
   ]
 }

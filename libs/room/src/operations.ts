@@ -46,6 +46,8 @@ export interface Operation {
   readonly requestedBy: Requester
   readonly requestedAt: string
   readonly reason: string | null
+  /** Present if a reason was given, and an erasure has removed it. */
+  readonly reasonErased?: true
   readonly parameters: OperationParameters
   readonly vendor: (VendorAnswer & { readonly statistics?: Statistics }) | null
   readonly confirmation: Confirmation | null
@@ -60,6 +62,8 @@ export interface Operation {
    * evidence, or once the operation is confirmed or rejected.
    */
   readonly evidence?: OperationEvidence
+  /** Present if the check that confirmed the operation found the room as the ledger already knew it, so no callback was due. */
+  readonly changedNothing?: true
   readonly requestEventId: string
   /** The revision of the last event that belongs to this operation. */
   readonly revision: number
@@ -93,9 +97,9 @@ export const notAppliedRejectionCause = 'accepted-but-not-done'
 /** True if the operation is still pending, meaning that it has not been confirmed or rejected yet. */
 export const isOperationOpen = ({ status }: Pick<Operation, 'status'>): boolean => status !== 'confirmed' && status !== 'rejected'
 
-/** True if the vendor accepted the operation but did not carry it out, or if only a reconciliation check confirmed it. */
-export const isAnomalousOperation = ({ cause, confirmation }: Operation): boolean =>
-  cause === notAppliedRejectionCause || confirmation?.source === 'reconciliation'
+/** True if the vendor accepted the operation but did not carry it out, or if only a reconciliation check saw its change. */
+export const isAnomalousOperation = ({ cause, confirmation, changedNothing }: Operation): boolean =>
+  cause === notAppliedRejectionCause || (confirmation?.source === 'reconciliation' && !changedNothing)
 
 /** Applies one event to a room's operations. Events must be applied in recording order. */
 export const evolveOperations = (operations: readonly Operation[], event: RoomEvent): readonly Operation[] => {
@@ -174,6 +178,7 @@ const createOperation = ({ id, type, data, metadata, revision }: RoomEvent & Req
   requestedBy: data.requestedBy,
   requestedAt: metadata.recordedAt,
   reason: data.reason ?? null,
+  ...(data.reason === null && { reasonErased: true }),
   parameters: data.parameters,
   vendor: null,
   confirmation: null,
@@ -247,8 +252,12 @@ const applyAttributedFact = (operation: Operation, event: RecordedFact, operatio
     return { ...operation, seen }
   }
   const unverified = isCheck ? missing : missing.filter((field) => createOptions.has(field))
+  // A check stores each change that it finds before its `RoomObserved`, so a real change would be in `seen` by now.
+  const isEdit = operation.kind === 'change-owner' || operation.kind === 'update-room'
+  const changedNothing = isCheck && isEdit && operation.seen.length === 0 && missing.length === 0
   return {
     ...operation,
+    ...(changedNothing && { changedNothing }),
     status: 'confirmed',
     seen,
     cause: null,

@@ -35,7 +35,8 @@ export class AnomaliesController {
   @Get('open')
   @ApiOperation({
     summary: 'Count unreviewed anomalies',
-    description: 'Use this to show a count badge in a user interface. This request is not recorded in the access log.',
+    description:
+      'Use this to show a count badge in a user interface. Routine anomalies are counted too, unless you pass `routine=false` as the console does. This request is not recorded in the access log.',
   })
   countOpenAnomalies(@Query() { routine }: RoutineAnomalyFilterDto): Promise<OpenAnomalies> {
     return this.queryBus.execute(new CountOpenAnomaliesQuery(routine))

@@ -8,7 +8,22 @@ export interface PresentedOperation extends ReturnType<typeof presentOperation> 
 export const presentOperation = (operation: Operation) => {
   const { operationId, roomId, kind, status, requestedBy, requestedAt, reason, parameters, vendor, confirmation, cause } = operation
   const position = encodeRoomPosition(roomId, operation.revision)
-  return { operationId, roomId, kind, status, requestedBy, requestedAt, reason, parameters, position, vendor, confirmation, cause }
+  const erasureMark: Pick<Operation, 'reasonErased'> = operation.reasonErased ? { reasonErased: true } : {}
+  return {
+    ...erasureMark,
+    operationId,
+    roomId,
+    kind,
+    status,
+    requestedBy,
+    requestedAt,
+    reason,
+    parameters,
+    position,
+    vendor,
+    confirmation,
+    cause,
+  }
 }
 
 /** Converts a rejected operation to the error response for the client that sent the command. */

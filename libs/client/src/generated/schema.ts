@@ -290,7 +290,7 @@ export interface paths {
     }
     /**
      * Check whether callbacks are arriving
-     * @description Covers the time since this instance started (`since`): the last callback received, counts by result, the commands that never arrived (`neverReceived`), and the last 100 rejections with their reason and sender, newest first. `unreportedChanges` covers all instances and counts the changes that reconciliation found in the last hour and that no callback reported. `outage` says why callbacks are not arriving, or is null. `address` is the URL to configure at the vendor, with a placeholder for the path secret. `minutes` (the last hour) and `recent` (the last 50 callbacks) survive a restart. `inbox` describes the callbacks that wait for the store. The route also works during a store outage.
+     * @description Covers the time since this instance started (`since`): the last callback received, counts by result, the commands that have not arrived in that time (`neverReceived`), and the last 100 rejections with their reason and sender, newest first. `unreportedChanges` covers all instances and counts the changes that reconciliation found in the last hour and that no callback reported. `outage` says why callbacks are not arriving, or is null. `address` is the URL to configure at the vendor, with a placeholder for the path secret. `minutes` (the last hour) and `recent` (the last 50 callbacks) survive a restart. `inbox` describes the callbacks that wait for the store. The route also works during a store outage.
      */
     get: operations['getCallbackReport']
     put?: never
@@ -840,7 +840,7 @@ export interface paths {
     }
     /**
      * Count unreviewed anomalies
-     * @description Use this to show a count badge in a user interface. This request is not recorded in the access log.
+     * @description Use this to show a count badge in a user interface. Routine anomalies are counted too, unless you pass `routine=false` as the console does. This request is not recorded in the access log.
      */
     get: operations['countOpenAnomalies']
     put?: never
@@ -2220,13 +2220,15 @@ export interface components {
        * @enum {string}
        */
       status?: 'accepted' | 'requested' | 'confirmed' | 'rejected' | 'unresolved'
-      reason?: string
       /** @description The credential that sent the command. */
       requestedBy?: components['schemas']['Requester']
       /** @description The account that an owner change made the owner, or that a request asked for. */
       newOwner?: string
       /** @description Present if the event came from an imported file. */
       imported?: boolean
+      reason?: string
+      /** @description Present if a reason was given, and an erasure has removed it. */
+      reasonErased?: boolean
     }
     ActivityPage: {
       /** @description The number of matches on all pages. Present only with `count=true`. */
@@ -2552,6 +2554,8 @@ export interface components {
       requestedBy?: components['schemas']['Requester']
       /** Format: date-time */
       since: string | null
+      /** @description Present if a reason was given, and an erasure has removed it. */
+      reasonErased?: boolean
       /** @description The previous owner in the trail, if no callback reported the change. Others may have owned the room in between. */
       lastKnownOwner?: string
       reason?: string
@@ -2594,6 +2598,64 @@ export interface components {
        */
       coveredSince?: string
     }
+    /** @description An entry in a room's owner trail. It includes the requester and the reason if the change was requested through this service. */
+    OwnersItem: {
+      /**
+       * Format: date-time
+       * @description When the service recorded the event. Within one process, it decreases only if the clock was over an hour ahead at startup, and the vendor's clock confirms its correction.
+       */
+      recordedAt: string
+      life: number
+      eventId: string
+      from: string | null
+      to: string
+      /**
+       * Format: date-time
+       * @description The last time at which the previous value was known to be current. Set only if `timeSource` is `observed`.
+       */
+      occurredAfter?: string
+      /**
+       * @description Where the value of `occurredAt` came from.
+       * @enum {string}
+       */
+      timeSource: 'eventTime' | 'createTime' | 'received' | 'observed'
+      /** @enum {string} */
+      source: 'callback' | 'command' | 'reconciliation'
+      /**
+       * Format: date-time
+       * @description The vendor's timestamp, if it was implausible and was not used for `occurredAt`. A time after the year 9999 is shown as the last millisecond of that year.
+       */
+      claimedAt?: string
+      /** @description Who caused the event: a vendor account, an API client (of this service or of the vendor's REST API), or the system. */
+      actor: components['schemas']['Actor']
+      /** @description The operation that this event confirms. The link is inferred; see `attribution`. */
+      operationId?: string
+      /**
+       * @description `ambiguous` if another pending operation also matched this event, otherwise `unique`.
+       * @enum {string}
+       */
+      attribution?: 'unique' | 'ambiguous'
+      /** @description Present if the event came from an imported file. An import is only as trustworthy as its file. */
+      imported?: boolean
+      sinceWithin?: components['schemas']['Within']
+      requestedBy?: components['schemas']['Requester']
+      /** Format: date-time */
+      since: string | null
+      reason?: string
+      /**
+       * @description How this entry relates to the previous entry. - `gap`: an owner change is missing. Either the vendor reported an unexpected previous owner, or a reconciliation check discovered this owner. In the second case, `from` is `null`. - `inferred`: no event made this account the owner, but the event `eventId` names it as the previous or final owner. For example, a change from Anna to Ben implies that Anna was the owner.
+       * @enum {string}
+       */
+      link: 'first' | 'continuous' | 'gap' | 'inferred'
+      /** @description Whether this change was recorded after a newer change in the same broadcast. It is also true if a reconciliation check found this change before its callback arrived. */
+      late: boolean
+      /** Format: date-time */
+      until: string | null
+      untilWithin?: components['schemas']['Within']
+      /** @description Present if a reason was given, and an erasure has removed it. */
+      reasonErased?: boolean
+      position: string
+    }
     KnownThen: {
       /** @description Null if the owner is not known, or if the room had no owner. */
       owner: string | null
@@ -2610,6 +2672,8 @@ export interface components {
       roomName: string | null
       /** @description The IDs of the events that the result is based on. */
       evidence: string[]
+      /** @description The items of the owner trail that those events produced, with who made each change and why. */
+      owners: components['schemas']['OwnersItem'][]
       /** @description Present if any of the evidence came from an imported file. An import is only as trustworthy as its file. */
       imported?: boolean
       /** @description The owner, based only on events recorded at or before `knownAt`. By default, `knownAt` is the queried time. */
@@ -2740,6 +2804,11 @@ export interface components {
       }
       /** @description The callback that reported the event, or null if there was none. It also appears in `content.metadata`. */
       callback: null | components['schemas']['CallbackEvidence']
+      /** @description Who requested the command that the event belongs to, if it was sent through this service. `reason` is that command's too. */
+      requestedBy?: components['schemas']['Requester']
+      reason?: string
+      /** @description Present if a reason was given, and an erasure has removed it. */
+      reasonErased?: boolean
       /**
        * Format: date-time
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
@@ -4046,6 +4115,8 @@ export interface components {
       } | null
       confirmation: null | components['schemas']['Confirmation']
       cause: string | null
+      /** @description Present if a reason was given, and an erasure has removed it. */
+      reasonErased?: boolean
       /**
        * Format: date-time
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
@@ -4201,6 +4272,8 @@ export interface components {
       field: string
       /** @description The value that the field had just before the event occurred. It is `null` if that value is unknown or the change was not applied. */
       before: null | string | number | boolean | (string | number)[]
+      /** @description Present if an erasure removed the previous value, which may have been the same as `after`. */
+      beforeErased?: boolean
       after: null | string | number | boolean | (string | number)[]
       /** @description Whether the change took effect. It is false if the room had already been destroyed, or if a newer value of the field had already been recorded for the same broadcast. */
       applied: boolean
@@ -4210,9 +4283,13 @@ export interface components {
           position: string
           requestedBy?: components['schemas']['Requester']
           reason?: string
+          /** @description Present if a reason was given, and an erasure has removed it. */
+          reasonErased?: boolean
           /** @description The number of the room's life (creation to destruction) that the event belongs to. It is 0 for a reconciliation check of a room that never existed. */
           life: number
           changes: components['schemas']['Change'][]
+          /** @description The fields whose values an erasure removed from the event. They are not in `changes`, because it is unknown whether they changed. */
+          erasedFields?: string[]
           /** @description Whether the event was recorded after a newer event of the same broadcast. */
           late: boolean
           /** @description Whether the room had already been destroyed, in which case the event had no effect. */
@@ -4265,6 +4342,8 @@ export interface components {
           position: string
           requestedBy?: components['schemas']['Requester']
           reason?: string
+          /** @description Present if a reason was given, and an erasure has removed it. */
+          reasonErased?: boolean
           changes: unknown[]
           late: boolean
           afterDestroy: boolean
@@ -4308,62 +4387,6 @@ export interface components {
       found: string
       /** @description The ID of the event that revealed the unexpected owner (`found`). */
       eventId: string
-    }
-    /** @description An entry in a room's owner trail. It includes the requester and the reason if the change was requested through this service. */
-    OwnersItem: {
-      /**
-       * Format: date-time
-       * @description When the service recorded the event. Within one process, it decreases only if the clock was over an hour ahead at startup, and the vendor's clock confirms its correction.
-       */
-      recordedAt: string
-      life: number
-      eventId: string
-      from: string | null
-      to: string
-      /**
-       * Format: date-time
-       * @description The last time at which the previous value was known to be current. Set only if `timeSource` is `observed`.
-       */
-      occurredAfter?: string
-      /**
-       * @description Where the value of `occurredAt` came from.
-       * @enum {string}
-       */
-      timeSource: 'eventTime' | 'createTime' | 'received' | 'observed'
-      /** @enum {string} */
-      source: 'callback' | 'command' | 'reconciliation'
-      /**
-       * Format: date-time
-       * @description The vendor's timestamp, if it was implausible and was not used for `occurredAt`. A time after the year 9999 is shown as the last millisecond of that year.
-       */
-      claimedAt?: string
-      /** @description Who caused the event: a vendor account, an API client (of this service or of the vendor's REST API), or the system. */
-      actor: components['schemas']['Actor']
-      /** @description The operation that this event confirms. The link is inferred; see `attribution`. */
-      operationId?: string
-      /**
-       * @description `ambiguous` if another pending operation also matched this event, otherwise `unique`.
-       * @enum {string}
-       */
-      attribution?: 'unique' | 'ambiguous'
-      /** @description Present if the event came from an imported file. An import is only as trustworthy as its file. */
-      imported?: boolean
-      sinceWithin?: components['schemas']['Within']
-      requestedBy?: components['schemas']['Requester']
-      /** Format: date-time */
-      since: string | null
-      reason?: string
-      /**
-       * @description How this entry relates to the previous entry. - `gap`: an owner change is missing. Either the vendor reported an unexpected previous owner, or a reconciliation check discovered this owner. In the second case, `from` is `null`. - `inferred`: no event made this account the owner, but the event `eventId` names it as the previous or final owner. For example, a change from Anna to Ben implies that Anna was the owner.
-       * @enum {string}
-       */
-      link: 'first' | 'continuous' | 'gap' | 'inferred'
-      /** @description Whether this change was recorded after a newer change in the same broadcast. It is also true if a reconciliation check found this change before its callback arrived. */
-      late: boolean
-      /** Format: date-time */
-      until: string | null
-      untilWithin?: components['schemas']['Within']
-      position: string
     }
     OwnersPage: {
       continuous: boolean
@@ -5957,7 +5980,7 @@ export interface operations {
         status?: string
         /** @description Only operations on this room. */
         roomId?: string
-        /** @description Only operations requested by the credential with this ID. */
+        /** @description Only operations requested by the credential with this ID, or by the signed-in person with this name. */
         requestedBy?: string
         /** @description Only operations requested on behalf of this person. */
         onBehalfOf?: string
@@ -6049,7 +6072,7 @@ export interface operations {
         status?: string
         /** @description Only operations on this room. */
         roomId?: string
-        /** @description Only operations requested by the credential with this ID. */
+        /** @description Only operations requested by the credential with this ID, or by the signed-in person with this name. */
         requestedBy?: string
         /** @description Only operations requested on behalf of this person. */
         onBehalfOf?: string
@@ -7879,7 +7902,7 @@ export interface operations {
         roomId?: string
         /** @description Only changes whose `from`, `to`, or `lastKnownOwner` is this account. */
         account?: string
-        /** @description Only changes made by this vendor account, requested with this credential, or requested on behalf of this person. */
+        /** @description Only changes made by this vendor account, requested with the credential that has this ID or name, or requested on behalf of this person. */
         by?: string
         /** @description `desc` (the default) lists the newest change first. */
         order?: 'desc' | 'asc'
@@ -7980,7 +8003,7 @@ export interface operations {
         roomId?: string
         /** @description Only changes whose `from`, `to`, or `lastKnownOwner` is this account. */
         account?: string
-        /** @description Only changes made by this vendor account, requested with this credential, or requested on behalf of this person. */
+        /** @description Only changes made by this vendor account, requested with the credential that has this ID or name, or requested on behalf of this person. */
         by?: string
         /** @description `desc` (the default) lists the newest change first. */
         order?: 'desc' | 'asc'
@@ -8110,8 +8133,8 @@ export interface operations {
            *           "role": "actor",
            *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
            *           "status": "confirmed",
-           *           "reason": "Handed over for the evening",
-           *           "newOwner": "bob"
+           *           "newOwner": "bob",
+           *           "reason": "Handed over for the evening"
            *         }
            *       ],
            *       "nextCursor": null
@@ -8175,7 +8198,8 @@ export interface operations {
            *         "bodySha256": "8d1f2f1f0a3c5bb0…",
            *         "body": "{\"CallbackCommand\":\"Live.CallbackAfterNews\",\"RoomId\":\"live-42\"}",
            *         "roomId": "live-42"
-           *       }
+           *       },
+           *       "reason": "Handed over for the evening"
            *     }
            */
           'application/json': components['schemas']['KeptEvent']
@@ -8234,6 +8258,28 @@ export interface operations {
            *       "roomName": "Evening show",
            *       "evidence": [
            *         "evidence"
+           *       ],
+           *       "owners": [
+           *         {
+           *           "recordedAt": "2026-03-26T17:29:16.000Z",
+           *           "life": 1,
+           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *           "from": "alice",
+           *           "to": "bob",
+           *           "timeSource": "eventTime",
+           *           "source": "callback",
+           *           "actor": {
+           *             "kind": "account",
+           *             "id": "alice"
+           *           },
+           *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
+           *           "since": "2026-03-26T17:29:16.000Z",
+           *           "reason": "Handed over for the evening",
+           *           "link": "first",
+           *           "late": false,
+           *           "until": null,
+           *           "position": "cm9vbS1saXZlLTQyQDQ"
+           *         }
            *       ],
            *       "knownThen": {
            *         "owner": "bob",

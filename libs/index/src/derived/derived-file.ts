@@ -28,6 +28,8 @@ export interface ReadModelSchema {
   readonly tables: string
   /** The migrations, by the format version that they start from. */
   readonly migrations?: Readonly<Record<number, TableMigration>>
+  /** Selects the rows of an earlier format version that no migration can convert. A file with such a row is rebuilt. */
+  readonly unmigratableRowsSql?: string
 }
 
 export interface ReadModelFileOptions {
@@ -123,7 +125,7 @@ const openIfUsable = async (options: ReadModelFileOptions, schema: ReadModelSche
 
 /** Migrates the file if necessary. Returns the reason why it must be rebuilt, or undefined if it is usable. */
 const checkAndMigrate = async (db: DatabaseSync, { file, store, logger }: ReadModelFileOptions, schema: ReadModelSchema) => {
-  const { formatVersion, tables, migrations } = schema
+  const { formatVersion, tables, migrations, unmigratableRowsSql } = schema
   const pragma = (name: string): unknown => Object.values(db.prepare(`PRAGMA ${name}`).get() ?? {})[0]
   // The caller must hold the file lock. Otherwise, this could read the clean-shutdown marker of a file that another process has open.
   const version = pragma('user_version')
@@ -144,6 +146,9 @@ const checkAndMigrate = async (db: DatabaseSync, { file, store, logger }: ReadMo
   if (migration) {
     logger?.info({ file }, `Migrating ${file} from format version ${String(version)} to ${formatVersion}`)
     try {
+      if (unmigratableRowsSql !== undefined && db.prepare(unmigratableRowsSql).get()) {
+        return `lacks data that format version ${formatVersion} needs`
+      }
       // The new tables, the write-ahead log, and the copy that VACUUM makes can each be as large as the data. A rebuild frees the file first.
       assertFreeSpace(file, 3 * measureUsedBytes(db))
       migrateTables(db, migration, listSchemaObjects(expected), formatVersion)

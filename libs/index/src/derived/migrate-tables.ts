@@ -1,11 +1,12 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { inTransaction } from '#store/sqlite-file'
 import { packId, packTime } from './packed-columns.js'
-import { packJson } from './packed-json.js'
+import { packJson, unpackJson } from './packed-json.js'
 
 /**
  * Converts a file of an earlier format version to the current version. For each table that changed, it has the SELECT list that computes
- * a new row from an old row. The list can call `pack_time`, `pack_id`, and `pack_json`. Indexes and triggers need no entry.
+ * a new row from an old row. The list can call `pack_time`, `pack_id`, `pack_json`, and `unpack_json`. Indexes and triggers need no
+ * entry.
  */
 export type TableMigration = Readonly<Record<string, string>>
 
@@ -19,6 +20,7 @@ export const migrateTables = (db: DatabaseSync, migration: TableMigration, targe
   db.function('pack_time', (time) => packTime(time as string | null))
   db.function('pack_id', (id) => packId(String(id)))
   db.function('pack_json', (json) => packJson(JSON.parse(String(json))))
+  db.function('unpack_json', (bytes) => JSON.stringify(unpackJson(bytes as Uint8Array)))
   const targetSql = new Map(target.map(({ name, sql }) => [name, sql]))
   inTransaction(db, () => {
     // All triggers are dropped, because renaming a table would rewrite the triggers that mention it.

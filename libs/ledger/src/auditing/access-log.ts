@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { unescape } from 'node:querystring'
 import type { Page, PageRequest } from '#index'
-import type { Requester } from '#room'
+import { isRequester, type Requester } from '#room'
 import {
   bisectStream,
   createDeduplicatingAppender,
@@ -118,7 +118,7 @@ const matches = (event: RecordedEvent, { by, onBehalfOf, roomId, from, to, autom
   const at = recordedAt(event)
   return (
     (automatic || !access.automatic) &&
-    (by === undefined || access.requestedBy.id === by || access.requestedBy.name === by) &&
+    (by === undefined || isRequester(access.requestedBy, by)) &&
     (onBehalfOf === undefined || access.requestedBy.onBehalfOf === onBehalfOf) &&
     (roomId === undefined || hasRoomInQuery(access, roomId) || findRoomIdInPath(access) === roomId) &&
     (from === undefined || at >= from) &&

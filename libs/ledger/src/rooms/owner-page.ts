@@ -10,7 +10,7 @@ import {
 } from '#room'
 import { encodeRoomPosition } from '../common/envelope.js'
 import type { Refusal } from '../common/refusal.js'
-import { readOwnerships, type OwnerTrailOptions } from './ownerships.js'
+import { readOwnerships, readOwnershipsAroundTime, type OwnerTrailOptions } from './ownerships.js'
 import { readProjectedEntries, type ProjectionReader } from './projected-entries.js'
 import type { RequestAttribution } from './timeline/operation-index.js'
 import { getTimelineKnownAt, hasFactsAsOf, type RoomTimeline } from './timeline/room-timeline.js'
@@ -89,6 +89,12 @@ const buildPage = async (
   const notes = caveats.map(({ note }) => note.text)
   return { items, continuous: gaps.length === 0, gaps, ...(notes.length > 0 && { notes }), nextCursor }
 }
+
+/** Reads the items of the owner trail that an owner lookup for the time `at` names as its evidence. */
+export const readCitedOwners = async (timeline: RoomTimeline, at: string, evidence: readonly string[]): Promise<readonly OwnersItem[]> =>
+  (await readOwnershipsAroundTime(timeline, at))
+    .filter(({ eventId }) => evidence.includes(eventId))
+    .map((item) => toOwnersItem(timeline, item))
 
 const toOwnersItem = ({ roomId, operations }: RoomTimeline, { revision, ...item }: OwnerTrailItem): OwnersItem =>
   Object.assign(item, operations.getAttribution(item.operationId), { position: encodeRoomPosition(roomId, revision) })

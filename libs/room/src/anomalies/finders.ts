@@ -93,8 +93,8 @@ const findChangesAfterDestroy = ({ placed }: AnomalySearchInput) => {
  * reconciliation could not confirm.
  */
 const findConfirmedByReconciliation = ({ operations }: AnomalySearchInput) =>
-  operations.flatMap(({ operationId, kind: operation, requestedBy, requestEventId, confirmation }) => {
-    if (confirmation?.source !== 'reconciliation') {
+  operations.flatMap(({ operationId, kind: operation, requestedBy, requestEventId, confirmation, changedNothing }) => {
+    if (confirmation?.source !== 'reconciliation' || changedNothing) {
       return []
     }
     const { eventId, occurredAt, recordedAt, unverified } = confirmation

@@ -15,7 +15,7 @@ export class ListOwnerChangesDto extends IntersectionType(PageDto, CountDto, Per
 
   @OptionalString(
     Infinity,
-    'Only changes made by this vendor account, requested with this credential, or requested on behalf of this person.',
+    'Only changes made by this vendor account, requested with the credential that has this ID or name, or requested on behalf of this person.',
   )
   by?: string
 

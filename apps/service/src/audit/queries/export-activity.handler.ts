@@ -3,6 +3,7 @@ import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import { writeCsvTable, type CsvColumns } from '#formats'
 import type { ActivityItem, RoomIndex } from '#index'
 import { isRefusal } from '#ledger'
+import { formatReasonCell } from '#room'
 import { validateTimeRange } from '../../common/dto/time-range.js'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { readAllPages } from '../../common/streaming/read-all-pages.js'
@@ -17,7 +18,7 @@ const buildColumns = (person: string): CsvColumns<ActivityItem> => ({
   role: ({ role }) => role,
   operationId: ({ operationId }) => operationId,
   status: ({ status }) => status,
-  reason: ({ reason }) => reason,
+  reason: formatReasonCell,
   imported: ({ imported }) => imported ?? false,
   person: () => person,
   newOwner: ({ newOwner }) => newOwner,

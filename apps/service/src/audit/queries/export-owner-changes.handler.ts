@@ -3,6 +3,7 @@ import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import { writeCsvTable, type CsvColumns } from '#formats'
 import type { IndexedOwnerChange, RoomIndex } from '#index'
 import { isRefusal } from '#ledger'
+import { formatReasonCell } from '#room'
 import { validateTimeRange } from '../../common/dto/time-range.js'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { readAllPages } from '../../common/streaming/read-all-pages.js'
@@ -30,7 +31,7 @@ const columns: CsvColumns<IndexedOwnerChange> = {
   actorId: ({ actor }) => actor.id,
   requestedBy: ({ requestedBy }) => requestedBy?.id,
   onBehalfOf: ({ requestedBy }) => requestedBy?.onBehalfOf,
-  reason: ({ reason }) => reason,
+  reason: formatReasonCell,
   operationId: ({ operationId }) => operationId,
   attribution: ({ attribution }) => attribution,
   late: ({ late }) => late,

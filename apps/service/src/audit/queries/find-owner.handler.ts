@@ -1,6 +1,15 @@
 import { Inject } from '@nestjs/common'
 import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
-import { getTimelineKnownAt, readOwnerAt, readRoomAsOf, type RetentionService, type RoomLedger } from '#ledger'
+import {
+  getTimelineKnownAt,
+  readCitedOwners,
+  readOwnerAt,
+  readRoomAsOf,
+  type OwnersPage,
+  type RetentionService,
+  type RoomLedger,
+  type RoomTimeline,
+} from '#ledger'
 import { Coverage, readLookupSpan } from '#ledger/coverage'
 import { Inbox } from '#ledger/inbox'
 import { selectNotableGaps, type TimeInterval, type OwnerLookupResult } from '#room'
@@ -31,6 +40,8 @@ export interface OwnerAtTime extends OwnerSummary, TimeInterval {
   readonly roomName: string | null
   /** The IDs of the events that the result is based on. */
   readonly evidence: readonly string[]
+  /** The items of the owner trail that those events produced, with who made each change and why. */
+  readonly owners: OwnersPage['items']
   /** Present if any of the evidence came from an imported file. An import is only as trustworthy as its file. */
   readonly imported?: true
   /** The owner, based only on events recorded at or before `knownAt`. By default, `knownAt` is the queried time. */
@@ -64,10 +75,10 @@ export class FindOwnerHandler implements IQueryHandler<FindOwnerQuery> {
     const at = lookup.at ?? new Date().toISOString()
     const knownAt = lookup.knownAt ?? at
     const inboxBacklog = this.inbox.backlog.waiting || undefined
-    const { room, span, knownNow, knownThen } = await this.ledger.queryTimeline(roomId, async (timeline) => ({
+    const { room, span, knownNow, owners, knownThen } = await this.ledger.queryTimeline(roomId, async (timeline) => ({
       room: timeline.room.life && (await readRoomAsOf(timeline, { at })),
       span: await readLookupSpan(timeline, at),
-      knownNow: await readOwnerAt(timeline, at),
+      ...(await readOwnerWithTrail(timeline, at)),
       knownThen: await readOwnerAt(await getTimelineKnownAt(timeline, knownAt), at),
     }))
     const isNameUncertain = room?.uncertain.some(({ field }) => field === 'roomName')
@@ -82,6 +93,7 @@ export class FindOwnerHandler implements IQueryHandler<FindOwnerQuery> {
       ...presentInterval(knownNow),
       sentence: describeOwner(knownNow, { roomId, at: lookup.at, expiredBefore, gaps, inboxBacklog }, formatTimes, language),
       evidence: knownNow.evidence,
+      owners,
       imported: knownNow.imported,
       knownThen: {
         ...presentOwner(knownThen),
@@ -89,6 +101,11 @@ export class FindOwnerHandler implements IQueryHandler<FindOwnerQuery> {
       },
     }
   }
+}
+
+const readOwnerWithTrail = async (timeline: RoomTimeline, at: string) => {
+  const knownNow = await readOwnerAt(timeline, at)
+  return { knownNow, owners: await readCitedOwners(timeline, at, knownNow.evidence) }
 }
 
 const presentOwner = (ownership: OwnerLookupResult): Omit<OwnerSummary, 'sentence'> => ({

@@ -43,7 +43,7 @@ export interface ReportPage {
 
 /**
  * Computes the report's verification code. It depends only on the recorded events, so the same report always has the same code. Printed
- * codes must stay valid across releases, so the hash covers all of the room's broadcasts and omits `imported`.
+ * codes must stay valid across releases, so the hash covers all of the room's broadcasts and omits `imported` and `reasonErased`.
  */
 const computeVerificationCode = async ({ room: { roomId, status, info }, owners, ends, gaps }: OwnerReport): Promise<string> => {
   // This hashes the canonical JSON of all these fields, with sorted keys. The lists can be long, so they are hashed one item at a time.
@@ -55,12 +55,12 @@ const computeVerificationCode = async ({ room: { roomId, status, info }, owners,
   }
   await addList(
     '{"ends":',
-    ends.map((row) => ({ ...row, destroyed: row.destroyed && { ...row.destroyed, imported: undefined } })),
+    ends.map((row) => ({ ...row, destroyed: row.destroyed && { ...row.destroyed, imported: undefined, reasonErased: undefined } })),
   )
   await addList(',"gaps":', gaps)
   await addList(
     `${info.roomName === undefined ? '' : `,"name":${toCanonicalJson(info.roomName)}`},"owners":`,
-    owners.map((row) => ({ ...row, imported: undefined })),
+    owners.map((row) => ({ ...row, imported: undefined, reasonErased: undefined })),
   )
   digest.update(`,"roomId":${toCanonicalJson(roomId)},"status":${toCanonicalJson(status)}}`)
   return digest
@@ -110,11 +110,15 @@ export const renderOwnerReport = async (report: OwnerReport): Promise<ReportPage
   const formatTimes = createTimeFormatter(zone)
   const code = await computeVerificationCode(report)
   const style = buildStylesheet(code)
-  /** Formats a room field for display. A null value is shown as "unknown". */
+  /** Formats a room field for display. Unless the field is uncertain, null means unknown for the owner, and erased for the name. */
   const describeField = (field: string, value: unknown): string => {
+    const nullText = field === 'roomName' ? 'erased' : 'unknown'
     const candidates = uncertain.find((entry) => entry.field === field)?.candidates
     if (candidates) {
-      return `uncertain: ${candidates.join(' or ')}, or ${field === 'owner' ? 'somebody in between whom' : 'another value in between that'} nobody reported`
+      return `uncertain: ${candidates.map((candidate) => candidate ?? nullText).join(' or ')}, or ${field === 'owner' ? 'somebody in between whom' : 'another value in between that'} nobody reported`
+    }
+    if (value === null) {
+      return nullText
     }
     return value === '' ? 'none' : String(value ?? 'unknown')
   }

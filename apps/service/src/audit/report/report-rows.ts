@@ -6,7 +6,7 @@ import type { TimeFormatter } from '../time-formatter.js'
 type OwnersItem = OwnersPage['items'][number]
 
 /** The event that a report row is based on. The event shows either who owned the room or that the room was destroyed. */
-type Evidence = Pick<OwnersItem, 'eventId' | 'requestedBy' | 'reason' | 'imported'> &
+type Evidence = Pick<OwnersItem, 'eventId' | 'requestedBy' | 'reason' | 'reasonErased' | 'imported'> &
   Pick<RoomEventMetadata, 'actor' | 'source' | 'timeSource' | 'claimedAt' | 'recordedAt' | 'attribution'> & {
     readonly late?: boolean
     /** The zero-based index of the event in the log, or undefined if the event is not in the Merkle tree. */
@@ -55,11 +55,18 @@ const markUpTimes = (text: string): readonly Html[] =>
   text.split(/(\S+Z)/).map((part, index) => (index % 2 === 0 ? html`${part}` : html`<time>${part}</time>`))
 
 const renderAttribution = (evidence: Evidence): Html => {
-  const { requestedBy, reason, attribution } = evidence
+  const { requestedBy, attribution } = evidence
   return html`${renderActor(evidence)}
 ${requestedBy && html`<br>${attribution === 'ambiguous' && 'probably '}requested by <bdi>${formatCredential(requestedBy)}</bdi>`}
 ${requestedBy?.onBehalfOf !== undefined && html`for <bdi>${requestedBy.onBehalfOf}</bdi>`}
-<small>Reason: ${reason === undefined ? 'none given' : html`<q>${reason}</q>`}</small>`
+<small>Reason: ${renderReason(evidence)}</small>`
+}
+
+const renderReason = ({ reason, reasonErased }: Evidence): Html | string => {
+  if (reasonErased) {
+    return 'erased'
+  }
+  return reason === undefined ? 'none given' : html`<q>${reason}</q>`
 }
 
 const renderActor = ({ actor: { kind, id }, source }: Evidence): Html | string => {

@@ -11,7 +11,7 @@ class OperationFiltersDto {
   @OptionalRoomId('Only operations on this room.')
   roomId?: string
 
-  @OptionalString(255, 'Only operations requested by the credential with this ID.')
+  @OptionalString(255, 'Only operations requested by the credential with this ID, or by the signed-in person with this name.')
   requestedBy?: string
 
   @OptionalString(128, 'Only operations requested on behalf of this person.')

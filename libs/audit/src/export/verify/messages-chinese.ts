@@ -140,6 +140,7 @@ export const chineseMessages: VerifierMessageCatalog = {
   'probably-requested-by': '可能是凭据 {requester}',
   'on-behalf-of': '{id}（代表 {onBehalfOf}）',
   reason: '原因：“{reason}”',
+  'reason-erased': '原因已被抹除。',
   unreported: '没有回调上报此变更。',
   imported: '从文件导入。',
 

@@ -161,6 +161,7 @@ export const englishMessages = {
   'probably-requested-by': 'Probably credential {requester}',
   'on-behalf-of': '{id} for {onBehalfOf}',
   reason: 'Reason: "{reason}"',
+  'reason-erased': 'The reason was erased.',
   unreported: 'No callback reported this change.',
   imported: 'Imported from a file.',
 

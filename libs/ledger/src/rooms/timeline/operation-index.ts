@@ -1,8 +1,7 @@
-import { getOperationId, isRequest, type Requester, type RoomEvent } from '#room'
+import { getOperationId, isRequest, toStatedReason, type Requester, type RoomEvent, type StatedReason } from '#room'
 
-export interface RequestAttribution {
+export interface RequestAttribution extends StatedReason {
   readonly requestedBy?: Requester
-  readonly reason?: string
 }
 
 export interface IndexedOperation {
@@ -36,8 +35,8 @@ export class OperationIndex {
     const { occurredAt, recordedAt } = event.metadata
     this.#latestTime = [this.#latestTime, occurredAt, recordedAt].reduce((latest, time) => (time > latest ? time : latest))
     if (isRequest(event) && !this.#operations.has(event.data.operationId)) {
-      const { operationId, requestedBy, reason = null } = event.data
-      const attribution = { requestedBy, ...(reason !== null && { reason }) }
+      const { operationId, requestedBy, reason } = event.data
+      const attribution = { requestedBy, ...toStatedReason(reason) }
       this.#operations.set(operationId, { operationId, attribution, requestedAt: recordedAt, revisions: [], settledAtMs: 0 })
     }
     const operation = this.#operations.get(getOperationId(event) ?? '')

@@ -1,5 +1,5 @@
 import { formatCsvRow, type CsvColumns } from '#formats'
-import { formatCredential } from '#room'
+import { formatCredential, formatReasonCell, toStatedReason } from '#room'
 import type { ListedOwnerChange } from '../owner-changes.js'
 import type { Wording } from './wording.js'
 
@@ -22,6 +22,7 @@ const buildRow = (change: ListedOwnerChange, wording: Wording): readonly string[
     sinceWithin && say('unreported'),
     imported && say('imported'),
     request?.reason && say('reason', { reason: request.reason }),
+    request?.reason === null && say('reason-erased'),
   ]
   return [
     sinceWithin ? formatBounds(sinceWithin) : formatTime(at),
@@ -58,7 +59,7 @@ const csvColumns: CsvColumns<ListedOwnerChange> = {
   requestedBy: ({ request }) => request?.requestedBy.id,
   onBehalfOf: ({ request }) => request?.requestedBy.onBehalfOf,
   attribution: ({ attribution }) => attribution,
-  reason: ({ request }) => request?.reason,
+  reason: ({ request }) => formatReasonCell(toStatedReason(request?.reason)),
   imported: ({ imported }) => imported ?? false,
   eventId: ({ eventId }) => eventId,
   requestedByName: ({ request }) => request?.requestedBy.name,
