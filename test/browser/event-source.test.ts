@@ -93,20 +93,24 @@ withRequiredPrograms(['chromium'], "the feed in a browser's EventSource", () => 
       await page.close()
     })
 
-    it('delivers an owner change to the documented EventSource example', async () => {
+    it('delivers an owner change to the documented EventSource example, although a proxy returned 502 before its first event', async () => {
       const page = await browser.open()
       const loggedValues: unknown[] = []
       page.on(
         'console',
         (message) =>
+          message.type() === 'log' &&
           void message
             .args()[0]
             ?.jsonValue()
             .then((value) => loggedValues.push(value)),
       )
-      const streamResponse = page.waitForResponse((response) => response.url().includes('/v1/events/stream'))
+      const isStream = (url: URL | string) => String(url).includes('/v1/events/stream')
+      const headers = { 'Access-Control-Allow-Origin': browser.origin }
+      await page.route(isStream, (route) => route.fulfill({ status: 502, headers }))
+      const streamResponse = page.waitForResponse((response) => isStream(response.url()))
       await page.evaluate(`{ const [url, key] = ${JSON.stringify([proxy.url, world.secret])}; ${await readExample()} }`)
-      expect((await streamResponse).status()).toBe(200)
+      expect((await streamResponse).status()).toBe(502)
       const body = {
         CallbackCommand: 'Live.CallbackAfterChangeOwner',
         RoomId: 'in-a-browser-0',
@@ -115,6 +119,7 @@ withRequiredPrograms(['chromium'], "the feed in a browser's EventSource", () => 
         EventTime: 1_774_546_156_000 + writtenCount,
       }
       await world.callback(body).expect(200)
+      await page.unroute(isStream)
       await eventually(() => loggedValues.length)
       expect(loggedValues).toMatchObject([{ type: 'room-ledger.OwnerChanged', subject: 'in-a-browser-0', data: { to: 'ben' } }])
       await page.close()

@@ -16,8 +16,10 @@ const selectLastWeek = (sql: string): string =>
   sql
     .replace(/'2026-11-01'|\{\{first_day\}\}/, "'2026-03-04'")
     .replace(/'2026-11-30'|\{\{last_day\}\}/, "'2026-03-10'")
-    .replace('$__timeFrom()', "'2026-03-03T17:00:00Z'")
-    .replace('$__timeTo()', "'2026-03-10T16:59:59.999Z'")
+    // The viewer is in Shanghai, where a day begins an hour earlier than in Jakarta.
+    .replaceAll('$__timezone', 'Asia/Shanghai')
+    .replace('$__timeFrom()', "'2026-03-03T16:00:00Z'")
+    .replace('$__timeTo()', "'2026-03-10T15:59:59.999Z'")
 
 withRequiredPrograms(['psql', 'initdb', 'postgres'], "the manual's queries on the tables of sync", () => {
   let postgres: Postgres
@@ -72,10 +74,11 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], "the manual's queries on th
       (await runQuery('Hours per host', tool)).map((row) => [
         row.account,
         toMs(row.hours * 3600),
+        toMs(row.room_hours * 3600),
         toMs(row.hours_on_air * 3600),
         row.coins,
       ]),
-      summary.map((row) => [row.key, toMs(row.distinctSeconds), toMs(row.onAirSeconds), row.giftCoins]),
+      summary.map((row) => [row.key, toMs(row.distinctSeconds), toMs(row.seconds), toMs(row.onAirSeconds), row.giftCoins]),
     )
   })
 
