@@ -275,19 +275,47 @@ FROM periods WHERE since IS NULL OR until IS NULL OR since < until OR is_end_los
 CREATE OR REPLACE VIEW broadcasts AS
 WITH told AS (
   SELECT room_facts.room, life, room_facts.place, fact, after_end, cause, event->>'operationid' AS operation, event->'data'->'statistics' AS statistics,
-    coalesce(event->'data'->'info'->>'roomName', event->'data'->'lastInfo'->>'roomName') AS name
+    coalesce(event->'data'->'info'->>'roomName', event->'data'->'lastInfo'->>'roomName') AS name,
+    events.occurred, CAST(event->>'revision' AS bigint) AS revision, row_number() OVER (PARTITION BY room_facts.room, life ORDER BY place) AS nth
   FROM room_facts JOIN events ON events.id = room_facts.id WHERE life > 0
 ), answered AS (
-  SELECT accepted.room, accepted.event->'data'->>'operationId' AS operation, accepted.event->'data'->'statistics' AS statistics
+  SELECT accepted.room, accepted.event->'data'->>'operationId' AS operation, accepted.event->'data'->'statistics' AS statistics,
+    asked.occurred AS requested, accepted.occurred AS responded, CAST(asked.event->>'revision' AS bigint) AS revision
   FROM events accepted JOIN events asked ON asked.room = accepted.room AND (asked.event->'data'->>'operationId') = (accepted.event->'data'->>'operationId')
   WHERE accepted.type = 'room-ledger.RequestAccepted' AND asked.type = 'room-ledger.RoomDestructionRequested'
 ), ended AS (
   SELECT told.room, told.life,
     coalesce(
-      (array_agg(told.statistics ORDER BY place) FILTER (WHERE fact = 'RoomDestroyed' AND cause IS NOT NULL))[1],
+      (array_agg(told.statistics ORDER BY place) FILTER (WHERE fact = 'RoomDestroyed' AND told.cause IS NOT NULL))[1],
       (array_agg(told.statistics ORDER BY place) FILTER (WHERE fact = 'RoomDestroyed'))[1],
       (array_agg(answered.statistics ORDER BY place) FILTER (WHERE answered.operation IS NOT NULL))[1]) AS statistics
-  FROM told LEFT JOIN answered ON answered.room = told.room AND answered.operation = told.operation WHERE fact = 'RoomDestroyed' GROUP BY told.room, told.life
+  FROM told JOIN room_lives ON room_lives.room = told.room AND room_lives.life = told.life
+  LEFT JOIN answered ON answered.room = told.room AND answered.operation = told.operation
+    AND NOT (told.life > 1 AND origin = 'created' AND answered.responded < since_latest)
+  WHERE fact = 'RoomDestroyed' GROUP BY told.room, told.life
+), requests AS (
+  SELECT room, type, event->'data'->>'operationId' AS operation, CAST(event->>'revision' AS bigint) AS revision FROM events
+  WHERE type IN ('room-ledger.RoomCreationRequested', 'room-ledger.RequestRejected')
+),
+-- If a destroy's callback was lost and the room ID was reused, the command belongs to the last life that had begun when it was requested.
+targets AS (
+  SELECT answered.room, answered.operation, max(told.life) AS life
+  FROM answered JOIN told ON told.room = answered.room AND told.nth = 1
+  LEFT JOIN requests creation ON creation.room = told.room AND creation.operation = told.operation
+    AND creation.type = 'room-ledger.RoomCreationRequested'
+  WHERE (coalesce(creation.revision, told.revision) < answered.revision OR told.occurred <= answered.requested - INTERVAL '5 seconds')
+    AND NOT EXISTS (SELECT 1 FROM requests WHERE requests.room = answered.room AND requests.operation = answered.operation
+      AND requests.type = 'room-ledger.RequestRejected')
+  GROUP BY answered.room, answered.operation
+), reopened AS (
+  SELECT targets.room, targets.life, (array_agg(answered.statistics ORDER BY answered.revision))[1] AS statistics
+  FROM targets JOIN answered ON answered.room = targets.room AND answered.operation = targets.operation
+  WHERE EXISTS (SELECT 1 FROM told WHERE told.room = targets.room AND told.life > targets.life) AND answered.statistics IS NOT NULL
+  GROUP BY targets.room, targets.life
+), totals AS (
+  SELECT coalesce(ended.room, reopened.room) AS room, coalesce(ended.life, reopened.life) AS life,
+    coalesce(ended.statistics, reopened.statistics) AS statistics
+  FROM ended FULL JOIN reopened ON reopened.room = ended.room AND reopened.life = ended.life
 ), names AS (
   SELECT room, life, (array_agg(name ORDER BY place DESC))[1] AS name FROM told WHERE name IS NOT NULL AND NOT after_end GROUP BY room, life
 ), owned AS (
@@ -304,7 +332,7 @@ SELECT room_lives.room, room_lives.life, name, CASE WHEN until_latest IS NULL TH
   greatest(0, extract(epoch FROM coalesce(open_until, now()) - since_latest)) AS seconds_at_least,
   coalesce(cause = 'DestroyBySystem', false) AS includes_idle_time, until_latest AS totals_at
 FROM room_lives
-LEFT JOIN ended ON ended.room = room_lives.room AND ended.life = room_lives.life
+LEFT JOIN totals ON totals.room = room_lives.room AND totals.life = room_lives.life
 LEFT JOIN names ON names.room = room_lives.room AND names.life = room_lives.life
 LEFT JOIN owned ON owned.room = room_lives.room AND owned.life = room_lives.life AND place = 1;
 

@@ -169,6 +169,8 @@ const mayChangeBroadcasts = (
     life?.life !== previousLife?.life ||
     facts[previousFacts.length - 1] !== previousFacts.at(-1) ||
     added.some((fact, index) => affectsBroadcasts(fact) || fact.revision < (added[index - 1]?.revision ?? 0)) ||
-    (life?.status === 'destroyed' && previousOperations !== operations)
+    (life?.status === 'destroyed' && previousOperations !== operations) ||
+    // The response to a destroy command can arrive after the room was opened again.
+    operations.some((operation, index) => operation.vendor?.statistics && operation !== previousOperations[index])
   )
 }

@@ -6,8 +6,10 @@ import { selectFactTypes } from './fact-types.js'
 import type { BroadcastOnAirSummary } from './on-air/certain-time.js'
 import type { OnAirPeriod } from './on-air/periods.js'
 import type { OnAirWarning } from './on-air/warnings.js'
-import type { OwnerTime, RoomSnapshot, RoomState, TimeBounds } from './room-state.js'
-import { buildRoomLifeState, findDestroyWithStatistics, getLifeStatistics } from './room.js'
+import type { Operation } from './operations.js'
+import { precedesRequest } from './request-order.js'
+import type { Life, OwnerTime, RoomSnapshot, RoomState, TimeBounds } from './room-state.js'
+import { buildRoomLifeState, findDestroyWithStatistics, selectStatistics } from './room.js'
 import { maxTimestamp, buildRoomTimeline, isCreateEventWithoutMilliseconds, summarizeFact, type RoomTimelineEntry } from './timeline.js'
 
 interface BroadcastFields {
@@ -87,6 +89,10 @@ export const buildBroadcasts = (
   let recordedAt = snapshot ? getSnapshotRecordedAt(snapshot, facts) : ''
   // Skip broadcasts that are older than the last broadcast in the snapshot. Compaction has removed the events needed to rebuild them.
   const spans = groupByRoomLife(placed).filter(({ life }) => life >= (snapshot?.life?.life ?? 0))
+  const getLifeSnapshot = ({ life }: RoomLifeSpan<RecordedFact>): RoomSnapshot | undefined =>
+    snapshot?.life?.life === life ? snapshot : undefined
+  const lives = spans.map((span) => buildRoomLifeState(factsByLife.get(span.life)!, getLifeSnapshot(span))!)
+  const destroys = findDestroysWithStatistics(spans, lives, operations)
   return spans.map((span, index) => {
     const lifeFacts = factsByLife.get(span.life)!
     for (const { fact } of [...lifeFacts, ...findBoundaryFacts(spans, index + 1)]) {
@@ -94,14 +100,13 @@ export const buildBroadcasts = (
         recordedAt = fact.metadata.recordedAt
       }
     }
-    const lifeSnapshot = snapshot?.life?.life === span.life ? snapshot : undefined
-    const life = buildRoomLifeState(lifeFacts, lifeSnapshot)!
+    const life = lives[index]!
     const { info, destroyCause } = life
     const start = getStart(span)
     const end = getEnd(span)
-    const owners = buildOwnerTimes(span, lifeSnapshot)
+    const owners = buildOwnerTimes(span, getLifeSnapshot(span))
     // The response to a destroy command can bring the statistics after the callback.
-    const statisticsRecordedAt = life.statistics ? undefined : findDestroyWithStatistics(life, operations)?.answeredAt
+    const statisticsRecordedAt = destroys[index]?.answeredAt
     return {
       roomId,
       life: span.life,
@@ -112,11 +117,31 @@ export const buildBroadcasts = (
       seconds: secondsBetween(start.startedAt, end.endedAt),
       cause: span.end && life.status === 'active' ? 'Superseded' : destroyCause,
       owners,
-      ...getLifeStatistics(life, operations),
+      ...selectStatistics(life, destroys[index]),
       uncertain:
         'startedWithin' in start || 'endedWithin' in end || owners.some(({ account, since }) => account === null || since === null),
       recordedAt: maxTimestamp(recordedAt, statisticsRecordedAt ?? ''),
     }
+  })
+}
+
+/**
+ * Returns, for each life that lacks statistics of its own, the destroy command that supplies them. If the destroy's callback was lost and
+ * the room ID was reused, no fact links the command to its life. It then belongs to the life that was open when it was requested.
+ */
+const findDestroysWithStatistics = (
+  spans: readonly RoomLifeSpan<RecordedFact>[],
+  lives: readonly Life[],
+  operations: readonly Operation[],
+): readonly (Operation | undefined)[] => {
+  const destroys = operations.filter(({ status, vendor }) => vendor?.statistics && status !== 'rejected')
+  const linkedDestroys = lives.map((life) => findDestroyWithStatistics(life, destroys))
+  const beganBefore = (index: number, destroy: Operation): boolean => precedesRequest(spans[index]!.placed[0]!.fact, destroy, operations)
+  return linkedDestroys.map((linked, index) => {
+    if (linked || lives[index]!.statistics || index === lives.length - 1) {
+      return linked
+    }
+    return destroys.find((destroy) => beganBefore(index, destroy) && !beganBefore(index + 1, destroy) && !linkedDestroys.includes(destroy))
   })
 }
 

@@ -9,7 +9,7 @@ import type { RecordedFact } from './events.js'
 import { computeFlagsFromVendorEvents } from './flags.js'
 import { needsReconciliation } from './observation.js'
 import { isAnomalousOperation, isOperationOpen, type Operation } from './operations.js'
-import type { RoomState } from './room-state.js'
+import type { Life, RoomState } from './room-state.js'
 import { findLastRecordedFact, buildRoomLifeState, isBackfilled } from './room.js'
 import { maxVendorClockLeadMs, buildRoomTimeline, summarizeFact, type LifecycleState, type RoomTimelineEntry } from './timeline.js'
 import { wasOwnerChangeRequested } from './unreported-changes.js'
@@ -62,11 +62,11 @@ export const compactRoom = (state: RoomState, { min, max } = defaultLimits): Roo
     return state
   }
 
-  const retainedOperations = findOperationsToRetain(state, facts.slice(end))
+  const life = buildRoomLifeState(oldFacts, snapshot)
+  const retainedOperations = findOperationsToRetain(state, facts.slice(end), life)
   const removedOperations = operations.slice(0, operations.length - retainedOperations.length)
   const hasAnomaly =
     removedOperations.some(isAnomalousOperation) || foundOwners.some((change) => !wasOwnerChangeRequested(operations, change))
-  const life = buildRoomLifeState(oldFacts, snapshot)
   const lifeSpan = groupByRoomLife(oldFacts).at(-1)
   const sameLifeSnapshot = life?.life === snapshot?.life?.life ? snapshot : undefined
   const retainedFacts = new Set(retained.map(({ fact }) => fact))
@@ -208,13 +208,19 @@ const getLifecycleBefore = ({ life, beginsLife, afterDestroy }: RoomTimelineEntr
  * Returns the operations that compaction must retain. The first is the oldest operation that may still change or is needed for the room's
  * API response. All later operations are retained too, because they can affect whether that operation is confirmed.
  */
-const findOperationsToRetain = ({ operations, life }: RoomState, recentFacts: readonly RecordedFact[]): readonly Operation[] => {
+const findOperationsToRetain = (
+  { operations, life }: RoomState,
+  recentFacts: readonly RecordedFact[],
+  snapshotLife: Life | undefined,
+): readonly Operation[] => {
+  // The snapshot's broadcast is still rebuilt from this state, and may have its statistics from a destroy command.
+  const endEventIds = [...(life?.destroyedBy ?? []), ...(snapshotLife?.destroyedBy ?? [])]
   const firstRecentRevision = recentFacts.reduce((lowest, { revision }) => Math.min(lowest, revision), Infinity)
   const firstIndex = operations.findIndex(
     (operation) =>
       isOperationOpen(operation) ||
       operation.revision >= firstRecentRevision ||
-      life?.destroyedBy.includes(operation.confirmation?.eventId ?? ''),
+      endEventIds.includes(operation.confirmation?.eventId ?? ''),
   )
   return firstIndex < 0 ? [] : operations.slice(firstIndex)
 }

@@ -86,13 +86,15 @@ const decideLostLifeChange = (state: RoomState, observation: Observation): reado
     throw new FullHistoryRequiredError()
   }
   const previousCheck = moveBeforeCreateTime(observation.previousCheck, createdAt)
-  const decideAt = (occurredAt: string, fact: Fact): readonly UncommittedRoomEvent[] =>
+  const decideAt = (occurredAt: string, fact: Fact, cause?: Operation): readonly UncommittedRoomEvent[] =>
     decideVendorEvent(state, {
       ...describeFinding(state, { ...observation, previousCheck }, fact, occurredAt),
       id: observation.eventId(`lost ${fact.type}`),
       ours: false,
+      ...(cause && { operationId: cause.operationId }),
     })
-  const end = decideAt(addMilliseconds(createdAt, -1), { type: 'RoomDestroyed', data: { roomId, cause: null } })
+  const destroy = state.operations.find((operation) => isDestroyProvenBy(state, operation, observation))
+  const end = decideAt(addMilliseconds(createdAt, -1), { type: 'RoomDestroyed', data: { roomId, cause: null } }, destroy)
 
   // The check normally begins the new life. If callbacks about that life have already arrived, it must begin before them.
   const firstNewFact = state.facts.find(({ metadata }) => metadata.occurredAt > createdAt)
@@ -103,6 +105,16 @@ const decideLostLifeChange = (state: RoomState, observation: Observation): reado
     ...end,
     ...decideAt(addMilliseconds(firstNewFact.metadata.occurredAt, -1), { type: 'RoomObserved', data: { roomId, exists: true } }),
   ]
+}
+
+/** True for an accepted destroy if the vendor's room was created after it. That room's existence does not contradict the destroy. */
+export const isDestroyProvenBy = (state: RoomState, { kind, status, requestedAt }: Operation, observation: Observation): boolean => {
+  const { createdAt, observedAt } = observation
+  if (kind !== 'destroy-room' || status !== 'accepted' || createdAt === undefined || !isPlausibleTime(createdAt, observedAt)) {
+    return false
+  }
+  // `CreateTime` is rounded down to a whole second.
+  return requestedAt < addMilliseconds(createdAt, 1000) && wasRecreated(state, observation)
 }
 
 /** `CreateTime` is rounded down, so a check in that second can still have seen the previous life. It counts from just before that life's end. */

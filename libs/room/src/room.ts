@@ -344,23 +344,35 @@ const applyRepeatedEnd = (life: Life, fact: RecordedFact): Life => {
 
 export const getOpenOperations = ({ operations }: Pick<RoomState, 'operations'>): readonly Operation[] => operations.filter(isOperationOpen)
 
+/** A destroy whose callback was lost stays open, so the end of a later life can confirm it. Its statistics do not belong to that life. */
+const wasAnsweredBefore = ({ answeredAt }: Operation, { life, createdAt }: Life): boolean =>
+  life > 1 && answeredAt !== null && createdAt !== null && answeredAt < createdAt
+
+/** Returns the confirmed destroy that supplies a life's statistics, if its callback did not. */
 export const findDestroyWithStatistics = (life: Life, operations: readonly Operation[]): Operation | undefined =>
-  operations.find(({ vendor, confirmation }) => vendor?.statistics && confirmation && life.destroyedBy.includes(confirmation.eventId))
+  life.statistics
+    ? undefined
+    : operations.find((operation) => {
+        const { vendor, confirmation } = operation
+        return vendor?.statistics && confirmation && life.destroyedBy.includes(confirmation.eventId) && !wasAnsweredBefore(operation, life)
+      })
 
 /** Returns the statistics from the destroy callback, falling back to those in the vendor's response to the destroy command. */
-export const getLifeStatistics = (
+export const selectStatistics = (
   life: Life,
-  operations: readonly Operation[],
+  destroyOperation: Operation | undefined,
 ): { statistics: Statistics | null; statisticsSource: 'callback' | 'command' | null } => {
   if (life.statistics) {
     return { statistics: life.statistics, statisticsSource: 'callback' }
   }
-  const destroyOperation = findDestroyWithStatistics(life, operations)
   if (!destroyOperation) {
     return { statistics: null, statisticsSource: null }
   }
   return { statistics: destroyOperation.vendor!.statistics!, statisticsSource: 'command' }
 }
+
+export const getLifeStatistics = (life: Life, operations: readonly Operation[]): ReturnType<typeof selectStatistics> =>
+  selectStatistics(life, findDestroyWithStatistics(life, operations))
 
 /**
  * Builds the API representation of a room, for both single-room responses and lists. `revision` is the revision of the last vendor-reported

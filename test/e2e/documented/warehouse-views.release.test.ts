@@ -32,6 +32,7 @@ import { splitIntoDays } from '../../../apps/service/src/broadcasts/days.js'
 import { toCloudEvent } from '../../../libs/feed/src/cloud-event.js'
 import { withStatistics } from '../../../libs/room/test/ledgers.js'
 import { arbitraryOnAirEvents } from '../../../libs/room/test/on-air-events.js'
+import { reopenedRooms } from '../../../libs/room/test/reopened-rooms.js'
 import {
   hasEvidenceOfOwner,
   getTimesAroundOwnerChanges,
@@ -83,6 +84,7 @@ const ledgers = [
       .map((event, index) => (n % 3 === 0 ? event : n % 3 === 1 ? tieOwnerChanges(event, index * 7 + n) : spreadOverDays(event))),
   })),
   ...simulatedRooms,
+  ...reopenedRooms.map(({ title, events }) => ({ roomId: title, events })),
 ].map((ledger, n) => {
   // Seats change at and around the times of the room's own events, so that they fall on the edges of its lives.
   const eventTimes = [start, ...ledger.events.map(({ metadata }) => Date.parse(metadata.occurredAt))].filter(

@@ -3,6 +3,7 @@ import {
   decideObservation,
   decideOutcome,
   matchesRequestedState,
+  isDestroyProvenBy,
   isOperationContradicted,
   isOperationOpen,
   type UncommittedRoomEvent,
@@ -86,6 +87,10 @@ const decideResolution = (
       return decideObservation(state, observation)
     }
     return Date.parse(observation.observedAt) < Date.parse(answeredAt ?? requestedAt) + graceMs ? [] : reject({}, 'not-as-requested')
+  }
+  if (isDestroyProvenBy(state, operation, observation)) {
+    const { operationId: _, ...unattributed } = observation
+    return decideObservation(state, unattributed)
   }
   if (!isOperationContradicted(operation, observation, state.operations)) {
     return decideObservation(state, observation)

@@ -1,0 +1,22 @@
+import { clockToleranceMs } from './decide.js'
+import type { RecordedFact } from './events.js'
+import type { Operation } from './operations.js'
+import { addMilliseconds } from './timeline.js'
+
+/**
+ * True if a fact certainly happened before an operation was requested. The vendor's clock may differ from ours, so a fact from the last few
+ * seconds counts only if it was already recorded, or if one of our earlier operations caused it.
+ * @param operations All operations of the room, in request order.
+ */
+export const precedesRequest = ({ metadata, revision }: RecordedFact, operation: Operation, operations: readonly Operation[]): boolean => {
+  const { requestedAt } = operation
+  if (metadata.recordedAt <= requestedAt && revision < operation.revision) {
+    return true
+  }
+  if (metadata.occurredAt <= addMilliseconds(requestedAt, -clockToleranceMs)) {
+    return true
+  }
+  const causeIndex =
+    metadata.operationId === undefined ? -1 : operations.findIndex(({ operationId }) => operationId === metadata.operationId)
+  return causeIndex >= 0 && causeIndex < operations.indexOf(operation)
+}
