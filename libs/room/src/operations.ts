@@ -62,7 +62,7 @@ export interface Operation {
    * evidence, or once the operation is confirmed or rejected.
    */
   readonly evidence?: OperationEvidence
-  /** Present if the check that confirmed the operation found the room as the ledger already knew it, so no callback was due. */
+  /** Set if the confirming check found the requested values already in the ledger, so that no callback was due. */
   readonly changedNothing?: true
   readonly requestEventId: string
   /** The revision of the last event that belongs to this operation. */
@@ -97,9 +97,13 @@ export const notAppliedRejectionCause = 'accepted-but-not-done'
 /** True if the operation is still pending, meaning that it has not been confirmed or rejected yet. */
 export const isOperationOpen = ({ status }: Pick<Operation, 'status'>): boolean => status !== 'confirmed' && status !== 'rejected'
 
-/** True if the vendor accepted the operation but did not carry it out, or if only a reconciliation check saw its change. */
-export const isAnomalousOperation = ({ cause, confirmation, changedNothing }: Operation): boolean =>
-  cause === notAppliedRejectionCause || (confirmation?.source === 'reconciliation' && !changedNothing)
+/** True if only a reconciliation check confirmed the operation, although it should have caused a callback. */
+export const lacksCallback = ({ confirmation, changedNothing }: Operation): boolean =>
+  confirmation?.source === 'reconciliation' && !changedNothing
+
+/** True if the vendor accepted the operation but did not carry it out, or did not report it. */
+export const isAnomalousOperation = (operation: Operation): boolean =>
+  operation.cause === notAppliedRejectionCause || lacksCallback(operation)
 
 /** Applies one event to a room's operations. Events must be applied in recording order. */
 export const evolveOperations = (operations: readonly Operation[], event: RoomEvent): readonly Operation[] => {
@@ -252,12 +256,12 @@ const applyAttributedFact = (operation: Operation, event: RecordedFact, operatio
     return { ...operation, seen }
   }
   const unverified = isCheck ? missing : missing.filter((field) => createOptions.has(field))
-  // A check stores each change that it finds before its `RoomObserved`, so a real change would be in `seen` by now.
-  const isEdit = operation.kind === 'change-owner' || operation.kind === 'update-room'
-  const changedNothing = isCheck && isEdit && operation.seen.length === 0 && missing.length === 0
+  // A check stores each change that it finds before its `RoomObserved`, which has `occurredAfter` only if the ledger knew the room.
+  const foundNoChange = isCheck && operation.seen.length === 0 && missing.length === 0 && event.metadata.occurredAfter !== undefined
+  const setsValues = operation.kind === 'change-owner' || operation.kind === 'update-room'
   return {
     ...operation,
-    ...(changedNothing && { changedNothing }),
+    ...(foundNoChange && setsValues && { changedNothing: true }),
     status: 'confirmed',
     seen,
     cause: null,

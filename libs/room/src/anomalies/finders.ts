@@ -1,6 +1,6 @@
 import { getInitialLifecycle } from '../emptied-lives.js'
 import type { RecordedFact } from '../events.js'
-import { notAppliedRejectionCause } from '../operations.js'
+import { lacksCallback, notAppliedRejectionCause } from '../operations.js'
 import { readOwnerTrail, toOwnerTrailEntry } from '../owner-trail.js'
 import { maxTimestamp, type RoomTimelineEntry } from '../timeline.js'
 import { findReconciledOwnerChanges, wasOwnerChangeRequested } from '../unreported-changes.js'
@@ -93,13 +93,10 @@ const findChangesAfterDestroy = ({ placed }: AnomalySearchInput) => {
  * reconciliation could not confirm.
  */
 const findConfirmedByReconciliation = ({ operations }: AnomalySearchInput) =>
-  operations.flatMap(({ operationId, kind: operation, requestedBy, requestEventId, confirmation, changedNothing }) => {
-    if (confirmation?.source !== 'reconciliation' || changedNothing) {
-      return []
-    }
-    const { eventId, occurredAt, recordedAt, unverified } = confirmation
+  operations.filter(lacksCallback).map(({ operationId, kind: operation, requestedBy, requestEventId, confirmation }) => {
+    const { eventId, occurredAt, recordedAt, unverified } = confirmation!
     const details = { occurredAt, recordedAt, knownAt: recordedAt, operationId, operation, requestedBy, ...(unverified && { unverified }) }
-    return [{ ...details, eventIds: [requestEventId, eventId] }]
+    return { ...details, eventIds: [requestEventId, eventId] }
   })
 
 /**
