@@ -30,10 +30,10 @@ export const buildTestSettings = (directory: string, vendorUrl = `http://${close
 })
 
 /** Writes an API keys file with one key that has every scope. Returns the file's path and the key's secret. */
-export const writeKey = async (directory: string): Promise<{ file: string; secret: string }> => {
+export const writeKey = async (directory: string, fields: object = {}): Promise<{ file: string; secret: string }> => {
   const secret = 'a-key-for-trying'
   const file = join(directory, 'keys.json')
-  await writeFile(file, JSON.stringify([buildKeyEntry(secret, allScopes, 'all')]))
+  await writeFile(file, JSON.stringify([{ ...buildKeyEntry(secret, allScopes, 'all'), ...fields }]))
   return { file, secret }
 }
 

@@ -108,6 +108,7 @@ const command: OperationDetails = {
     'vendor-refused',
     'not-as-requested',
     'operation-removed',
+    'retry-outdated',
     'precondition-failed',
     'idempotency-key-reused',
     'vendor-refused-parameters',

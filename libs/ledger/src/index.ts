@@ -51,6 +51,8 @@ export {
 export { CheckFile } from './reconciliation/check-file.js'
 export type { DriftCheckResult } from './reconciliation/drift-scan.js'
 export type { SeatCheck, SeatCheckOutcome } from './reconciliation/seat-check.js'
+export { hashRoomExtras, type RoomTag } from './operations/if-match.js'
+export { wasThrottled } from './operations/plan-attempt.js'
 export { createOperationRunner, type OperationRunner } from './operations/run-operation.js'
 export { createReadConsistencyBarrier, maxCatchUpWaitMs, type ReadConsistencyBarrier } from './rooms/position-waiter.js'
 export { readCitedOwners, readOwnerPage, type OwnersPage } from './rooms/owner-page.js'

@@ -1,9 +1,8 @@
-/** Decides which events to append when the vendor reports a change, a client sends a command, or the vendor responds to a command. */
+/** Decides which events to append when the vendor reports a change or responds to a command. */
 import { getInitialLifecycle, isRemovedByRetention } from './emptied-lives.js'
 import {
   type Actor,
   type Fact,
-  type OperationKind,
   type OperationParameters,
   type Outcome,
   type RecordedFact,
@@ -12,7 +11,7 @@ import {
 } from './events.js'
 import { isFact } from './fact-types.js'
 import { getParametersToVerify, getMatchingFields, getSharedFields } from './evidence.js'
-import { evolveOperations, isOperationOpen, requestTypes, type Operation } from './operations.js'
+import { evolveOperations, isOperationOpen, type Operation } from './operations.js'
 import { FullHistoryRequiredError, type RoomState } from './room-state.js'
 import { evolveRoomLife, getFactContentKey, tryAppendToTimeline } from './room.js'
 import { compareFacts, getFactSortKey, buildRoomTimeline, summarizeFact, type FactSortKey, type RoomTimelineEntry } from './timeline.js'
@@ -231,44 +230,6 @@ const fulfills = (fact: Fact, { kind, parameters, seen }: Operation): boolean =>
 /** True if every field that was both requested and reported has the requested value. */
 const isConsistent = (requested: OperationParameters, reported: OperationParameters): boolean =>
   getMatchingFields(requested, reported).length === getSharedFields(requested, reported).length
-
-type RequestData = Request['data']
-
-export interface OperationCommand extends RequestData {
-  readonly kind: OperationKind
-  readonly requestId: string
-  /** The room's revision must be one of these values. `*` matches any revision of a known room. */
-  readonly ifMatch?: readonly (number | '*')[]
-}
-
-export type RequestDecision =
-  | { readonly ok: true; readonly events: readonly UncommittedRoomEvent[] }
-  | {
-      readonly ok: false
-      readonly refusal: 'precondition-failed'
-      /** The room's current revision, or -1 if the room is unknown. */
-      readonly revision: number
-    }
-
-/** Decides whether to record a request. A request is recorded once per operation ID, and only if its `ifMatch` precondition holds. */
-export const decideRequest = (state: RoomState, command: OperationCommand): RequestDecision => {
-  const { operationId, roomId, parameters, reason, requestedBy, ifMatch } = command
-  if (state.operations.some((operation) => operation.operationId === operationId)) {
-    return { ok: true, events: [] }
-  }
-  // A room that has never existed has no revision, even if its stream contains a reconciliation check that found no room.
-  const revision = state.life ? state.factRevision : -1
-  if (ifMatch && !(revision >= 0 && ifMatch.some((match) => match === '*' || match === revision))) {
-    return { ok: false, refusal: 'precondition-failed', revision }
-  }
-  const data = { operationId, roomId, parameters, ...(reason !== undefined && { reason }), requestedBy }
-  const actor = { kind: 'apiClient', id: requestedBy.id } as const
-  const event = { type: requestTypes[command.kind], data }
-  return {
-    ok: true,
-    events: [{ id: command.requestId, event, metadata: { timeSource: 'received', source: 'command', actor, $correlationId: operationId } }],
-  }
-}
 
 /**
  * Decides whether to record the outcome of a vendor call. The outcome is ignored if it is a repeat, or if the operation was already

@@ -30,6 +30,7 @@ export * from './operations.js'
 export * from './evidence.js'
 // Deciding which events to append for a callback, a command, a vendor response, or a reconciliation check.
 export * from './decide.js'
+export * from './decide-request.js'
 export * from './observation.js'
 // Historical queries: the room at a point in time, its change history, and its owners.
 export * from './as-of.js'

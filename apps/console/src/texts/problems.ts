@@ -29,6 +29,7 @@ const chineseTitles: Readonly<Record<ProblemType, string>> = {
   '/problems/ledger-inconsistent': '账本与之前签名的检查点不一致，请联系管理员',
   '/problems/nothing-to-acknowledge': '没有需要确认的恢复',
   '/problems/operation-removed': '此命令之前已提交，其记录已被移除，因此没有再次发送',
+  '/problems/retry-outdated': '此命令曾被服务商限流，现已过时，因此没有再次发送。请检查房间后重新提交',
   '/problems/precondition-failed': '房间已发生变化，请刷新后重试',
   '/problems/payload-too-large': '提交的内容超过了 256 KiB 的上限',
   '/problems/unsupported-media-type': '请求内容必须是 JSON',

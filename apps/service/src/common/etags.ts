@@ -1,31 +1,29 @@
 import { hash } from 'node:crypto'
 import type { SerializedJson } from '#formats'
-import type { RoomVersion } from '#ledger'
+import { hashRoomExtras, type RoomTag } from '#ledger'
 import type { CompletenessMarks } from './completeness.js'
 import { memoizeByObject } from './memoize.js'
 import type { PresentedRoom } from './room.presenter.js'
 
 /**
- * Returns the `ETag` of a room. It is based on the revision of the latest event reported by the vendor, so storing a command does not cause
- * `If-Match` to fail. Pending operations, statistics returned by a command, and erasures also change the response body. The tag therefore
+ * Returns the `ETag` of a room. It is based on the revision of the latest event reported by the vendor, so a requester's own commands do
+ * not make `If-Match` fail. Pending operations, statistics returned by a command, and erasures also change the response body. The tag therefore
  * includes a hash of them, so that a client with stale data never gets a 304 response.
  */
-export const roomEtag = (
-  { revision, pendingOperations, statistics, statisticsSource, erasures }: PresentedRoom,
-  generation?: string,
-): string => {
-  const version = generation === undefined ? revision : `${revision}.g${generation}`
-  const commandStatistics = statisticsSource === 'command' ? statistics : null
-  if (pendingOperations.length === 0 && !commandStatistics && erasures === undefined) {
-    return `"${version}"`
-  }
-  const suffix = hash('sha256', JSON.stringify([pendingOperations, commandStatistics, erasures])).slice(0, 8)
-  return `"${version}.p${suffix}"`
+export const roomEtag = (room: PresentedRoom, generation?: string): string => {
+  const version = generation === undefined ? room.revision : `${room.revision}.g${generation}`
+  const suffix = hashRoomExtras(room)
+  return suffix === undefined ? `"${version}"` : `"${version}.p${suffix}"`
 }
 
-/** Gives a room's `ETag` another suffix while the response reports an inbox backlog. `If-Match` ignores the suffix. */
-export const markRoomEtag = (etag: string, { inboxBacklog }: CompletenessMarks = {}): string =>
-  inboxBacklog === undefined ? etag : etag.replace(/(\.p[\da-f]+)?"$/, `.p${hash('sha256', etag + inboxBacklog).slice(0, 8)}"`)
+/** Extends the suffix of a room's `ETag` while the response reports an inbox backlog. `If-Match` ignores the extension. */
+export const markRoomEtag = (etag: string, { inboxBacklog }: CompletenessMarks = {}): string => {
+  if (inboxBacklog === undefined) {
+    return etag
+  }
+  const extension = hash('sha256', etag + inboxBacklog).slice(0, 8)
+  return `${etag.slice(0, -1)}${etag.includes('.p') ? '' : '.p'}${extension}"`
+}
 
 const hashPage = memoizeByObject((page: SerializedJson<unknown>) => hash('sha256', page.text))
 
@@ -39,8 +37,8 @@ export const listEtag = (page: SerializedJson<unknown>, marks: CompletenessMarks
   return `"list.${digest.slice(0, 24)}"`
 }
 
-/** Returns the version in an unquoted entity tag, or undefined if the tag is not a room ETag. */
-export const parseRoomEtag = (tag: string): RoomVersion | undefined => {
-  const [, digits, generation] = /^(\d{1,15})(?:\.g([\da-f]+))?(?:\.p[\da-f]+)?$/.exec(tag) ?? []
-  return digits === undefined ? undefined : { revision: Number(digits), generation }
+/** Returns the parts of an unquoted entity tag, or undefined if the tag is not a room ETag. */
+export const parseRoomEtag = (tag: string): RoomTag | undefined => {
+  const [, digits, generation, suffix] = /^(\d{1,15})(?:\.g([\da-f]+))?(?:\.p([\da-f]+))?$/.exec(tag) ?? []
+  return digits === undefined ? undefined : { revision: Number(digits), generation, suffix }
 }

@@ -1,5 +1,5 @@
 import { createParamDecorator, type ExecutionContext } from '@nestjs/common'
-import type { RoomVersion } from '#ledger'
+import type { RoomTag } from '#ledger'
 import { invalidFieldProblem, parseEntityTags, parsePreferHeader, type AuthenticatedRequest, type Problem } from '#platform'
 import type { Requester } from '#room'
 import { parseRoomEtag } from '../common/etags.js'
@@ -9,7 +9,7 @@ export interface CommandContext {
   readonly requestedBy: Requester
   readonly idempotencyKey: string | undefined
   /** The room versions listed in the `If-Match` header. */
-  readonly ifMatch: readonly (RoomVersion | '*')[] | undefined
+  readonly ifMatch: readonly (RoomTag | '*')[] | undefined
   /** How long the response may wait for the callback that confirms the operation. */
   readonly waitMs: number
 }
@@ -45,7 +45,7 @@ export const getPreferenceAppliedHeader = (headers: RequestHeaders, status: numb
   return applied.length > 0 ? applied.join(', ') : undefined
 }
 
-const parseIfMatch = (header: string): readonly (RoomVersion | '*')[] => {
+const parseIfMatch = (header: string): readonly (RoomTag | '*')[] => {
   const tags = parseEntityTags(header)
   if (tags === undefined) {
     throw invalidHeader('If-Match', 'must be * or entity tags in double quotes')

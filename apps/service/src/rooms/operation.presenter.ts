@@ -1,7 +1,7 @@
-import { encodeRoomPosition } from '#ledger'
-import { Problem } from '#platform'
+import { encodeRoomPosition, wasThrottled } from '#ledger'
+import { Problem, type ProblemOptions } from '#platform'
 import { notAppliedRejectionCause, type Operation } from '#room'
-import { toVendorProblem } from '../common/errors/vendor-problem.js'
+import { describeVendorError } from '../common/errors/vendor-problem.js'
 
 export interface PresentedOperation extends ReturnType<typeof presentOperation> {}
 
@@ -26,29 +26,43 @@ export const presentOperation = (operation: Operation) => {
   }
 }
 
-/** Converts a rejected operation to the error response for the client that sent the command. */
-export const rejectedOperationProblem = ({ operationId, vendor, cause }: Operation): Problem => {
-  const headers = { Location: `/v1/operations/${operationId}` }
+/**
+ * Converts a rejected operation to the error response for the client that sent the command.
+ * @param hasIdempotencyKey If true, the problem says whether the same key sends the command again.
+ */
+export const rejectedOperationProblem = (operation: Operation, hasIdempotencyKey: boolean): Problem => {
+  const { operationId } = operation
+  const { detail, retryAfter, ...problem } = describeRejection(operation)
+  const isThrottled = wasThrottled(operation)
+  const advice = isThrottled
+    ? 'Nothing was changed. Retry with the same Idempotency-Key.'
+    : 'The same key would repeat this rejection. To send the command again, use a new Idempotency-Key.'
+  return new Problem({
+    ...problem,
+    detail: hasIdempotencyKey ? `${detail.replace(/[.。]?\s*$/, '.')} ${advice}` : detail,
+    retryAfter: isThrottled ? retryAfter : undefined,
+    operationId,
+    headers: { Location: `/v1/operations/${operationId}` },
+  })
+}
+
+const describeRejection = ({ vendor, cause }: Operation): ProblemOptions => {
   if (cause === notAppliedRejectionCause) {
     const { statistics: _, ...vendorResponse } = vendor ?? {}
-    return new Problem({
+    return {
       type: 'accepted-but-not-done',
       detail: 'The vendor accepted the command, but the room does not show the change. Check the room before you retry.',
       vendor: vendorResponse,
-      operationId,
-      headers,
-    })
+    }
   }
   // `cause` is set only if this service rejected the operation. If it is null, use the vendor's error code to explain the rejection.
   if (cause === null && vendor?.errorCode !== undefined) {
-    return toVendorProblem(vendor, { operationId, headers })
+    return describeVendorError(vendor)
   }
-  return new Problem({
+  return {
     type: 'not-as-requested',
     detail:
-      "The vendor's response was inconclusive, and the room does not show the change. Nothing was applied. A new request may succeed: send the command again, with a new Idempotency-Key if you use one.",
-    operationId,
+      "The vendor's response was inconclusive, and the room does not show the change. Nothing was applied. A new request may succeed.",
     ...(vendor?.errorCode !== undefined && { vendor }),
-    headers,
-  })
+  }
 }

@@ -23,13 +23,13 @@ import { presentOperation, rejectedOperationProblem, type PresentedOperation } f
   name: 'Idempotency-Key',
   required: false,
   description:
-    'Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit. If retention or a restore has removed the operation, the response is 409 and the command is not sent again.',
+    'Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit. After a 429, the same key sends the command again for up to an hour, unless the room or a later request has overtaken it (409). If retention or a restore has removed the operation, the response is 409 and the command is not sent again.',
 })
 @ApiHeader({
   name: 'If-Match',
   required: false,
   description:
-    'One or more room ETags. The command runs only if one of them matches the current revision of the room. `*` matches any known room.',
+    'One or more room ETags. The command runs only if one of them matches the current revision of the room, and no other requester has an open operation on the same value that the tag does not reflect. `*` matches any known room.',
 })
 @ApiHeader({
   name: 'Prefer',
@@ -97,7 +97,7 @@ export class RoomCommandsController {
 const respondWithOperation = (reply: FastifyReply, result: Operation | ApiErrorResult): PresentedOperation => {
   const operation: Operation = unwrapOrThrow(result)
   if (operation.status === 'rejected') {
-    throw rejectedOperationProblem(operation)
+    throw rejectedOperationProblem(operation, 'idempotency-key' in reply.request.headers)
   }
   const body = presentOperation(operation)
   const status = operation.status === 'confirmed' ? 200 : 202

@@ -37,5 +37,6 @@ const queryHandlers = [
   imports: [ReconciliationModule],
   controllers: [RoomCommandsController, RoomQueriesController, OperationsController, AccountsController, SearchController],
   providers: [operationRunnerProvider, pageCacheProvider, ...commandHandlers, ...queryHandlers],
+  exports: [operationRunnerProvider],
 })
 export class RoomsModule {}

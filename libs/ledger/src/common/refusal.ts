@@ -16,6 +16,8 @@ interface Refusals {
   'idempotency-key-reused': object
   /** The idempotency key was used, but retention or a restore has removed its operation. */
   'operation-removed': object
+  /** The vendor throttled the key's command, but sending it again could undo a later decision or repeat a lost attempt. */
+  'retry-outdated': object
   'not-in-quarantine': { readonly eventId: string }
   'still-not-recognised': { readonly why: string }
   /**
@@ -36,6 +38,8 @@ interface Refusals {
   'unknown-erasure': { readonly erasureId: string }
   /** `revision` is -1 if the room is unknown. */
   'precondition-failed': { readonly revision: number }
+  /** `If-Match` has the current revision, but another requester's open operation would change the same value. */
+  'conflicting-operation': { readonly revision: number }
   /** The vendor rejected the call or did not respond, or the call was never sent. */
   'by-vendor': { readonly failure: VendorFailure }
 }

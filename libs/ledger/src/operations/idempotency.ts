@@ -20,7 +20,7 @@ export const getIdempotencyStreamName = (operationId: string): string => `idempo
  * Finds the record of an operation's idempotency key, if there is one. `data.roomId` is set only after an account erasure, which may have
  * changed the room's ID.
  */
-export const findIdempotencyKeyClaim = (store: EventStore, operationId: string): Promise<RecordedEvent | undefined> =>
+const findIdempotencyKeyClaim = (store: EventStore, operationId: string): Promise<RecordedEvent | undefined> =>
   readFirstOwnEvent(store, getIdempotencyStreamName(operationId))
 
 /**
@@ -54,6 +54,34 @@ export const claimIdempotencyKey = async (
     return isSamePerson(recorded.requestedBy.onBehalfOf, requestedBy.onBehalfOf)
   }
   return claimedHash === sha256 || claimedHash === erasedRequestHash
+}
+
+/** One use of an idempotency key. The key is used again, with a new operation ID, each time the vendor has throttled its command. */
+export interface KeyAttempt {
+  readonly operationId: string
+  readonly claim: RecordedEvent
+}
+
+/** Every instance derives the same ID, so concurrent retries record one request between them. */
+export const deriveRetryOperationId = (throttledOperationId: string): string => deriveId('retry', throttledOperationId)
+
+/** Lists the attempts that have been claimed for a key, oldest first. */
+export const listKeyAttempts = async (store: EventStore, firstOperationId: string): Promise<readonly KeyAttempt[]> => {
+  const attempts: KeyAttempt[] = []
+  for (let operationId = firstOperationId; ; operationId = deriveRetryOperationId(operationId)) {
+    const claim = await findIdempotencyKeyClaim(store, operationId)
+    if (!claim) {
+      return attempts
+    }
+    attempts.push({ operationId, claim })
+  }
+}
+
+/** Claims the operation ID of a retry, unless it is claimed already. The hash of the request is only in the key's first claim. */
+export const claimRetry = async (store: EventStore, now: () => string, operationId: string): Promise<void> => {
+  const data = { operationId, sha256: 'retry', version: 2 }
+  const claim = createNonRoomEvent('IdempotencyKeyClaimed', data, now(), deriveId('claim', operationId))
+  await appendPastForeignEvents(store, getIdempotencyStreamName(operationId), [claim], -1)
 }
 
 /**

@@ -4,12 +4,11 @@ import type { CallPermit, WriteCommand } from '#live-engine'
 import { type OperationCommand, decideRequest, isOperationOpen, type Operation, type OperationKind } from '#room'
 import { type EventStore, StoreUnavailableError } from '#store'
 import { deriveId } from '../common/envelope.js'
-import type { RoomVersion } from '../rooms/room-generations.js'
-import { selectCurrentRevisions } from './if-match.js'
+import { prepareIfMatch, type RoomTag } from './if-match.js'
 import { isRefusal, type Refusal } from '../common/refusal.js'
-import { claimIdempotencyKey, findIdempotencyKeyClaim, deriveOperationId } from './idempotency.js'
+import { claimIdempotencyKey, claimRetry, deriveOperationId } from './idempotency.js'
 import { callVendorAndRecordOutcome, type VendorCallDeps, type VendorCall } from './call-vendor.js'
-import { mayOperationBeRemoved } from './removed-operation.js'
+import { planAttempt, type NextAttempt } from './plan-attempt.js'
 
 /** Limits each room's command queue, so that commands do not wait for minutes when the vendor API hangs. */
 const maxCommandsPerRoom = 100
@@ -42,9 +41,9 @@ export const createCommandQueue = (roomMutex: KeyedMutex, maxPerRoom = maxComman
   }
 }
 
-export interface OperationRequest extends Omit<OperationCommand, 'operationId' | 'requestId' | 'ifMatch'> {
+export interface OperationRequest extends Pick<OperationCommand, 'kind' | 'roomId' | 'parameters' | 'reason' | 'requestedBy'> {
   /** The room must have one of these versions. `*` matches any known room. */
-  readonly ifMatch?: readonly (RoomVersion | '*')[] | undefined
+  readonly ifMatch?: readonly (RoomTag | '*')[] | undefined
   readonly callVendor: VendorCall
   readonly idempotencyKey?: string
   /** How long to wait for the operation to complete before responding, in milliseconds. */
@@ -75,26 +74,29 @@ export const createOperationRunner = (deps: OperationRunnerDeps) => {
   const { ledger, store, now, live, requireReason, shutdownSignal } = deps
   // The vendor does not guarantee ordering, so send only one request per room at a time.
   const enqueue = createCommandQueue(deps.roomMutex)
+  const runningCommands = new Set<Promise<unknown>>()
 
   const recordAndCall = async (
     command: OperationCommand,
     { idempotencyKey, ifMatch, callVendor }: OperationRequest,
     permit: CallPermit,
   ): Promise<Operation | Refusal> => {
-    if (idempotencyKey !== undefined && !(await claimIdempotencyKey(store, now, command))) {
+    if (command.retryOf !== undefined) {
+      await claimRetry(store, now, command.operationId)
+    } else if (idempotencyKey !== undefined && !(await claimIdempotencyKey(store, now, command))) {
       return { refused: 'idempotency-key-reused' }
     }
-    const revisions = ifMatch && (await selectCurrentRevisions(deps, command.roomId, ifMatch))
+    const getPreconditions = ifMatch && (await prepareIfMatch(deps, command.roomId, ifMatch))
     const {
       result: decision,
       appended,
       state,
     } = await ledger.record(command.roomId, (current) => {
-      const result = decideRequest(current, { ...command, ifMatch: revisions })
+      const result = decideRequest(current, { ...command, ...getPreconditions?.(current) })
       return { events: result.ok ? result.events : [], result }
     })
     if (!decision.ok) {
-      return { refused: 'precondition-failed', revision: decision.revision }
+      return { refused: decision.refusal, revision: decision.revision }
     }
     const operation = state.operations.find(({ operationId }) => operationId === command.operationId)!
     if (appended.length > 0) {
@@ -110,21 +112,20 @@ export const createOperationRunner = (deps: OperationRunnerDeps) => {
   }
 
   const start = async (request: OperationRequest): Promise<Operation | Refusal> => {
-    const command = toCommand(request)
-    const claim = request.idempotencyKey === undefined ? undefined : await findIdempotencyKeyClaim(store, command.operationId)
-    // A retry returns the stored operation without calling the vendor, so it works even if the vendor is unreachable.
-    const recorded = claim && (await ledger.findOperation(String(claim.data['roomId'] ?? command.roomId), command.operationId))
-    if (recorded) {
-      return (await claimIdempotencyKey(store, now, command, recorded)) ? recorded : { refused: 'idempotency-key-reused' }
-    }
-    if (claim && (await mayOperationBeRemoved(store, claim))) {
-      return { refused: (await claimIdempotencyKey(store, now, command)) ? 'operation-removed' : 'idempotency-key-reused' }
+    const { requestedBy, idempotencyKey } = request
+    const plan =
+      idempotencyKey === undefined
+        ? { send: { operationId: uuidV7() } }
+        : await planAttempt(deps, toCommand(request, { operationId: deriveOperationId(requestedBy, idempotencyKey) }))
+    // A stored operation is returned without calling the vendor, so a repeated request works even if the vendor is unreachable.
+    if (!('send' in plan)) {
+      return plan
     }
     const reservation = await live.admit(rateLimitedApis[request.kind])
     if (!reservation.permit) {
       return { refused: 'by-vendor', failure: { outcome: 'held', cause: reservation.refused, retryAfterMs: reservation.retryAfterMs } }
     }
-    return recordAndCall(command, request, reservation.permit).finally(reservation.permit.release)
+    return recordAndCall(toCommand(request, plan.send), request, reservation.permit).finally(reservation.permit.release)
   }
 
   const waitForCompletion = async (started: Operation, deadline: number): Promise<Operation> => {
@@ -145,11 +146,20 @@ export const createOperationRunner = (deps: OperationRunnerDeps) => {
       return { refused: 'reason-required' }
     }
     const deadline = performance.now() + request.waitMs
-    const started = await enqueue(request.roomId, () => start(request))
+    const running = enqueue(request.roomId, () => start(request))
+    runningCommands.add(running)
+    const started = await running.finally(() => runningCommands.delete(running))
     return isRefusal(started) ? started : waitForCompletion(started, deadline)
   }
 
-  return { run }
+  /** Resolves when every running command has recorded its outcome. A command continues after its client has disconnected. */
+  const waitUntilIdle = async (): Promise<void> => {
+    while (runningCommands.size > 0) {
+      await Promise.allSettled(runningCommands)
+    }
+  }
+
+  return { run, waitUntilIdle }
 }
 export type OperationRunner = ReturnType<typeof createOperationRunner>
 
@@ -159,7 +169,15 @@ const ignoreUnavailable = (error: unknown): undefined => {
   }
 }
 
-const toCommand = ({ kind, roomId, parameters, reason, requestedBy, idempotencyKey }: OperationRequest): OperationCommand => {
-  const operationId = idempotencyKey === undefined ? uuidV7() : deriveOperationId(requestedBy, idempotencyKey)
-  return { operationId, kind, roomId, parameters, reason, requestedBy, requestId: deriveId('request', operationId) }
-}
+const toCommand = (
+  { kind, roomId, parameters, reason, requestedBy }: OperationRequest,
+  attempt: NextAttempt['send'],
+): OperationCommand => ({
+  ...attempt,
+  kind,
+  roomId,
+  parameters,
+  reason,
+  requestedBy,
+  requestId: deriveId('request', attempt.operationId),
+})

@@ -106,7 +106,16 @@ export const problemTypes = {
     'Operation removed',
     'The `Idempotency-Key` was already used, but retention or a restore has removed its operation. The command was not sent again.',
   ),
-  'precondition-failed': define(412, 'Room has changed', "`If-Match` does not match the room's current revision."),
+  'retry-outdated': define(
+    409,
+    'Throttled command is outdated',
+    'The vendor throttled the command with this `Idempotency-Key`, and sending it again is not safe anymore. Check the room, and use a new key if you still need the command.',
+  ),
+  'precondition-failed': define(
+    412,
+    'Room has changed',
+    "`If-Match` does not match the room's current revision, or another requester's open operation would change the same value.",
+  ),
   'payload-too-large': define(413, 'Request body too large', 'Request bodies are limited to 256 KiB.'),
   'unsupported-media-type': define(415, 'Unsupported media type', 'Send the body as JSON, with `Content-Type: application/json`.'),
   'idempotency-key-reused': define(422, 'Idempotency key reused', 'The `Idempotency-Key` was already used for a different request.'),
@@ -139,7 +148,7 @@ export const problemTypes = {
   'vendor-throttled': define(
     429,
     'Rate limited by the vendor',
-    'The vendor kept throttling the request despite retries. Retry after `Retry-After` seconds.',
+    'The vendor kept throttling the request despite retries, so nothing was changed. Retry after `Retry-After` seconds. For a command, use the same `Idempotency-Key`.',
   ),
   'internal-error': define(
     500,

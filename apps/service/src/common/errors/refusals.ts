@@ -118,6 +118,11 @@ const problems: {
     detail:
       'This Idempotency-Key was already used, but retention or a restore has removed its operation. The command was not sent again. Check the room, and use a new key if you still need the command.',
   }),
+  'retry-outdated': () => ({
+    type: 'retry-outdated',
+    detail:
+      'The vendor throttled the command with this Idempotency-Key, and it is too late to send it again: the room has changed, a later request concerns the same value, an hour has passed, or the ledger was restored or erased. Check the room, and use a new key if you still need the command.',
+  }),
   'idempotency-key-reused': () => ({
     type: 'idempotency-key-reused',
     detail: 'This Idempotency-Key was already used for a different request, or on behalf of a different person. Use a new key.',
@@ -132,6 +137,12 @@ const problems: {
         ? 'The room was not found in the ledger.'
         : `The room is at revision ${revision}, and its ETag does not match If-Match. Fetch the room again, then retry with its ETag.`,
     ...(revision >= 0 && { headers: { ETag: `"${revision}"` } }),
+  }),
+  'conflicting-operation': ({ revision }) => ({
+    type: 'precondition-failed',
+    detail:
+      "Another requester's command would change the same value, and is not confirmed yet. Fetch the room again, check its pendingOperations, then retry with its ETag.",
+    headers: { ETag: `"${revision}"` },
   }),
   'by-vendor': ({ failure }) => toVendorFailureProblem(failure),
   'account-in-use': ({ roomIds }) => ({

@@ -8,21 +8,15 @@ const unclearResponse = { type: 'vendor-unclear', detail: 'The vendor did not re
  * Converts a vendor error to an HTTP error. The vendor's error code determines the problem type (default: `vendor-unclear`), and the
  * vendor's message is used as the `detail` field.
  */
-export const toVendorProblem = (vendor: VendorAnswer | undefined, extra: Pick<ProblemOptions, 'operationId' | 'headers'> = {}): Problem => {
+export const describeVendorError = (vendor: VendorAnswer | undefined): ProblemOptions => {
   if (vendor?.errorCode === undefined) {
-    return new Problem({ ...unclearResponse, ...extra })
+    return unclearResponse
   }
   const { type, retryAfter } = getProblemTypeForVendorCode(vendor.errorCode)
   if (type === 'vendor-unclear') {
-    return new Problem({ ...unclearResponse, vendor, ...extra })
+    return { ...unclearResponse, vendor }
   }
-  return new Problem({
-    type,
-    detail: vendor.errorInfo || `The vendor rejected the request with code ${vendor.errorCode}.`,
-    vendor,
-    retryAfter,
-    ...extra,
-  })
+  return { type, detail: vendor.errorInfo || `The vendor rejected the request with code ${vendor.errorCode}.`, vendor, retryAfter }
 }
 
 /**
@@ -31,7 +25,7 @@ export const toVendorProblem = (vendor: VendorAnswer | undefined, extra: Pick<Pr
  */
 export const toVendorFailureProblem = (failure: VendorFailure): Problem => {
   if (failure.outcome !== 'held') {
-    return toVendorProblem(failure.vendor)
+    return new Problem(describeVendorError(failure.vendor))
   }
   const problemsByCause = {
     busy: { type: 'too-many-requests', detail: 'Too many vendor calls are already queued. Nothing was written.' },
