@@ -2,7 +2,7 @@ import { Inject, Injectable } from '@nestjs/common'
 import { withTimeout } from '#async'
 import type { CheckpointSigner } from '#audit'
 import type { Feed } from '#feed'
-import type { CallbackReceiver, Reconciler } from '#ledger'
+import type { CallbackReceiver, OperationRunner, Reconciler } from '#ledger'
 import { Coverage } from '#ledger/coverage'
 import { retryDuringOutage } from '#ledger/open'
 import type { LiveEngineClient } from '#live-engine'
@@ -25,6 +25,7 @@ import { LIVE_ENGINE, RESOURCES, TRACING } from './infrastructure/tokens.js'
 import type { Tracing } from './infrastructure/tracing/tracing.js'
 import { RECONCILER } from './reconciliation/tokens.js'
 import { RetentionControl } from './retention/retention-control.service.js'
+import { OPERATION_RUNNER } from './rooms/tokens.js'
 
 export interface HttpServer {
   /** Starts serving all routes, and returns the URL. The port may already be open for callbacks. */
@@ -70,6 +71,7 @@ export class LifecycleService {
     private readonly shutdownSignal: ShutdownSignal,
     @Inject(CALLBACK_RECEIVER) private readonly receiver: CallbackReceiver,
     private readonly keyChanges: KeyChangeRecorder,
+    @Inject(OPERATION_RUNNER) private readonly operationRunner: OperationRunner,
   ) {}
 
   /**
@@ -132,12 +134,15 @@ export class LifecycleService {
 
     // 1. Finish the requests in flight while the background jobs wind down. Callbacks are still accepted and forwarded.
     const backgroundStopped = this.stopBackgroundWork()
-    await Promise.all([http.closeApi(apiTimeoutMs), finishBy(apiTimeoutMs, backgroundStopped)])
+    const apiClosed = http.closeApi(apiTimeoutMs)
+    // A command whose client has left is not a request in flight, but the vendor's response must still be recorded.
+    const workFinished = Promise.all([backgroundStopped, apiClosed.then(() => this.operationRunner.waitUntilIdle())])
+    await Promise.all([apiClosed, finishBy(apiTimeoutMs, workFinished)])
 
     // 2. Close the port. A callback that arrived later would stay in the inbox of an instance that may never start again.
     await Promise.all([
       http.close(callbacksTimeoutMs).then(() => this.gateway.finishRequests()),
-      finishBy(deadlinesMs.background, backgroundStopped),
+      finishBy(deadlinesMs.background, workFinished),
     ])
 
     // 3. Stop recording callbacks. A backlog stays in the inbox until the next startup.
