@@ -2,9 +2,11 @@ import { afterAll, assert, describe, expect, it } from 'vitest'
 import { listShortfalls } from './decision-counts.js'
 import { runLifetime } from './lifetime.js'
 import { chooseSeeds } from './seeds.js'
+import { competeForRoom, throttledCommand } from './steps/contention.js'
 import { actAsEmployee, eraseEmployee } from './steps/names.js'
 import { backUp, restore } from './steps/operations.js'
 import { endWhileDown } from './steps/remembered-checks.js'
+import { retryCommands } from './steps/traffic.js'
 
 const { ROBUSTNESS_SEEDS, ROBUSTNESS_SHRINKS } = process.env
 /**
@@ -16,6 +18,7 @@ const fixedSeeds = { sqlite: '1-35,346', eventstoredb: '1-4,16' }
 const requiredDecisions = { sqlite: { erasures: 18, holds: 13, releases: 2 }, eventstoredb: { erasures: 1, holds: 1 } }
 const fixedProxySeeds = { sqlite: '1-5', eventstoredb: '1' }
 const fixedCheckSeeds = { sqlite: '1-5', eventstoredb: '1' }
+const fixedCommandSeeds = { sqlite: '1-6', eventstoredb: '1-2' }
 const fixedNameSeeds = { sqlite: '1-4', eventstoredb: '1' }
 /** Each attempt is a whole lifetime, and one fault usually fails many seeds, so only a run of chosen seeds shrinks at length. */
 const maxShrinks = Number(ROBUSTNESS_SHRINKS ?? (ROBUSTNESS_SEEDS ? 60 : 5))
@@ -39,6 +42,16 @@ describe.each(['sqlite', 'eventstoredb'] as const)('a random lifetime on %s', (e
   it.each(chooseSeeds(fixedProxySeeds[engine]))('reports the outages of its proxy with seed %i', { timeout: timeoutMs }, async (seed) => {
     await expect(runLifetime({ seed, engine, maxShrinks, hasProxy: true })).resolves.toBeUndefined()
   })
+
+  it.each(chooseSeeds(fixedCommandSeeds[engine]))(
+    'survives throttling and two requesters with seed %i',
+    { timeout: timeoutMs },
+    async (seed) => {
+      const extraSteps = { throttledCommand, competeForRoom, retryCommands }
+
+      await expect(runLifetime({ seed, engine, maxShrinks, extraSteps })).resolves.toBeUndefined()
+    },
+  )
 
   it.each(chooseSeeds(fixedNameSeeds[engine]))('never brings an erased name back with seed %i', { timeout: timeoutMs }, async (seed) => {
     const extraSteps = { actAsEmployee, eraseEmployee, backUp, restore }

@@ -24,6 +24,7 @@ export interface SentCommand {
   readonly key: string
   readonly roomId: string
   readonly request: readonly [method: string, path: string, body?: object]
+  readonly headers?: Record<string, string>
   hasReachedVendor: boolean
   operationId?: string
 }
@@ -77,7 +78,7 @@ export class System {
     this.directory = this.#cleanup.adopt(await mkdtemp(join(tmpdir(), 'room-ledger-')), (path) => rm(path, { recursive: true }))
     this.#cleanup.use(clock.start(isShared && realServerUrl ? 10 : 1))
     await this.#cleanup.use(this.vendor).listen()
-    this.apiKey = (await writeKey(this.directory)).secret
+    this.apiKey = (await writeKey(this.directory, { mayActFor: true })).secret
     Object.assign(this.settings, buildTestSettings(this.directory, this.vendor.url), {
       LOG_LEVEL: 'warn',
       LIVE_CALLBACK_KEEP: giftCommand,

@@ -8,6 +8,7 @@ export const invariants = {
   figuresAreTrue: 'Figures match what happened at the vendor, also after an erasure',
   holdsProtect: 'Held events are never changed or removed',
   oneWritePerKey: 'One idempotency key never causes a second vendor write',
+  noLostUpdate: 'Two requesters never change the same value with the same ETag',
   staysProvable: 'Every signed checkpoint stays provable, unless a recorded restore explains why it is not',
   etagsDiffer: 'An ETag never matches a different state',
   finishes: 'Once faults stop, every backlog and job finishes, also under traffic',

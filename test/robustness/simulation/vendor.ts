@@ -18,6 +18,7 @@ const commands = {
 }
 const roomIdTaken = { ActionStatus: 'FAIL', ErrorCode: 100003 }
 const roomNotFound = { ActionStatus: 'FAIL', ErrorCode: 100004 }
+const throttled = { ActionStatus: 'FAIL', ErrorCode: 60007 }
 
 export interface Room extends Life {
   owner: string
@@ -48,6 +49,8 @@ const takeUniqueTime = (): number => {
 export class Vendor extends EventEmitter<{ read: [roomId: string, response: string]; write: [roomId: string, callback?: Callback] }> {
   readonly openRooms = new Map<string, Room>()
   readonly callbacks: Callback[] = []
+  /** Writes to these rooms exceed the rate limit, and have no effect. */
+  readonly throttledRooms = new Set<string>()
   /** The service reads this configuration, but only the steps decide which callbacks arrive. */
   config = {
     Url: 'https://ledger.test/callbacks/live',
@@ -124,6 +127,9 @@ export class Vendor extends EventEmitter<{ read: [roomId: string, response: stri
 
   #callApi(api: string, { RoomId: roomId, Owner_Account, NewOwner_Account }: Record<string, string>): object {
     const room = this.openRooms.get(roomId)
+    if (!api.startsWith('get_') && this.throttledRooms.has(roomId)) {
+      return throttled
+    }
     switch (api) {
       case 'create_room':
         this.emit('write', roomId, room ? undefined : this.create(roomId, Owner_Account, adminAccount))

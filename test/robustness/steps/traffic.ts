@@ -27,7 +27,12 @@ export const changeRoom = ({ vendor }: System, roomId: string, change: Change, a
 }
 
 /** A lost callback becomes a late one if `resend` or `importLog` draws it. */
-const report = async (system: System, instance: Instance, callbacks: readonly (Callback | undefined)[], isLost = false): Promise<void> => {
+export const report = async (
+  system: System,
+  instance: Instance,
+  callbacks: readonly (Callback | undefined)[],
+  isLost = false,
+): Promise<void> => {
   for (const callback of callbacks.filter((item) => item !== undefined)) {
     if (isLost) {
       system.model.arrival.isolatedLosses += 1
@@ -106,43 +111,59 @@ export const importLog = defineStep({
   },
 })
 
-/** The vendor does not see the key, so commands for one room take turns. Each write then belongs to the command in flight. */
+/**
+ * Sends a command, and checks that its key causes at most one write. The caller holds the room's mutex: the vendor does not see the key,
+ * so each write must belong to the only command in flight.
+ * @param instances Each receives the same request at the same time.
+ */
+export const attemptCommand = async (system: System, instances: readonly Instance[], sent: SentCommand) => {
+  const [method, path, body] = sent.request
+  const writes: (Callback | undefined)[] = []
+  const onWrite = (roomId: string, callback?: Callback) => roomId === sent.roomId && writes.push(callback)
+  system.vendor.on('write', onWrite)
+  const headers = { 'Idempotency-Key': sent.key, ...sent.headers }
+  const responses = await Promise.all(instances.map((instance) => system.call(instance, method, path, body, headers)))
+  system.vendor.off('write', onWrite)
+  ensure('oneWritePerKey', writes.length <= (sent.hasReachedVendor ? 0 : 1), `${method} ${path} reached the vendor again`)
+  if (!sent.hasReachedVendor) {
+    system.model.noteRequest(sent.request)
+  }
+  sent.hasReachedVendor ||= writes.length > 0
+  for (const { status, body: result } of responses) {
+    // A throttled attempt gives way to the next one. An attempt that is still in flight may be throttled yet.
+    const mayBeThrottled = status === 429 || (result?.status === 'requested' && !sent.hasReachedVendor)
+    if (result?.operationId && !mayBeThrottled) {
+      sent.operationId ??= result.operationId
+      ensureEqual('oneWritePerKey', result.operationId, sent.operationId, `The operation of ${sent.key}`)
+    }
+  }
+  return { responses, writes }
+}
+
 const sendCommand = (system: System, instance: Instance, sent: SentCommand, isLost: boolean): Promise<void> =>
   system.mutex.runExclusive(sent.roomId, async () => {
-    const [method, path, body] = sent.request
-    const writes: (Callback | undefined)[] = []
-    const onWrite = (roomId: string, callback?: Callback) => roomId === sent.roomId && writes.push(callback)
-    system.vendor.on('write', onWrite)
-    const response = await system.call(instance, method, path, body, { 'Idempotency-Key': sent.key })
-    system.vendor.off('write', onWrite)
-    ensure('oneWritePerKey', writes.length <= (sent.hasReachedVendor ? 0 : 1), `${method} ${path} reached the vendor again`)
-    if (response.body?.operationId) {
-      sent.operationId ??= response.body.operationId
-      ensureEqual('oneWritePerKey', response.body.operationId, sent.operationId, `The operation of ${sent.key}`)
-    }
-    if (!sent.hasReachedVendor) {
-      system.model.noteRequest(sent.request)
-    }
-    sent.hasReachedVendor ||= writes.length > 0
+    const { writes } = await attemptCommand(system, [instance], sent)
     await report(system, instance, writes, isLost)
   })
+
+/** Builds a command with a new key, which `retryCommands` repeats later. */
+export const addCommand = (system: System, roomId: string, newOwner: string | undefined, headers = {}): SentCommand => {
+  let request: SentCommand['request'] = ['POST', '/v1/rooms', { roomId, owner: newOwner, seatTemplate: 'VideoDynamicGrid9Seats' }]
+  if (newOwner === undefined) {
+    request = ['DELETE', `/v1/rooms/${roomId}`]
+  } else if (system.vendor.openRooms.has(roomId)) {
+    request = ['PUT', `/v1/rooms/${roomId}/owner`, { newOwner }]
+  }
+  const sent = { key: randomUUID(), roomId, request, headers, hasReachedVendor: false }
+  system.commands.push(sent)
+  return sent
+}
 
 export const command = defineStep({
   weight: 3,
   args: { room: anyRoom, destroys: fc.boolean(), person: anyPerson, isLost: rarely },
-  run: async (system, instance, { room, destroys, person, isLost }) => {
-    const roomId = system.toRoomId(room)
-    const account = system.people[person]
-    let request: SentCommand['request'] = ['POST', '/v1/rooms', { roomId, owner: account, seatTemplate: 'VideoDynamicGrid9Seats' }]
-    if (destroys) {
-      request = ['DELETE', `/v1/rooms/${roomId}`]
-    } else if (system.vendor.openRooms.has(roomId)) {
-      request = ['PUT', `/v1/rooms/${roomId}/owner`, { newOwner: account }]
-    }
-    const sent = { key: randomUUID(), roomId, request, hasReachedVendor: false }
-    system.commands.push(sent)
-    await sendCommand(system, instance, sent, isLost)
-  },
+  run: (system, instance, { room, destroys, person, isLost }) =>
+    sendCommand(system, instance, addCommand(system, system.toRoomId(room), destroys ? undefined : system.people[person]), isLost),
 })
 
 export const retryCommands = defineStep({
