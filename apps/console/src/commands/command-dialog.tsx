@@ -36,6 +36,13 @@ export const CommandDialog = ({ title, room, command, isDangerous, reason, child
     setSeenRoom(room)
     reset()
   }
+  const describeConflict = (): string => {
+    if (room?.status === 'destroyed') {
+      return texts.conflictDestroyed
+    }
+    const isOnlyPending = room?.revision === seenRoom?.revision && room?.pendingOperations.length
+    return isOnlyPending ? texts.conflictPending : texts.conflictDetail(room?.owner ?? '–', room?.info.roomName ?? '–')
+  }
   /** Builds the commands from the form, and shows a notice if there are none. */
   const buildCommands = (data: FormData): readonly RoomCommand[] => {
     const read = createFieldReader(data)
@@ -58,7 +65,7 @@ export const CommandDialog = ({ title, room, command, isDangerous, reason, child
         {isUnchanged && <Notice title={texts.unchanged} role="alert" />}
         {isConflict ? (
           <Notice title={texts.conflict} role="alert">
-            {room?.status === 'destroyed' ? texts.conflictDestroyed : texts.conflictDetail(room?.owner ?? '–', room?.info.roomName ?? '–')}
+            {describeConflict()}
           </Notice>
         ) : (
           <ErrorNotice error={error} />

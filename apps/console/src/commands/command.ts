@@ -47,15 +47,20 @@ interface Submission {
 }
 
 /** Returns the `ETag` of the room that the user saw, or a tag that matches nothing if the room has changed since. */
-const fetchEtag = async ({ roomId, revision, vendorHeardAt }: Schemas['Room']): Promise<string> => {
+const fetchEtag = async ({ roomId, revision, vendorHeardAt, pendingOperations }: Schemas['Room']): Promise<string> => {
   const response = await fetchFromService(withBasePath(roomPath(roomId)), {})
   const room = (await response.json()) as Schemas['Room']
   if (!response.ok) {
     throw room as unknown as Problem
   }
-  const isUnchanged = room.revision === revision && room.vendorHeardAt === vendorHeardAt
+  if (room.revision !== revision || room.vendorHeardAt !== vendorHeardAt) {
+    return '"changed"'
+  }
   // A proxy may remove the header. In the room's first generation, the revision serves as well.
-  return isUnchanged ? (response.headers.get('ETag') ?? `"${revision}"`) : '"changed"'
+  const etag = response.headers.get('ETag') ?? `"${revision}"`
+  // The suffix states that the user has seen the open operations. Without it, the service rejects a conflict with another person's.
+  const seenIds = new Set(pendingOperations.map(({ operationId }) => operationId))
+  return room.pendingOperations.every(({ operationId }) => seenIds.has(operationId)) ? etag : etag.replace(/\.p[\da-f]+/, '')
 }
 
 /**
@@ -99,6 +104,10 @@ const fetchRejectedOperation = async (error: unknown): Promise<Operation> => {
   return data
 }
 
+/** True if the same key would only repeat the error. After a 429, it sends the command again. */
+const isKeyUsedUp = ({ type, status, operationId }: Problem): boolean =>
+  (operationId !== undefined && status !== 429) || type === '/problems/retry-outdated' || type === '/problems/operation-removed'
+
 /** Creates a random key without `randomUUID`, which is unavailable on pages served over plain HTTP. */
 const createIdempotencyKey = (): string => crypto.getRandomValues(new Uint32Array(4)).join('-')
 
@@ -120,14 +129,13 @@ export const useSendCommands = (onSent: (operations: readonly Operation[]) => vo
       try {
         return await Promise.all(requests.length > 1 ? requests.map((request) => request.catch(fetchRejectedOperation)) : requests)
       } catch (error) {
-        const { status, vendor } = toProblem(error)
-        if (status === 412 && submission.seenRoom) {
+        const problem = toProblem(error)
+        if (problem.status === 412 && submission.seenRoom) {
           // The dialog describes the conflict from the cached room, so that room must be current first.
           const queryKey = ['get', '/v1/rooms/{roomId}', { params: { path: { roomId: submission.seenRoom.roomId } } }]
           await queryClient.refetchQueries({ queryKey, exact: true }, { throwOnError: true })
         }
-        if (vendor && requests.length === 1) {
-          // The same key would only repeat the vendor's rejection.
+        if (requests.length === 1 && isKeyUsedUp(problem)) {
           lastSubmission.current.text = ''
         }
         throw error

@@ -1,7 +1,7 @@
 import { useNavigate } from '@tanstack/react-router'
 import { useState } from 'react'
 import type { Schemas } from '../api/client.js'
-import { Field, Select } from '../components/form.js'
+import { Field, MultilineField, Select } from '../components/form.js'
 import { IdField } from '../components/pickers.js'
 import { useUiStrings } from '../preferences/preferences.js'
 import { buildChangeOwnerCommand, roomPath } from './command.js'
@@ -102,7 +102,7 @@ type RoomInfo = Schemas['KnownInfo']
 
 const infoFields = [
   ['roomName', 'text'],
-  ['notice', 'text'],
+  ['notice', 'lines'],
   ['maxMemberCount', 'number'],
   ['activityStatus', 'number'],
   ['category', 'numbers'],
@@ -130,13 +130,17 @@ const parseField = (kind: (typeof infoFields)[number][1], text: string): unknown
   return kind === 'numbers' ? (text.match(/[^\s,;，；、]+/g) ?? []).map(parseInteger) : text
 }
 
+/** Returns what a control shows for a value that nobody has edited: an input drops line breaks, and a text area normalizes them. */
+const toControlText = (kind: (typeof infoFields)[number][1], text: string): string =>
+  text.replaceAll(/\r\n?|\n/g, kind === 'lines' ? '\n' : '')
+
 /** Returns the form fields whose values differ from the room's. A cleared number field counts as unchanged. */
 const readChangedFields = (form: FormData, info: RoomInfo): Schemas['UpdateRoomBody'] =>
   Object.fromEntries(
     infoFields.flatMap(([name, kind]) => {
-      const before = asText(info[name])
-      const text = String(form.get(name) ?? before)
-      const canBeEmpty = kind === 'text' || kind === 'numbers'
+      const before = toControlText(kind, asText(info[name]))
+      const text = toControlText(kind, String(form.get(name) ?? before))
+      const canBeEmpty = kind === 'text' || kind === 'lines' || kind === 'numbers'
       const isChanged = text !== before && (text !== '' || canBeEmpty)
       return isChanged ? [[name, parseField(kind, text)]] : []
     }),
@@ -149,13 +153,18 @@ const InfoFields = ({ info, omitField }: { readonly info: RoomInfo; readonly omi
     .filter(([name]) => name !== omitField)
     .map(([name, kind]) => {
       const [label, value] = [texts.fields[name], asText(info[name])]
+      if (kind === 'lines') {
+        return <MultilineField key={name} label={label} name={name} defaultValue={value} />
+      }
       if (kind !== 'boolean' && kind !== 'seatMode') {
         const placeholder = name === 'category' ? texts.commands.categoryPlaceholder : undefined
         // A phone's numeric keypad has no minus sign or comma, which the other number fields need.
         const inputMode = name === 'maxMemberCount' ? 'numeric' : 'text'
         return <Field key={name} label={label} name={name} inputMode={inputMode} placeholder={placeholder} defaultValue={value} />
       }
-      const options = kind === 'boolean' ? { true: texts.yes, false: texts.no } : texts.seatModes
+      const choices: Readonly<Record<string, string>> = kind === 'boolean' ? { true: texts.yes, false: texts.no } : texts.seatModes
+      // The vendor can report a value that no command can set. Without its own option, the first choice would look like an edit.
+      const options = value === '' || value in choices ? choices : { [value]: value, ...choices }
       return (
         <label key={name}>
           {label}

@@ -1,5 +1,5 @@
 import { X } from 'lucide-react'
-import { use, useId, useLayoutEffect, useRef, useState, type ComponentProps, type ReactNode } from 'react'
+import { use, useId, useLayoutEffect, useRef, useState, type AriaAttributes, type ComponentProps, type ReactNode } from 'react'
 import { createPortal } from 'react-dom'
 import { toProblem } from '../api/client.js'
 import { useUiStrings } from '../preferences/preferences.js'
@@ -84,14 +84,21 @@ interface FieldProps extends ComponentProps<'input'> {
   readonly label: ReactNode
 }
 
-export const Field = ({ label, ...input }: FieldProps) => {
-  const error = use(FieldErrorsContext).get(input.name ?? '')
+interface LabeledControlProps {
+  readonly label: ReactNode
+  readonly name: string | undefined
+  readonly renderControl: (errorAttributes: AriaAttributes) => ReactNode
+}
+
+/** Shows a control with its label and its validation error. */
+const LabeledControl = ({ label, name = '', renderControl }: LabeledControlProps) => {
+  const error = use(FieldErrorsContext).get(name)
   const errorId = useId()
   return (
     <>
       <label>
         {label}
-        <input autoComplete="off" {...input} {...(error && { 'aria-invalid': true, 'aria-describedby': errorId })} />
+        {renderControl(error ? { 'aria-invalid': true, 'aria-describedby': errorId } : {})}
       </label>
       {error && (
         <p id={errorId} className="input-error bad" aria-live="polite">
@@ -101,6 +108,18 @@ export const Field = ({ label, ...input }: FieldProps) => {
     </>
   )
 }
+
+export const Field = ({ label, ...input }: FieldProps) => (
+  <LabeledControl label={label} name={input.name} renderControl={(aria) => <input autoComplete="off" {...input} {...aria} />} />
+)
+
+export const MultilineField = ({ label, ...textarea }: ComponentProps<'textarea'> & { readonly label: string }) => (
+  <LabeledControl
+    label={label}
+    name={textarea.name}
+    renderControl={(aria) => <textarea rows={3} aria-label={label} {...textarea} {...aria} />}
+  />
+)
 
 /** A checkbox followed by its label. */
 export const Checkbox = ({ label, ...input }: FieldProps) => (

@@ -6,6 +6,10 @@ export const operationsPageTexts = {
       `Its owner is now ${owner}, and its name is “${name}”. Your change was not applied.`,
       `现在的房主是 ${owner}，名称是“${name}”。您的更改尚未执行。`,
     ],
+    conflictPending: [
+      'Someone else has sent a command for this room, which is not confirmed yet. Your change was not applied.',
+      '其他人已对此房间提交了一条命令，尚未确认。您的更改尚未执行。',
+    ],
     conflictDestroyed: ['It has been destroyed. Your change was not applied.', '房间已解散。您的更改尚未执行。'],
     categoryPlaceholder: ['Up to 3 numbers, such as 1, 2', '最多 3 个数字，例如 1，2'],
     acknowledgeConflict: ['Continue anyway', '仍然继续'],
