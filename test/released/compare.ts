@@ -96,7 +96,7 @@ const findContentBreaks = (before: unknown, after: unknown, direction: Direction
       : [`${path} is no ${type}`]
   })
 
-/** Compares the operations, parameters, request bodies, and non-error responses of two OpenAPI descriptions. */
+/** Compares the operations, tags, parameters, request bodies, and non-error responses of two OpenAPI descriptions. */
 export const findApiBreaks = (before: Schema, after: Schema): readonly string[] => {
   const indexOperations = (document: Schema): Map<string, Schema> =>
     new Map(
@@ -118,6 +118,7 @@ export const findApiBreaks = (before: Schema, after: Schema): readonly string[] 
       )
     const [parameters, currentParameters] = [indexParameters(operation), indexParameters(currentOperation)]
     return [
+      ...findMissing(toArray(operation['tags']), toArray(currentOperation['tags'])).map((tag) => `${name} has lost the tag ${String(tag)}`),
       ...[...parameters].flatMap(([key, { schema }]) => {
         const currentParameter = currentParameters.get(key)
         return findSchemaBreaks(

@@ -10,6 +10,7 @@ import { startService, type RunningService } from '../../apps/service/src/startu
 import { readExportLines, createTrustedKeyLookup, verifyExport } from '#audit/export/verify'
 import { verifyConsistencyProof } from '#audit/verify'
 import { readSettings, SettingsError } from '#platform/settings'
+import { routes } from '../../libs/client/src/generated/routes.js'
 import * as client from '../../libs/client/src/index.js'
 import * as liveEngine from '../../libs/live-engine/src/sdk/index.js'
 import { eventually } from '../support/eventually.js'
@@ -133,6 +134,20 @@ describe.each(releases)('the public interface of release $release', ({ release, 
     expect(findMissing(listSchemaNames(read('openapi.json')), listSchemaNames(currentApi))).toEqual([])
   })
 
+  it('has responses that the current client recognizes, as it must during a rolling upgrade', () => {
+    const { paths } = inlineRefs(read('openapi.json'))
+    const unrecognized = Object.entries(routes).flatMap(([id, { method, path, field, earlierField }]) => {
+      const [, response] = Object.entries(paths[path]?.[method]?.responses ?? {}).find(([status]) => status.startsWith('2')) ?? []
+      const schema = response?.content?.['application/json']?.schema
+      const recorded = read('answers.json').find((answer) => method === 'get' && answer.path === path)?.answer
+      const fields = recorded ? Object.keys(recorded) : schema?.required
+      return field !== undefined && fields && !fields.includes(field) && !fields.includes(earlierField)
+        ? [`${id} lacks ${field}, and has ${fields.join()}`]
+        : []
+    })
+    expect(unrecognized).toEqual([])
+  })
+
   it('has event schemas that remain compatible with the current schemas', () => {
     expect(findEventBreaks(offered.schemas, withoutErasedText(currentSchemas))).toEqual([])
   })
@@ -180,6 +195,7 @@ describe('the backward compatibility check', () => {
     ['a request field becomes an enum', () => findSchemaBreaks({ type: 'string' }, { type: 'string', enum: ['a'] }, 'request', 'name')],
     ['an enum value is removed', () => findBreaksAfterEdit('"enum":["active","destroyed"]', '"enum":["active"]')],
     ['a parameter is removed', () => findBreaksAfterEdit('"name":"updatedSince"', '"name":"changedSince"')],
+    ['a tag is removed', () => findBreaksAfterEdit('"tags":["commands"]', '"tags":["writes"]')],
     ['a route is removed', () => findBreaksAfterEdit('"/v1/rooms/{roomId}/owners"', '"/v1/rooms/{roomId}/owner-trail"')],
     [
       'an event field is removed',

@@ -4,7 +4,7 @@ import type { components } from './generated/schema.js'
 /** The body of an error response (RFC 9457). */
 export type Problem = components['schemas']['Problem']
 
-/** Returns whether a request that failed with this HTTP status might succeed later. */
+/** Returns whether a request that failed with this HTTP status might succeed later. For a command, use `LedgerError.isRetryable`. */
 export const isRetryableStatus = (status: number): boolean => status === 408 || status === 429 || status >= 500
 
 /** Thrown if the service, or a proxy in front of it, responds with an error status, or if a response is not the service's own. */
@@ -17,6 +17,8 @@ export class LedgerError extends Error {
   readonly problem: Problem | undefined
   /** The value of the `Retry-After` header. */
   readonly retryAfterSeconds: number | undefined
+  /** True if the same request, with the same `Idempotency-Key`, might succeed later. */
+  readonly isRetryable: boolean
 
   constructor(response: Response, body: unknown, message = `The request failed with status ${response.status}.`) {
     const problem = isProblem(body) ? body : undefined
@@ -26,6 +28,8 @@ export class LedgerError extends Error {
     this.problem = problem
     const retryAfter = response.headers.get('Retry-After') ?? ''
     this.retryAfterSeconds = /^\d+$/.test(retryAfter) ? Number(retryAfter) : undefined
+    // A key repeats the rejection of its operation, unless the vendor only throttled it.
+    this.isRetryable = isRetryableStatus(this.status) && (this.status === 429 || problem?.operationId === undefined)
   }
 }
 

@@ -3,9 +3,17 @@ import type { EventType, FeedEvent } from './feed-event.js'
 import { followEvents, type FollowOptions } from './follow-events.js'
 import { rejectForeignResponses } from './foreign-responses.js'
 import { routes } from './generated/routes.js'
-import type { ListArguments, ListItem, ListOperationId, OperationMethods, OperationResult } from './operation-types.js'
+import type {
+  ListArguments,
+  ListItem,
+  ListOperationId,
+  OperationMethods,
+  OperationParams,
+  OperationResult,
+  RequestOptions,
+} from './operation-types.js'
 import { readPages, type Page } from './read-pages.js'
-import { sendRequest, type HttpClient, type Params, type SendOptions } from './send-request.js'
+import { exchange, sendRequest, type HttpClient, type Params, type SendOptions } from './send-request.js'
 
 export interface LedgerClientOptions {
   /** The service's URL, including any path that a proxy adds, such as `https://example.org/ledger`. */
@@ -18,6 +26,11 @@ export interface LedgerClientOptions {
 
 /** A client with one method for each API endpoint. Each method is named after the endpoint's OpenAPI operation ID. */
 export interface LedgerClient extends OperationMethods {
+  /** Returns the current room with its `ETag`. Send the tag as `If-Match`, so that a command cannot overwrite a change that you have not seen. */
+  getRoomWithEtag(
+    params: Omit<OperationParams<'getRoom'>, 'at' | 'knownAt'>,
+    options?: RequestOptions<'getRoom'>,
+  ): Promise<{ room: OperationResult<'getRoom'>; etag: string }>
   /** Iterates over all items of a paginated list, and fetches each page on demand. Items that move meanwhile come last. */
   paginate<Id extends ListOperationId>(operationId: Id, ...args: ListArguments<Id>): AsyncGenerator<ListItem<Id>, void>
   /** Iterates over the pages of a list. Use it if you need fields of a page other than `items`, such as `recordedUntil`. */
@@ -53,8 +66,19 @@ export const createLedgerClient = ({ url, apiKey, fetch }: LedgerClientOptions):
     }
   }
 
+  const getRoomWithEtag: LedgerClient['getRoomWithEtag'] = async (params, options) => {
+    if (['at', 'knownAt'].some((name) => (params as Params)[name] !== undefined)) {
+      throw new TypeError('Only the current room has an ETag. Remove at and knownAt, or call getRoom.')
+    }
+    const { body, headers } = await exchange(http, routes.getRoom, params, options as SendOptions)
+    const room = body as OperationResult<'getRoom'>
+    // A proxy may remove the header. `If-Match` also accepts the revision.
+    return { room, etag: headers.get('ETag') ?? `"${room.revision}"` }
+  }
+
   return {
     ...methods,
+    getRoomWithEtag,
     pages: pages as LedgerClient['pages'],
     paginate: paginate as LedgerClient['paginate'],
     followEvents: (options) => followEvents(methods.listEvents, options),

@@ -21,7 +21,15 @@ type UntypedRequest = (method: string, path: string, init: object) => Promise<{ 
  * @throws LedgerError if the response has an error status, or is not the service's own
  * @throws LedgerConnectionError if no complete response arrives
  */
-export const sendRequest = async (http: HttpClient, route: Route, params: Params = {}, options: SendOptions = {}): Promise<unknown> => {
+export const sendRequest = async (...args: Parameters<typeof exchange>): Promise<unknown> => (await exchange(...args)).body
+
+/** Like `sendRequest`, but also returns the response's headers. */
+export const exchange = async (
+  http: HttpClient,
+  route: Route,
+  params: Params = {},
+  options: SendOptions = {},
+): Promise<{ readonly body: unknown; readonly headers: Headers }> => {
   const { signal, headers = {} } = options
   const { path, query, body } = splitParams(route, params)
   // Validate the headers before sending, so that an invalid header is not reported as a network failure.
@@ -40,6 +48,10 @@ export const sendRequest = async (http: HttpClient, route: Route, params: Params
   if (!response.ok) {
     throw new LedgerError(response, error)
   }
+  return { body: await readBody(route, response, throwConnectionError), headers: response.headers }
+}
+
+const readBody = async (route: Route, response: Response, throwConnectionError: (cause: unknown) => never): Promise<unknown> => {
   if (response.status === 204) {
     return undefined
   }

@@ -32,6 +32,29 @@ describe('a client method', () => {
     expect([requests[0]!.url, requests[0]!.headers.get('Authorization')]).toEqual(['https://example.org/ledger/v1/events', 'Bearer key'])
   })
 
+  it.each([
+    [429, { operationId: 'op' }, true],
+    [503, {}, true],
+    [502, { operationId: 'op' }, false],
+    [409, {}, false],
+  ])('says whether the status %i with %o is worth a retry with the same key', async (status, fields, isRetryable) => {
+    const { ledger } = createScriptedClient(async () => Response.json({ type: '/problems/x', detail: '', ...fields }, { status }))
+
+    await expect(ledger.destroyRoom({ roomId: 'live-42' })).rejects.toMatchObject({ status, isRetryable })
+  })
+
+  it("returns a room's ETag, or its revision if a proxy removed the header", async () => {
+    const room = { roomId: 'live-42', revision: 4 }
+    const { ledger } = createScriptedClient(
+      async () => Response.json(room, { headers: { ETag: '"4.p1a2b"' } }),
+      async () => Response.json(room),
+    )
+
+    expect(await ledger.getRoomWithEtag({ roomId: 'live-42' })).toEqual({ room, etag: '"4.p1a2b"' })
+    expect(await ledger.getRoomWithEtag({ roomId: 'live-42' })).toEqual({ room, etag: '"4"' })
+    await expect(ledger.getRoomWithEtag({ roomId: 'live-42', at: 1 })).rejects.toThrow('Only the current room')
+  })
+
   it('sends headers that are passed as a Headers object', async () => {
     const { ledger, requests } = createScriptedClient(respondWithPage('c'))
 

@@ -10,6 +10,8 @@ import { ListOwnerChangesDto } from './dto/list-owner-changes.dto.js'
 import { ExportOwnerChangesQuery } from './queries/export-owner-changes.handler.js'
 import { ListOwnerChangesQuery } from './queries/list-owner-changes.handler.js'
 
+// Generated clients have a class for each tag, so a released tag must stay.
+@ApiTags('OwnerChanges')
 @Controller('v1')
 export class OwnerChangesController {
   constructor(

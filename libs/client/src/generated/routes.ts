@@ -20,7 +20,7 @@ export const routes = {
   reconcileRoom: { method: 'post', path: '/v1/rooms/{roomId}/reconcile', field: 'position' },
   getDrift: { method: 'get', path: '/v1/drift', field: 'remaining' },
   decideDrift: { method: 'post', path: '/v1/drift', body: { except: [] }, field: 'remaining' },
-  getCallbackReport: { method: 'get', path: '/v1/callbacks', field: 'outage' },
+  getCallbackReport: { method: 'get', path: '/v1/callbacks', field: 'results' },
   listMissingCallbacks: { method: 'get', path: '/v1/callbacks/missing', field: 'items' },
   importCallbacks: { method: 'post', path: '/v1/callbacks/import', body: { except: [] }, field: 'results' },
   listQuarantine: { method: 'get', path: '/v1/quarantine', field: 'items' },
@@ -139,6 +139,7 @@ export type ProblemType =
   | '/problems/payload-too-large'
   | '/problems/precondition-failed'
   | '/problems/request-timeout'
+  | '/problems/retry-outdated'
   | '/problems/room-access-denied'
   | '/problems/room-destroyed'
   | '/problems/room-id-taken'

@@ -4575,8 +4575,8 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description Room ID already in use; Room stream deleted; Not permitted by the vendor; Rejected by the vendor; Change not applied; Operation removed */
-    'room-id-taken.room-record-deleted.vendor-not-permitted.vendor-refused.not-as-requested.operation-removed': {
+    /** @description Room ID already in use; Room stream deleted; Not permitted by the vendor; Rejected by the vendor; Change not applied; Operation removed; Throttled command is outdated */
+    'room-id-taken.room-record-deleted.vendor-not-permitted.vendor-refused.not-as-requested.operation-removed.retry-outdated': {
       headers: {
         [name: string]: unknown
       }
@@ -5166,9 +5166,9 @@ export interface operations {
       header?: {
         /** @description `wait=N` delays the response for up to N seconds (30 at most), until a callback confirms the operation. `Preference-Applied` lists the honored preferences. Others are ignored. */
         Prefer?: string
-        /** @description One or more room ETags. The command runs only if one of them matches the current revision of the room. `*` matches any known room. */
+        /** @description One or more room ETags. The command runs only if one of them matches the current revision of the room, and no other requester has an open operation on the same value that the tag does not reflect. `*` matches any known room. */
         'If-Match'?: string
-        /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit. If retention or a restore has removed the operation, the response is 409 and the command is not sent again. */
+        /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit. After a 429, the same key sends the command again for up to an hour, unless the room or a later request has overtaken it (409). If retention or a restore has removed the operation, the response is 409 and the command is not sent again. */
         'Idempotency-Key'?: string
         /**
          * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
@@ -5293,7 +5293,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       404: components['responses']['room-not-at-vendor']
-      409: components['responses']['room-id-taken.room-record-deleted.vendor-not-permitted.vendor-refused.not-as-requested.operation-removed']
+      409: components['responses']['room-id-taken.room-record-deleted.vendor-not-permitted.vendor-refused.not-as-requested.operation-removed.retry-outdated']
       412: components['responses']['precondition-failed']
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
@@ -5404,9 +5404,9 @@ export interface operations {
       header?: {
         /** @description `wait=N` delays the response for up to N seconds (30 at most), until a callback confirms the operation. `Preference-Applied` lists the honored preferences. Others are ignored. */
         Prefer?: string
-        /** @description One or more room ETags. The command runs only if one of them matches the current revision of the room. `*` matches any known room. */
+        /** @description One or more room ETags. The command runs only if one of them matches the current revision of the room, and no other requester has an open operation on the same value that the tag does not reflect. `*` matches any known room. */
         'If-Match'?: string
-        /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit. If retention or a restore has removed the operation, the response is 409 and the command is not sent again. */
+        /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit. After a 429, the same key sends the command again for up to an hour, unless the room or a later request has overtaken it (409). If retention or a restore has removed the operation, the response is 409 and the command is not sent again. */
         'Idempotency-Key'?: string
         /**
          * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
@@ -5504,7 +5504,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       404: components['responses']['room-not-at-vendor']
-      409: components['responses']['room-id-taken.room-record-deleted.vendor-not-permitted.vendor-refused.not-as-requested.operation-removed']
+      409: components['responses']['room-id-taken.room-record-deleted.vendor-not-permitted.vendor-refused.not-as-requested.operation-removed.retry-outdated']
       412: components['responses']['precondition-failed']
       422: components['responses']['idempotency-key-reused.vendor-refused-parameters']
       429: components['responses']['vendor-throttled.too-many-requests']
@@ -5519,9 +5519,9 @@ export interface operations {
       header?: {
         /** @description `wait=N` delays the response for up to N seconds (30 at most), until a callback confirms the operation. `Preference-Applied` lists the honored preferences. Others are ignored. */
         Prefer?: string
-        /** @description One or more room ETags. The command runs only if one of them matches the current revision of the room. `*` matches any known room. */
+        /** @description One or more room ETags. The command runs only if one of them matches the current revision of the room, and no other requester has an open operation on the same value that the tag does not reflect. `*` matches any known room. */
         'If-Match'?: string
-        /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit. If retention or a restore has removed the operation, the response is 409 and the command is not sent again. */
+        /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit. After a 429, the same key sends the command again for up to an hour, unless the room or a later request has overtaken it (409). If retention or a restore has removed the operation, the response is 409 and the command is not sent again. */
         'Idempotency-Key'?: string
         /**
          * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
@@ -5642,7 +5642,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       404: components['responses']['room-not-at-vendor']
-      409: components['responses']['room-id-taken.room-record-deleted.vendor-not-permitted.vendor-refused.not-as-requested.operation-removed']
+      409: components['responses']['room-id-taken.room-record-deleted.vendor-not-permitted.vendor-refused.not-as-requested.operation-removed.retry-outdated']
       412: components['responses']['precondition-failed']
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
@@ -5659,9 +5659,9 @@ export interface operations {
       header?: {
         /** @description `wait=N` delays the response for up to N seconds (30 at most), until a callback confirms the operation. `Preference-Applied` lists the honored preferences. Others are ignored. */
         Prefer?: string
-        /** @description One or more room ETags. The command runs only if one of them matches the current revision of the room. `*` matches any known room. */
+        /** @description One or more room ETags. The command runs only if one of them matches the current revision of the room, and no other requester has an open operation on the same value that the tag does not reflect. `*` matches any known room. */
         'If-Match'?: string
-        /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit. If retention or a restore has removed the operation, the response is 409 and the command is not sent again. */
+        /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit. After a 429, the same key sends the command again for up to an hour, unless the room or a later request has overtaken it (409). If retention or a restore has removed the operation, the response is 409 and the command is not sent again. */
         'Idempotency-Key'?: string
         /**
          * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
@@ -5773,7 +5773,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       404: components['responses']['room-not-at-vendor']
-      409: components['responses']['room-id-taken.room-record-deleted.vendor-not-permitted.vendor-refused.not-as-requested.operation-removed']
+      409: components['responses']['room-id-taken.room-record-deleted.vendor-not-permitted.vendor-refused.not-as-requested.operation-removed.retry-outdated']
       412: components['responses']['precondition-failed']
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
