@@ -42,7 +42,7 @@ withRequiredPrograms(['chromium'], 'the Audit page', () => {
       const page = await lookUpOwner(new Date().toISOString())
       await page.getByText(/The owner of room audited at .+ was carla, who has owned it since .+ and still does\./).waitFor()
       await page.getByRole('row', { name: 'carla' }).first().waitFor()
-      await page.getByRole('heading', { name: 'carla owned First on' }).waitFor()
+      await page.getByText('Room name at that time: First').waitFor()
 
       // The result survives a reload, so the URL can be shared.
       await page.reload()
@@ -50,12 +50,13 @@ withRequiredPrograms(['chromium'], 'the Audit page', () => {
       expect(await page.getByLabel('Room', { exact: true }).inputValue()).toBe(roomId)
     })
 
-    it('accepts a room name and a relative time, and shows the owner first with formatted times', async () => {
+    it('accepts a room name and a relative time, and shows the answer once, with formatted times', async () => {
       await eventually(async () => (await setup.world.api('get', '/v1/search?q=First')).body.rooms.length === 1)
       const page = await lookUpOwner('just now', 'first')
       const result = page.getByRole('status')
       await result.getByRole('heading', { name: 'carla' }).waitFor()
-      expect(await result.innerText()).toMatch(/^carla owned First on \d+ \w+ \d{4}, [\d:]{8} UTC\s+The owner of room audited/)
+      expect((await result.innerText()).match(/carla/g)).toHaveLength(1)
+      expect(await result.locator('.ago').first().getAttribute('data-ago')).toMatch(/^\d+ \w+ \d{4}, [\d:]{8} UTC$/)
     })
 
     it('explains that an owner was not yet known if the events were recorded later', async () => {
@@ -75,7 +76,7 @@ withRequiredPrograms(['chromium'], 'the Audit page', () => {
       const change = { RoomId: 'corrected', Operator_Account: 'maya', OriginalOwner_Account: 'maya', CurrentOwner_Account: 'ben' }
       await setup.world.callback({ CallbackCommand: 'Live.CallbackAfterChangeOwner', EventTime: at - 1_000, ...change }).expect(200)
       const page = await lookUpOwner(new Date(at).toISOString(), 'corrected')
-      await page.getByRole('heading', { name: 'ben owned corrected' }).waitFor()
+      await page.getByRole('heading', { name: /room corrected .* was ben/ }).waitFor()
       await page.getByText('At that time, the ledger showed maya as the owner.').waitFor()
     })
 
@@ -120,8 +121,8 @@ withRequiredPrograms(['chromium'], 'the Audit page', () => {
     it('shows an ownership gap in the owner trail and the history, with the actor marked as not reported', async () => {
       const [{ roomId }] = (await setup.world.api('get', '/v1/audit/anomalies?kind=owner-gap')).body.items
       const page = await openConsoleAs('analyst', setup, `/rooms/${roomId}`)
-      const gapRow = page.getByRole('table', { name: 'Owner trail' }).getByRole('row').filter({ hasText: 'Gap' })
-      expect(await gapRow.textContent()).toMatch(/^ben.*Not reportedGapInferred/)
+      const gapRow = page.getByRole('table', { name: 'Owner trail' }).getByRole('row').filter({ hasText: 'Owner gap' })
+      expect(await gapRow.textContent()).toMatch(/^ben.*Not reportedOwner gapInferred/)
       await page.getByRole('table', { name: 'History' }).getByText('ben owned the room in between').waitFor()
     })
 

@@ -69,7 +69,6 @@ withRequiredPrograms(['chromium'], 'console dialogs', () => {
       await page.getByText('Its owner is now ben').waitFor()
       expect((await getRoom('asked')).owner).toBe('ben')
       await button(page, 'Continue anyway').click()
-      await getSubmitButton(page).click()
       await page.getByText('The owner is carla.').waitFor()
       await button(page, 'Transfer back to ben').click()
       await getSubmitButton(page).click()

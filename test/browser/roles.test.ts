@@ -48,17 +48,20 @@ withRequiredPrograms(['chromium'], 'console roles', () => {
         return page.getByRole('dialog').getByRole('alert').textContent()
       }
 
-      for (const owner of ['ben', 'carla']) {
-        await transfer('contested', owner)
-        expect(await submitAndReadConflict()).toContain(`Its owner is now ${owner}`)
-        await page.getByRole('button', { name: 'Continue anyway' }).click()
-      }
-      await getSubmitButton(page).click()
+      const continueButton = page.getByRole('button', { name: 'Continue anyway' })
+      await transfer('contested', 'ben')
+      expect(await submitAndReadConflict()).toContain('Its owner is now ben')
+
+      await transfer('contested', 'carla')
+      await continueButton.click()
+      await page.getByRole('dialog').getByText('Its owner is now carla').waitFor()
+      await continueButton.click()
       await page.getByText('The owner is dora.').waitFor()
 
       await page.getByRole('button', { name: 'Transfer back to carla' }).click()
       await setup.world.api('delete', '/v1/rooms/contested').set('Prefer', 'wait=10').expect(200)
       expect(await submitAndReadConflict()).toContain('It has been destroyed')
+      expect(await continueButton.count()).toBe(0)
     })
   })
 })

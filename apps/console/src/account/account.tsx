@@ -32,8 +32,8 @@ export const AccountPage = () => {
   const hasScope = useHasScope()
   const [search] = useFilters()
   const period = usePeriod(search)
-  const periodName = usePeriodName(period).name
-  const selection = { from: period.from, to: period.to, owner: account }
+  const { name: periodName, asOf } = usePeriodName(period)
+  const selection = { from: period.from, to: period.to, end: period.end, owner: account }
   return (
     <Page
       title={account}
@@ -58,7 +58,12 @@ export const AccountPage = () => {
       <PersonOperations title={operations.onBehalfOf(account)} filter={{ onBehalfOf: account }} />
       <PersonOperations title={operations.sentWith(account)} filter={{ requestedBy: account }} />
       <PeriodFields period={period} />
-      <Section title={texts.summary} description={periodName} actions={<TotalsDownload by="owner-day" selection={selection} />} isCard>
+      <Section
+        title={texts.summary}
+        description={asOf ? `${periodName} · ${asOf}` : periodName}
+        actions={<TotalsDownload by="owner-day" selection={selection} />}
+        isCard
+      >
         <AccountTotals selection={selection} />
       </Section>
       <OwnedRooms account={account} />

@@ -135,6 +135,8 @@ const DryRun = ({ dryRun, policy, onPolicyChange }: DryRunProps) => {
     erasures,
   } = useUiStrings()
   const { events, rooms, mentions, similarAccounts = [], blockers = [] } = dryRun
+  const listedMentions = mentions?.items ?? []
+  const identicalMentions = Map.groupBy(listedMentions, ({ roomId, field, excerpt }) => JSON.stringify([roomId, field, excerpt]))
   return (
     <>
       <Notice tone="bad" title={texts.preview(events, rooms)}>
@@ -153,15 +155,21 @@ const DryRun = ({ dryRun, policy, onPolicyChange }: DryRunProps) => {
         <div className="stack">
           <p>
             <strong>{texts.mentionCount(mentions.total)}</strong>
-            <span className="line quiet small">{texts.mentionsDetail}</span>
+            <span className="line quiet small">
+              {texts.mentionsDetail} {listedMentions.length < mentions.total && texts.firstMentions(listedMentions.length)}
+            </span>
           </p>
           {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- keyboard users must be able to scroll the list */}
           <ul className="items scrolls" tabIndex={0} aria-label={texts.mentionCount(mentions.total)}>
-            {mentions.items?.map(({ roomId, field, excerpt }, index) => (
-              <li key={`${index} ${field}`}>
+            {[...identicalMentions].map(([key, [mention, ...repeats]]) => (
+              <li key={key}>
                 <p>
-                  <q>{excerpt}</q>
-                  <span className="line quiet">{[roomId, field].filter(Boolean).join(' · ')}</span>
+                  <q>{mention!.excerpt}</q>
+                  <span className="line quiet">
+                    {[mention!.roomId, mention!.field, repeats.length > 0 && texts.repeated(repeats.length + 1)]
+                      .filter(Boolean)
+                      .join(' · ')}
+                  </span>
                 </p>
               </li>
             ))}

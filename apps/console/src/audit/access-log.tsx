@@ -1,13 +1,14 @@
+import { useQueryClient } from '@tanstack/react-query'
 import { ScrollText } from 'lucide-react'
 import { useState } from 'react'
 import { formatCredential } from '#room'
 import { withBasePath, api, type Schemas } from '../api/client.js'
 import { paginationOptions, type PagedQuery } from '../api/pagination.js'
-import { Field, Form } from '../components/form.js'
+import { Field, Form, type FieldReader } from '../components/form.js'
 import { DownloadLink, EmptyState, Section } from '../components/page.js'
 import { Badge } from '../components/inline.js'
 import { PeriodPicker } from '../components/period-picker.js'
-import { PagedTable, type TableColumn } from '../components/table.js'
+import { PagedTable, toSearchText, type TableColumn } from '../components/table.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 import { AuditLayout } from './audit-layout.js'
 import { useAuditPeriod } from './audit-list.js'
@@ -29,13 +30,18 @@ export const AccessLogPage = () => {
   const [submitted, setSubmitted] = useState<Readonly<Record<string, string>>>()
   const { period, range } = useAuditPeriod()
   const query = submitted && range ? { ...submitted, from: range.from, to: range.to } : submitted
+  const queryClient = useQueryClient()
+  const show = (read: FieldReader) => {
+    const next = Object.fromEntries(filters.map((name) => [name, read(name)]).filter(([, value]) => value))
+    // Only the same filters are fetched again here. Other filters load when they are rendered.
+    const refetchType = JSON.stringify(next) === JSON.stringify(submitted) ? 'active' : 'none'
+    void queryClient.invalidateQueries({ queryKey: ['get', '/v1/audit/access-log'], refetchType })
+    setSubmitted(next)
+  }
   return (
     <AuditLayout>
       <Section title={texts.accessLog} description={texts.accessLogDetail}>
-        <Form
-          className="fields"
-          onSubmit={(read) => setSubmitted(Object.fromEntries(filters.map((name) => [name, read(name)]).filter(([, value]) => value)))}
-        >
+        <Form className="fields" onSubmit={show}>
           <PeriodPicker period={period} allowsAllTime />
           {filters.map((name) => (
             <Field key={name} label={fields[name]} name={name} />
@@ -57,21 +63,22 @@ export const AccessLogPage = () => {
 }
 
 const AccessTable = ({ query }: { readonly query: Readonly<Record<string, string>> }) => {
-  const { audit: texts, history } = useUiStrings()
+  const { audit: texts, history, actor } = useUiStrings()
   const entries = api.useInfiniteQuery('get', '/v1/audit/access-log', { params: { query } }, options) as unknown as PagedQuery<AccessEntry>
   const columns: readonly TableColumn<AccessEntry>[] = [
     { title: history.time, className: 'when', cell: ({ at }) => <Time at={at} /> },
     {
       title: history.actor,
       className: 'when inline',
-      cell: ({ by }) => (by.onBehalfOf ? `${by.onBehalfOf} (${by.id})` : formatCredential(by)),
+      cell: ({ by }) => <span title={formatCredential(by)}>{actor.requester(by)}</span>,
     },
     {
       title: texts.request,
       className: 'text',
       cell: ({ call, filter, status }) => (
         <>
-          {texts.calls[call]} {status === 403 && <Badge tone="warn">{texts.denied}</Badge>}
+          {texts.calls[call]}{' '}
+          {status !== null && status >= 400 && <Badge tone="warn">{status === 403 ? texts.denied : texts.failed(status)}</Badge>}
           <code className={texts.calls[call] ? 'line quiet' : 'line'}>
             {[call, ...Object.entries(filter).map((entry) => entry.join('='))].join(' ')}
           </code>
@@ -80,6 +87,13 @@ const AccessTable = ({ query }: { readonly query: Readonly<Record<string, string
     },
   ]
   return (
-    <PagedTable label={texts.accessLog} columns={columns} query={entries} keyOf={({ eventId }) => eventId} emptyText={texts.noAccesses} />
+    <PagedTable
+      label={texts.accessLog}
+      columns={columns}
+      query={entries}
+      keyOf={({ eventId }) => eventId}
+      emptyText={texts.noAccesses}
+      getSearchText={(entry) => toSearchText([entry, texts.calls[entry.call]])}
+    />
   )
 }

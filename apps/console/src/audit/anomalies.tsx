@@ -1,16 +1,15 @@
-import { useQueryClient } from '@tanstack/react-query'
+import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { CircleCheck } from 'lucide-react'
 import { useState } from 'react'
-import { api, toProblem } from '../api/client.js'
+import { apiClient, toProblem } from '../api/client.js'
 import { flattenPages, useLoadMore } from '../api/pagination.js'
-import { useHasScope } from '../api/session.js'
 import { SelectFilter, FilterBar, TextFilter, useFilters } from '../components/filters.js'
 import { Checkbox, Field, Form, type FieldReader } from '../components/form.js'
 import { EmptyState, ErrorNotice, QueryResult } from '../components/page.js'
-import { Badge, EventLink, RoomLink } from '../components/inline.js'
+import { Badge, Erased, EventLink, RoomLink } from '../components/inline.js'
 import { PeriodPicker } from '../components/period-picker.js'
 import { Sentence, toPlainText } from '../components/sentence.js'
-import { Table, type TableColumn } from '../components/table.js'
+import { Table, toSearchText, type TableColumn } from '../components/table.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 import { kindsBySeverity, toneByKind, useAnomaliesBySeverity } from './anomalies-by-severity.js'
 import { AuditLayout } from './audit-layout.js'
@@ -29,7 +28,6 @@ export const AnomaliesPage = () => (
 
 const AnomalyInbox = () => {
   const { anomalies, audit: texts, any, rooms, history, fields, event } = useUiStrings()
-  const canReadRooms = useHasScope()('rooms:read')
   const summarize = useAnomalySummary()
   const [search, setFilters] = useFilters()
   const { kind, roomId, reviewed } = search
@@ -44,7 +42,10 @@ const AnomalyInbox = () => {
     limit: maxSelected,
   })
   const loadMore = useLoadMore(query)
-  const [selected, setSelected] = useState<readonly Anomaly[]>([])
+  const [checked, setSelected] = useState<readonly Anomaly[]>([])
+  // An anomaly that another filter has hidden must not get the note.
+  const listedKeys = new Set(query.data?.pages.flatMap(({ items }) => items.map(getAnomalyKey)))
+  const selected = checked.filter((anomaly) => listedKeys.has(getAnomalyKey(anomaly)))
   const isSelected = (anomaly: Anomaly) => selected.some((item) => getAnomalyKey(item) === getAnomalyKey(anomaly))
   const toggle = (anomaly: Anomaly) =>
     setSelected(
@@ -67,7 +68,7 @@ const AnomalyInbox = () => {
       ),
     },
     { title: history.event, className: 'wide', cell: (anomaly) => <AnomalyDescription anomaly={anomaly} /> },
-    { title: rooms.room, className: 'narrow self-evident', cell: ({ roomId }) => (canReadRooms ? <RoomLink roomId={roomId} /> : roomId) },
+    { title: rooms.room, className: 'narrow self-evident', cell: ({ roomId }) => <RoomLink roomId={roomId} /> },
     { title: event.occurred, className: 'when inline', cell: ({ occurredAt }) => <Time at={occurredAt} /> },
     { title: texts.detected, className: 'recent inline', cell: ({ knownAt }) => <Time at={knownAt} isRelative /> },
   ]
@@ -112,6 +113,7 @@ const AnomalyInbox = () => {
                   onEnd={loadMore}
                   hasMore={query.hasNextPage}
                   rowHeight={62}
+                  getSearchText={(anomaly) => toSearchText([anomaly, titles[anomaly.kind], toPlainText(summarize(anomaly))])}
                 />
               </>
             )
@@ -131,21 +133,31 @@ interface ReviewFormProps {
   readonly counts: readonly string[]
 }
 
+/** One event can be several kinds of anomaly, and a request reviews every listed kind of every listed event. So each kind gets its own. */
+const reviewAnomalies = async (anomalies: readonly Anomaly[], note: string): Promise<void> => {
+  for (const [kind, ofKind] of Map.groupBy(anomalies, ({ kind }) => kind)) {
+    const body = { note, kinds: [kind], eventIds: ofKind.map(({ eventIds }) => eventIds.at(-1)!) }
+    const { error } = await apiClient.POST('/v1/audit/anomalies/reviews', { body })
+    if (error) {
+      throw error
+    }
+  }
+}
+
 /** Adds a review note to the selected anomalies. Until one is selected, the counts take the place of the note field. */
 const ReviewForm = ({ selected, onSelect: setSelected, selectable, counts }: ReviewFormProps) => {
   const texts = useUiStrings().audit
   const queryClient = useQueryClient()
-  const { mutate, error, isPending } = api.useMutation('post', '/v1/audit/anomalies/reviews')
-  const save = (read: FieldReader) => {
-    const [eventIds, kinds] = [selected.map((item) => item.eventIds.at(-1)!), [...new Set(selected.map(({ kind }) => kind))]]
-    const onSuccess = () => {
-      setSelected([])
+  const { mutate, error, isPending } = useMutation({
+    mutationFn: (note: string) => reviewAnomalies(selected, note),
+    onSuccess: () => setSelected([]),
+    onSettled: () => {
       for (const path of ['/v1/audit/anomalies', '/v1/audit/anomalies/open']) {
         void queryClient.invalidateQueries({ queryKey: ['get', path] })
       }
-    }
-    mutate({ body: { note: read('note'), eventIds, kinds } }, { onSuccess })
-  }
+    },
+  })
+  const save = (read: FieldReader) => mutate(read('note'))
   return (
     <Form className="reviewing" onSubmit={save}>
       <Checkbox
@@ -195,7 +207,7 @@ const AnomalyDescription = ({ anomaly }: { readonly anomaly: Anomaly }) => {
       </span>
       {reviews.map(({ at, by, note }) => (
         <span key={at} className="line">
-          <Badge tone="good">{texts.reviewed.true}</Badge> {note && <q>{note}</q>}{' '}
+          <Badge tone="good">{texts.reviewed.true}</Badge> {note === null ? <Erased /> : <q>{note}</q>}{' '}
           <span className="quiet small">
             {actor.requester(by)}, <Time at={at} />
           </span>

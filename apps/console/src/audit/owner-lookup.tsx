@@ -1,4 +1,4 @@
-import { useQuery } from '@tanstack/react-query'
+import { useQuery, useQueryClient } from '@tanstack/react-query'
 import { Link } from '@tanstack/react-router'
 import { DoorOpen, Printer } from 'lucide-react'
 import { useState } from 'react'
@@ -8,15 +8,15 @@ import { useFilters } from '../components/filters.js'
 import { Form, type FieldReader } from '../components/form.js'
 import { CopyButton, Notice, QueryResult, Section } from '../components/page.js'
 import { IdField, TimeField } from '../components/pickers.js'
-import { Avatar, DescriptionItem } from '../components/inline.js'
+import { Avatar, EventLink } from '../components/inline.js'
 import { markName, Sentence } from '../components/sentence.js'
 import { CoverageLines } from '../coverage/coverage-lines.js'
 import { parseTime } from '../preferences/time-input.js'
 import { parseTypedTime } from '../preferences/typed-time.js'
-import { usePreferences, useTimeFormat, useUiStrings, useTimeZoneName } from '../preferences/preferences.js'
+import { usePreferences, useUiStrings, useTimeZoneName } from '../preferences/preferences.js'
 import { OwnersTable } from '../room/owner-trail.js'
-import { TimeOrRange } from '../room/shared.js'
 import { EvidencePageLink } from './evidence-link.js'
+import { OwnerStatement } from './owner-statement.js'
 
 interface OwnerQuery {
   readonly roomId: string
@@ -34,10 +34,16 @@ export const OwnerLookup = () => {
   const queryId = `${roomId} ${at}`
   /** The ID of the previous lookup. Its result is hidden once the user starts entering a new one. */
   const [hiddenQueryId, setHiddenQueryId] = useState<string>()
+  const queryClient = useQueryClient()
   const find = (read: FieldReader) => {
     const next = { room: read('roomId'), at: parseTypedTime(read('at'), zone) }
     setFilters({ ...otherFilters, ...next })
-    setHiddenQueryId(`${next.room} ${next.at}` === queryId ? undefined : queryId)
+    const isRepeated = `${next.room} ${next.at}` === queryId
+    setHiddenQueryId(isRepeated ? undefined : queryId)
+    if (isRepeated) {
+      // A late callback may have changed the result.
+      void queryClient.invalidateQueries({ queryKey: ['owned', roomId, at] })
+    }
   }
   return (
     <Section title={texts.ownerLookup} description={texts.timeZoneHint(zoneName)} isCard>
@@ -67,15 +73,7 @@ const fetchOwner = async ({ roomId: roomText, at }: OwnerQuery, zone: string, la
   if (!data) {
     throw error
   }
-  // If the ledger does not know the room, there is no owner trail to fetch.
-  const trail =
-    canReadRooms && data.evidence.length > 0
-      ? await apiClient.GET('/v1/rooms/{roomId}/owners', { params: { path: { roomId } } })
-      : undefined
-  return {
-    ...data,
-    owners: trail?.data?.items.filter(({ eventId }) => data.evidence.includes(eventId)) ?? [],
-  }
+  return data
 }
 
 type Lookup = Awaited<ReturnType<typeof fetchOwner>>
@@ -93,7 +91,7 @@ const LookupResult = ({ roomId, at }: OwnerQuery) => {
       {(lookup) => (
         <>
           <Result lookup={lookup} />
-          {lookup.owners.length > 0 ? <OwnersTable owners={lookup.owners} /> : <OwnershipPeriod lookup={lookup} />}
+          {lookup.owners.length > 0 && <OwnersTable owners={lookup.owners} />}
           <CoverageLines data={lookup} />
           <EarlierKnowledge lookup={lookup} />
         </>
@@ -106,23 +104,20 @@ interface LookupProps {
   readonly lookup: Lookup
 }
 
-/** Names the owner, followed by the statement that the API and the printable report also use. */
+/** Shows the statement that the API and the printable report also use. */
 const Result = ({ lookup }: LookupProps) => {
   const texts = useUiStrings().audit
-  const formatTime = useTimeFormat()
-  const { owner, candidates, roomId, roomName, at, sentence, evidence, imported } = lookup
-  const [room, time] = [markName(roomName || roomId), formatTime(at)]
-  const withoutOwner = candidates ? texts.ownerUnknown(room, time) : texts.noOwner(room, time)
+  const { owner, roomName, sentence, evidence, owners, imported } = lookup
   return (
     <div className="stack divided">
       <div role="status" className="lead">
         {owner !== null && <Avatar account={owner} />}
         <div>
-          <h3 className="result">
-            <Sentence text={owner === null ? withoutOwner : texts.ownedRoom(markName(owner), room, time)} />
-          </h3>
-          <p className="quiet small">{sentence}</p>
+          <OwnerStatement sentence={sentence} owner={owner} />
+          {roomName && <p className="quiet small">{texts.roomNameThen(roomName)}</p>}
+          {evidence.length === 0 && <p className="quiet small">{texts.checkRoomId}</p>}
           {imported && <p className="unsure small">{texts.importedEvidence}</p>}
+          {owners.length === 0 && evidence[0] && <EventLink eventId={evidence[0]}>{texts.viewEvent}</EventLink>}
         </div>
       </div>
       {evidence.length > 0 && <ResultActions lookup={lookup} />}
@@ -154,20 +149,6 @@ const ResultActions = ({ lookup: { roomId, at, sentence } }: LookupProps) => {
         </Link>
       )}
     </p>
-  )
-}
-
-/** Shows the period of ownership if the owner trail is not available, as for a user without the `rooms:read` scope. */
-const OwnershipPeriod = ({ lookup: { owner, since, sinceWithin, until, untilWithin } }: LookupProps) => {
-  const texts = useUiStrings().trail
-  if (owner === null) {
-    return null
-  }
-  return (
-    <dl className="pairs">
-      <DescriptionItem name={texts.start} value={<TimeOrRange at={since} within={sinceWithin} />} />
-      <DescriptionItem name={texts.end} value={<TimeOrRange at={until} within={untilWithin} openLabel={texts.ongoing} />} />
-    </dl>
   )
 }
 

@@ -3,7 +3,7 @@ import { UserSearch } from 'lucide-react'
 import { api, type Schemas } from '../api/client.js'
 import { toneByStatus } from '../commands/progress.js'
 import { FilterBar, TextFilter, useFilters } from '../components/filters.js'
-import { Badge, EventLink, RoomLink } from '../components/inline.js'
+import { Badge, EventLink, Reason, RoomLink } from '../components/inline.js'
 import { EmptyState, Section } from '../components/page.js'
 import { PeriodPicker } from '../components/period-picker.js'
 import { PagedTable, type TableColumn } from '../components/table.js'
@@ -41,11 +41,11 @@ const Activity = ({ person }: { readonly person: string }) => {
     {
       title: history.event,
       className: 'text',
-      cell: ({ eventId, type, newOwner, reason, imported }) => (
+      cell: ({ eventId, type, newOwner, reason, reasonErased, imported }) => (
         <>
           <EventLink eventId={eventId}>{eventTypes[type]}</EventLink> {imported && <ImportedBadge />}
           {newOwner !== undefined && <span className="line">{texts.newOwner(newOwner)}</span>}
-          {reason && <q className="line">{reason}</q>}
+          <Reason reason={reason} reasonErased={reasonErased} />
         </>
       ),
     },

@@ -3,6 +3,7 @@ import { useState } from 'react'
 import { api } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
 import { Dialog, Field, DialogForm, SubmitButton } from '../components/form.js'
+import { Reason } from '../components/inline.js'
 import { Button, ErrorNotice, Notice, Section } from '../components/page.js'
 import { useReadiness } from '../health/readiness.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
@@ -70,7 +71,7 @@ export const RestoreList = () => {
         {restores.map(({ eventId, reason, acknowledgedAt, acknowledgedBy, checkpoint }) => (
           <li key={eventId}>
             <p>
-              {reason && <q>{reason}</q>}
+              <Reason reason={reason} reasonErased={reason === null} />
               <span className="line quiet">
                 {texts.acknowledgedBy(actor.requester(acknowledgedBy))} {checkpoint && texts.lostCheckpoint(checkpoint.size)}
               </span>

@@ -83,7 +83,9 @@ export const BroadcastsTable = ({ title, selection, pageSize = 20 }: BroadcastsT
   const { owner } = selection
   const zone = useTimeZoneName()
   const [{ sort }] = useFilters()
-  const params = Object.fromEntries(Object.entries({ ...selection, sort }).flatMap(([name, value]) => (value ? [[name, value]] : [])))
+  const params = Object.fromEntries(
+    Object.entries({ ...selection, end: undefined, sort }).flatMap(([name, value]) => (value ? [[name, value]] : [])),
+  )
   const options = { ...paginationOptions, placeholderData: keepPreviousData }
   const query = api.useInfiniteQuery(
     'get',
@@ -182,7 +184,7 @@ export const BroadcastsTable = ({ title, selection, pageSize = 20 }: BroadcastsT
   return (
     <Section
       title={title}
-      actions={<DownloadLink kind="plain" label={texts.exports.broadcasts} href={toCsvUrl('/v1/broadcasts', { ...params, zone })} />}
+      actions={<DownloadLink kind="plain" label={texts.exports.broadcasts} href={toCsvUrl('/v1/broadcasts', selection, { sort, zone })} />}
     >
       <PagedTable
         label={title}

@@ -31,10 +31,11 @@ export const BroadcastsPage = () => {
   const { layout, broadcasts: texts, fields } = useUiStrings()
   const [search] = useFilters()
   const period = usePeriod(search)
-  const { from, to } = period
+  const { from, to, end } = period
   const selection = {
     from,
     to,
+    end,
     owner: search['owner'] || undefined,
     roomId: search['roomId'] || undefined,
     minSeconds: toMinSeconds(search['minMinutes']),
@@ -80,7 +81,7 @@ const PeriodSummary = ({ period, selection }: { readonly period: Period; readonl
   const { broadcasts: texts, showAsTable, duration, room, onAir } = useUiStrings()
   const locale = toLocale(usePreferences().language)
   const zoneName = useTimeZoneName()
-  const { name, range } = usePeriodName(period)
+  const { name, range, asOf } = usePeriodName(period)
   const query = useBroadcastTotals('day', selection)
   useLoadEveryPage(query)
   const longFormat = new Intl.DateTimeFormat(locale, { dateStyle: 'full', timeZone: 'UTC' })
@@ -101,7 +102,7 @@ const PeriodSummary = ({ period, selection }: { readonly period: Period; readonl
         return (
           <Section
             title={name}
-            description={`${range} · ${room.timeZoneHint(zoneName)}`}
+            description={[range, asOf, room.timeZoneHint(zoneName)].filter(Boolean).join(' · ')}
             actions={<TotalsDownload by="day" selection={selection} />}
             isCard
           >

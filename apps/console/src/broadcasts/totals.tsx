@@ -1,5 +1,5 @@
 import { keepPreviousData } from '@tanstack/react-query'
-import { Radio, TriangleAlert } from 'lucide-react'
+import { Radio } from 'lucide-react'
 import type { ReactNode } from 'react'
 import { api, withBasePath, type Schemas } from '../api/client.js'
 import { flattenPages, paginationOptions, useLoadMore } from '../api/pagination.js'
@@ -14,15 +14,16 @@ import type { Period } from '../components/period.js'
 export type Totals = Schemas['BroadcastSum']
 
 /** The period, owner, room, and minimum length by which broadcasts are filtered. */
-export interface BroadcastFilter extends Pick<Period, 'from' | 'to'> {
+export interface BroadcastFilter extends Pick<Period, 'from' | 'to' | 'end'> {
   readonly owner?: string | undefined
   readonly roomId?: string | undefined
   readonly minSeconds?: number | undefined
 }
 
 /** Returns the URL that downloads all results of a broadcast endpoint as a CSV file that Excel reads correctly in any language. */
-export const toCsvUrl = (path: string, query: object): string => {
-  const params = Object.entries(query).flatMap(([name, value]) => (value ? [[name, String(value)]] : []))
+export const toCsvUrl = (path: string, { end, ...selection }: BroadcastFilter, options: object): string => {
+  // The page's figures end when they were loaded, but a file must have everything up to the moment of its download.
+  const params = Object.entries({ ...options, ...selection, to: end }).flatMap(([name, value]) => (value ? [[name, String(value)]] : []))
   return withBasePath(`${path}?${new URLSearchParams([...params, ['format', 'csv'], ['bom', 'true'], ['wholeSeconds', 'true']])}`)
 }
 
@@ -36,7 +37,7 @@ interface TotalsDownloadProps {
  */
 export const TotalsDownload = ({ by, selection }: TotalsDownloadProps) => {
   const texts = useUiStrings().broadcasts
-  const href = toCsvUrl('/v1/broadcasts/summary', { by, ...selection, zone: useTimeZoneName() })
+  const href = toCsvUrl('/v1/broadcasts/summary', selection, { by, zone: useTimeZoneName() })
   if (by === 'owner-day') {
     return <DownloadLink label={texts.payStatement} title={texts.payStatementHint} href={href} />
   }
@@ -44,7 +45,7 @@ export const TotalsDownload = ({ by, selection }: TotalsDownloadProps) => {
 }
 
 /** Fetches the totals of the selected broadcasts, grouped by owner, by room, or by day in the displayed time zone. */
-export const useBroadcastTotals = (by: 'owner' | 'room' | 'day', selection: BroadcastFilter, sort?: string) => {
+export const useBroadcastTotals = (by: 'owner' | 'room' | 'day', { end: _end, ...selection }: BroadcastFilter, sort?: string) => {
   const query = { by, ...selection, sort: sort as 'key' | undefined, zone: useTimeZoneName() }
   return api.useInfiniteQuery(
     'get',
@@ -139,6 +140,10 @@ const hasStatistics = (sum: Totals): boolean => sum.withoutStatistics > 0 || sta
 /** Returns whether on-air data was recorded for any of the broadcasts in the totals. */
 const hasOnAirTime = ({ onAirSeconds, withoutOnAir, broadcasts }: Totals): boolean => onAirSeconds > 0 || withoutOnAir < broadcasts
 
+/** Returns whether an account had several rooms open at once, for long enough to change a duration in minutes. */
+const hasOverlap = ({ seconds, distinctSeconds = seconds }: Pick<Totals, 'seconds' | 'distinctSeconds'>): boolean =>
+  seconds - distinctSeconds >= 60
+
 const OnAirTime = ({ totals }: { readonly totals: Totals }) => (
   <Quantity value={totals.onAirSeconds} isLowerBound={totals.withoutOnAir > 0} isDuration />
 )
@@ -148,7 +153,7 @@ const keyOf = ({ key, isTotal }: Row): string => (isTotal ? 'total' : `of ${key}
 /** A table of totals with a grand total row. */
 export const TotalsTable = (props: TotalsTableProps) => {
   const { label, keyTitle, totals, renderKey, isComplete, onEnd, isDisjoint, isByOwner, pageSize = 10 } = props
-  const { broadcasts: texts, fields, onAir, coverage } = useUiStrings()
+  const { broadcasts: texts, fields, onAir, coverage, duration } = useUiStrings()
   const totalRow = isComplete && totals.length > 1 ? computeGrandTotal(totals) : undefined
   const statisticColumn = (title: string, name: (typeof statisticFields)[number]): TableColumn<Row> => ({
     title,
@@ -175,11 +180,14 @@ export const TotalsTable = (props: TotalsTableProps) => {
       title: texts.duration,
       sort: '-seconds',
       className: 'number time',
-      cell: ({ seconds, uncertain, stillOpen, withGaps }) => (
+      cell: ({ seconds, distinctSeconds, uncertain, stillOpen, withGaps, isTotal }) => (
         <>
           {Boolean(withGaps) && <Caveat text={coverage.withGaps} />}
           {Boolean(stillOpen) && <Caveat icon={Radio} text={texts.stillOpen} />}
           <Quantity value={seconds} isLowerBound={uncertain > 0} isDuration />
+          {!isTotal && hasOverlap({ seconds, distinctSeconds }) && (
+            <span className="line quiet">{texts.withoutOverlaps(duration(distinctSeconds!))}</span>
+          )}
         </>
       ),
     },
@@ -222,52 +230,51 @@ interface KeyFiguresProps {
 
 /** The key figures of a period. */
 export const KeyFigures = ({ totals, onAirNote, children }: KeyFiguresProps) => {
-  const { broadcasts: texts, fields, onAir, coverage } = useUiStrings()
+  const { broadcasts: texts, fields, onAir, coverage, duration } = useUiStrings()
   const isPartial = totals.withoutStatistics > 0
-  return (
+  const openTime = (
     <>
-      <dl className="pairs figures">
-        <DescriptionItem
-          name={texts.duration}
-          value={<Quantity value={totals.seconds} isLowerBound={totals.uncertain > 0} isDuration />}
-          note={totals.withIdleTime > 0 ? texts.includesIdleTime : undefined}
-        />
-        <DescriptionItem name={onAir.time} value={hasOnAirTime(totals) && <OnAirTime totals={totals} />} note={onAirNote} />
-        {children}
-        <DescriptionItem name={fields.totalViewers} value={<Quantity value={totals.viewers} isLowerBound={isPartial} />} />
-        <DescriptionItem name={fields.totalGiftCoins} value={<Quantity value={totals.giftCoins} isLowerBound={isPartial} />} />
-      </dl>
-      <ul className="caveats unsure small">
-        {Boolean(totals.stillOpen) && (
-          <li>
-            <Radio />
-            {texts.stillOpen}
-          </li>
-        )}
-        {Boolean(totals.withGaps) && (
-          <li>
-            <TriangleAlert />
-            {coverage.withGaps}
-          </li>
-        )}
-        {Boolean(totals.withOnAirWarnings) && (
-          <li>
-            <TriangleAlert />
-            {onAir.doubtful}
-          </li>
-        )}
-      </ul>
+      <Quantity value={totals.seconds} isLowerBound={totals.uncertain > 0} isDuration />
+      {Boolean(totals.withGaps) && <Caveat text={coverage.withGaps} />}
+      {Boolean(totals.stillOpen) && <Caveat icon={Radio} text={texts.stillOpen} />}
     </>
+  )
+  const onAirTime = (
+    <>
+      <OnAirTime totals={totals} />
+      {Boolean(totals.withOnAirWarnings) && <Caveat text={onAir.doubtful} />}
+    </>
+  )
+  return (
+    <dl className="pairs figures">
+      <DescriptionItem
+        name={texts.duration}
+        value={openTime}
+        note={hasOverlap(totals) ? texts.withoutOverlaps(duration(totals.distinctSeconds!)) : undefined}
+      />
+      <DescriptionItem name={onAir.time} value={hasOnAirTime(totals) && onAirTime} note={onAirNote} />
+      {children}
+      <DescriptionItem name={fields.totalViewers} value={<Quantity value={totals.viewers} isLowerBound={isPartial} />} />
+      <DescriptionItem name={fields.totalGiftCoins} value={<Quantity value={totals.giftCoins} isLowerBound={isPartial} />} />
+    </dl>
   )
 }
 
-/** Footnotes that explain how the durations and the vendor's statistics are measured. */
+/** Footnotes that explain the marks, and how the durations and the vendor's statistics are measured. */
 export const StatisticsFootnotes = () => {
   const texts = useUiStrings().broadcasts
   return (
     <p className="quiet small">
       <span className="line">{texts.openTimeNote}</span>
       <span className="line">{texts.statisticsNote}</span>
+      <span className="line">
+        <Caveat icon={Radio} text={texts.live} />
+        {texts.stillOpen}
+      </span>
+      <span className="line">
+        <Caveat text={texts.doubtful} />
+        {texts.doubtfulNote}
+      </span>
     </p>
   )
 }

@@ -2,11 +2,10 @@ import { useQueryClient } from '@tanstack/react-query'
 import { ArrowDownToLine } from 'lucide-react'
 import { api, type Schemas } from '../api/client.js'
 import { paginationOptions } from '../api/pagination.js'
-import { useHasScope } from '../api/session.js'
 import { Button, CopyableText, EmptyState, ErrorNotice, JsonBlock, QueryResult, Notice, Page, Section } from '../components/page.js'
-import { Badge, FieldValue, RoomLink, type StatusTone } from '../components/inline.js'
+import { Badge, RoomLink, type StatusTone } from '../components/inline.js'
 import { PagedTable, Table, type TableColumn } from '../components/table.js'
-import { Time, useUiStrings } from '../preferences/preferences.js'
+import { Time, useTimeFormat, useUiStrings } from '../preferences/preferences.js'
 import { InboxNotice } from './inbox-notice.js'
 import { CallbackActivity, callbackResultLabel } from './last-hour.js'
 
@@ -34,7 +33,7 @@ export const CallbacksPage = () => {
                 <CallbackUrl address={data.address} />
               </EmptyState>
             )}
-            <RejectedCallbacks refusals={data.refusals} />
+            {data.refusals.length > 0 && <RejectedCallbacks refusals={data.refusals} since={data.since} />}
           </>
         )}
       </QueryResult>
@@ -91,13 +90,12 @@ const resultTones: Readonly<Record<string, StatusTone>> = {
 /** Lists the most recent callbacks and the delay of each. */
 const RecentCallbacks = ({ arrivals }: { readonly arrivals: Report['recent'] }) => {
   const { callbacks: texts, history, rooms } = useUiStrings()
-  const canReadRooms = useHasScope()('rooms:read')
   const columns: readonly TableColumn<Report['recent'][number]>[] = [
     { title: texts.callback, className: 'command', cell: ({ command }) => <code>{command}</code> },
     {
       title: rooms.room,
       className: 'self-evident',
-      cell: ({ roomId }) => (roomId && canReadRooms ? <RoomLink roomId={roomId} /> : <FieldValue value={roomId} />),
+      cell: ({ roomId }) => (roomId ? <RoomLink roomId={roomId} /> : '–'),
     },
     {
       title: texts.result,
@@ -122,16 +120,17 @@ const RecentCallbacks = ({ arrivals }: { readonly arrivals: Report['recent'] }) 
   )
 }
 
-/** Shows the callback URL to configure at the vendor, and the callback types that have never arrived. */
-const VendorSetup = ({ report: { address, neverReceived } }: { readonly report: Report }) => {
+/** Shows the callback URL to configure at the vendor, and the callback types that have not arrived since the service started. */
+const VendorSetup = ({ report: { address, neverReceived, since } }: { readonly report: Report }) => {
   const texts = useUiStrings().callbacks
+  const formatTime = useTimeFormat()
   return (
     <Section title={texts.callbackUrl}>
       <CallbackUrl address={address} />
       {neverReceived.length > 0 && (
         <>
-          <h3>{texts.neverReceived}</h3>
-          <p className="quiet">{texts.neverReceivedDetail}</p>
+          <h3>{texts.notReceivedSince(formatTime(since))}</h3>
+          <p className="quiet">{texts.notReceivedDetail}</p>
           <p className="row">
             {neverReceived.map((command) => (
               <Badge key={command}>{command}</Badge>
@@ -143,7 +142,8 @@ const VendorSetup = ({ report: { address, neverReceived } }: { readonly report: 
   )
 }
 
-const RejectedCallbacks = ({ refusals }: Pick<Report, 'refusals'>) => {
+const RejectedCallbacks = ({ refusals, since }: Pick<Report, 'refusals' | 'since'>) => {
+  const formatTime = useTimeFormat()
   const { callbacks: texts, fields, history } = useUiStrings()
   const columns: readonly TableColumn<Report['refusals'][number]>[] = [
     { title: history.time, className: 'recent', cell: ({ at }) => <Time at={at} isRelative /> },
@@ -152,20 +152,13 @@ const RejectedCallbacks = ({ refusals }: Pick<Report, 'refusals'>) => {
     { title: texts.sender, className: 'narrow', cell: ({ sender }) => sender },
   ]
   return (
-    <Section title={texts.rejections}>
-      <Table
-        label={texts.rejections}
-        columns={columns}
-        rows={refusals}
-        pageSize={10}
-        keyOf={JSON.stringify}
-        emptyText={texts.noRejections}
-      />
+    <Section title={texts.rejections} description={texts.rejectionsDetail(formatTime(since))}>
+      <Table label={texts.rejections} columns={columns} rows={refusals} pageSize={10} keyOf={JSON.stringify} />
     </Section>
   )
 }
 
-/** Lists the callbacks that could not be parsed, each with the reason, the body, and a replay button. */
+/** Lists the callbacks that could not be parsed, each with the reason, the body, and a replay button. Renders nothing if there are none. */
 const Quarantine = () => {
   const { callbacks: texts, history } = useUiStrings()
   const query = api.useInfiniteQuery('get', '/v1/quarantine', {}, paginationOptions)
@@ -188,17 +181,12 @@ const Quarantine = () => {
     { title: texts.sender, className: 'narrow', cell: ({ callback }) => callback.receivedFrom },
     { title: texts.replay, className: 'narrow', cell: ({ eventId }) => <ReplayButton eventId={eventId} /> },
   ]
-  const isEmpty = query.data?.pages[0]?.items.length === 0
+  if (!query.error && !query.data?.pages[0]?.items.length) {
+    return null
+  }
   return (
-    <Section title={texts.quarantine} description={!isEmpty && texts.quarantineDetail}>
-      <PagedTable
-        label={texts.quarantine}
-        columns={columns}
-        query={query}
-        pageSize={10}
-        keyOf={({ eventId }) => eventId}
-        emptyText={texts.noQuarantine}
-      />
+    <Section title={texts.quarantine} description={texts.quarantineDetail}>
+      <PagedTable label={texts.quarantine} columns={columns} query={query} pageSize={10} keyOf={({ eventId }) => eventId} />
     </Section>
   )
 }

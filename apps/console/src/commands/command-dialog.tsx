@@ -9,7 +9,7 @@ import { formatAsCurl, useSendCommands, type RoomCommand } from './command.js'
 interface CommandDialogProps {
   /** The name of the action, used for both the dialog title and the submit button. */
   readonly title: string
-  /** The room's current state. If the room changes while the dialog is open, the user must acknowledge the conflict. */
+  /** The room's current state. If the room changes while the dialog is open, the command is sent only if the user insists. */
   readonly room?: Schemas['Room'] | undefined
   /** Builds the commands from the form. Returns undefined if the form has no changes. */
   readonly command: (read: FieldReader, form: FormData) => RoomCommand | readonly RoomCommand[] | undefined
@@ -27,15 +27,11 @@ export const CommandDialog = ({ title, room, command, isDangerous, reason, child
   const [seenRoom, setSeenRoom] = useState(room)
   const [isUnchanged, setUnchanged] = useState(false)
   const [curl, setCurl] = useState('')
-  const { mutate, error, isPending, reset } = useSendCommands((operations) => {
+  const { mutate, error, isPending } = useSendCommands((operations) => {
     onClose()
     onSent?.(operations)
   })
   const isConflict = toProblem(error).status === 412
-  const acknowledgeConflict = () => {
-    setSeenRoom(room)
-    reset()
-  }
   const describeConflict = (): string => {
     if (room?.status === 'destroyed') {
       return texts.conflictDestroyed
@@ -52,8 +48,11 @@ export const CommandDialog = ({ title, room, command, isDangerous, reason, child
   }
   const send = (read: FieldReader, form: HTMLFormElement) => {
     const commands = buildCommands(new FormData(form))
+    // The conflict notice describes the current room, so submitting again accepts that state.
+    const acceptedRoom = isConflict ? room : seenRoom
     if (commands.length > 0) {
-      mutate({ commands, seenRoom, onBehalfOf: read('onBehalfOf') })
+      setSeenRoom(acceptedRoom)
+      mutate({ commands, seenRoom: acceptedRoom, onBehalfOf: read('onBehalfOf') })
     }
   }
   return (
@@ -71,13 +70,16 @@ export const CommandDialog = ({ title, room, command, isDangerous, reason, child
           <ErrorNotice error={error} />
         )}
         <div className="row">
-          {/* Distinct keys stop React from reusing the button. A reused button would become a submit button mid-click and submit the form. */}
-          {isConflict ? (
-            <Button key="seen" kind="main" autoFocus label={texts.acknowledgeConflict} onClick={acknowledgeConflict} />
-          ) : (
-            <SubmitButton key="send" label={title} isDangerous={isDangerous} disabled={isPending} />
+          {!isConflict && <SubmitButton label={title} isDangerous={isDangerous} disabled={isPending} />}
+          {/* The second click of a double click on the submit button must not overrule the conflict. */}
+          {isConflict && room?.status !== 'destroyed' && (
+            <Button
+              kind="main"
+              label={texts.overruleConflict}
+              onClick={({ currentTarget, detail }) => detail > 1 || currentTarget.form!.requestSubmit()}
+            />
           )}
-          <Button label={cancel} onClick={onClose} />
+          <Button key={String(isConflict)} autoFocus={isConflict} label={cancel} onClick={onClose} />
           <Button
             className="plain desktop-only"
             label={texts.showCurl}

@@ -67,11 +67,12 @@ export const OperationProgress = ({
   if (!data) {
     return null
   }
+  const detail = data.confirmation?.source === 'reconciliation' ? texts.confirmedByCheck : texts.statusDetails[data.status]
   return (
     <p className="progress">
       {withRoom && <RoomLink roomId={roomId} />} {texts.kinds[data.kind]}{' '}
       <Badge tone={toneByStatus[data.status]}>{texts.statuses[data.status]}</Badge>{' '}
-      <span className="quiet">{(data.status === 'rejected' && texts.causes[data.cause ?? '']) || texts.statusDetails[data.status]}</span>{' '}
+      <span className="quiet">{(data.status === 'rejected' && texts.causes[data.cause ?? '']) || detail}</span>{' '}
       <RetryButton operation={data} />
     </p>
   )
@@ -94,7 +95,9 @@ export const RetryButton = ({ operation }: { readonly operation: Operation }) =>
   const canCommand = useHasScope()('rooms:command')
   const [isOpen, setOpen] = useState(false)
   const { kind, roomId, status, reason } = operation
-  if (!canCommand || status !== 'rejected') {
+  // An erasure has removed part of such a command.
+  const isErased = Object.values(operation.parameters).some((value) => value === null || /^erased:\d+$/.test(String(value)))
+  if (!canCommand || status !== 'rejected' || isErased) {
     return null
   }
   const isDangerous = kind === 'destroy-room'

@@ -40,6 +40,7 @@ interface TextFilterProps extends FilterProps {
 export const TextFilter = ({ name, label, type = 'text', suggest }: TextFilterProps) => {
   const [search, setFilters] = useFilters()
   const { zone } = usePreferences()
+  const { timeInput } = useUiStrings()
   const value = search[name] ?? ''
   const [input, setInput] = useState(value)
   // An incomplete date does not filter anything. The value is memoized, because a relative time such as `3 min ago` would otherwise resolve
@@ -60,7 +61,11 @@ export const TextFilter = ({ name, label, type = 'text', suggest }: TextFilterPr
     const timer = setTimeout(() => setFilters({ ...search, [name]: filterValue || undefined }), 250)
     return () => clearTimeout(timer)
   })
-  const inputProps = type === 'time' ? { placeholder: 'YYYY-MM-DD hh:mm', className: 'time' } : { type }
+  const isIgnored = input.trim() !== '' && filterValue === ''
+  const inputProps =
+    type === 'time'
+      ? { placeholder: 'YYYY-MM-DD hh:mm', className: 'time', 'aria-invalid': isIgnored, title: isIgnored ? timeInput.invalid : undefined }
+      : { type }
   const field = <Field label={label} value={input} onChange={({ target }) => setInput(target.value)} {...inputProps} />
   if (!suggest) {
     return field

@@ -1,8 +1,8 @@
-import { Link } from '@tanstack/react-router'
 import { TriangleAlert, type LucideIcon } from 'lucide-react'
 import type { CSSProperties, ReactNode } from 'react'
 import { useUiStrings } from '../preferences/preferences.js'
 import { getFieldLabel } from '../texts/format.js'
+import { PageLink } from './page-link.js'
 import { CopyableText, CopyButton } from './page.js'
 
 export type StatusTone = 'good' | 'warn' | 'bad' | 'busy' | 'quiet'
@@ -51,18 +51,18 @@ interface RoomLinkProps {
 
 export const RoomLink = ({ roomId, name, life, children = roomId }: RoomLinkProps) => (
   <Id value={roomId}>
-    <Link to="/rooms/$roomId" params={{ roomId }} search={{ life: life?.toString() }} title={name ? `${name}\n${roomId}` : roomId}>
+    <PageLink to="/rooms/$roomId" params={{ roomId }} search={{ life: life?.toString() }} title={name ? `${name}\n${roomId}` : roomId}>
       {name === undefined ? children : <strong dir="auto">{name || roomId}</strong>}
       {name && <span className="quiet room-id"> {roomId}</span>}
-    </Link>
+    </PageLink>
   </Id>
 )
 
 export const AccountLink = ({ account }: { readonly account: string | null | undefined }) =>
   account ? (
-    <Link to="/accounts/$account" params={{ account }} title={account}>
+    <PageLink to="/accounts/$account" params={{ account }} title={account}>
       {account}
-    </Link>
+    </PageLink>
   ) : (
     <span className="quiet">–</span>
   )
@@ -93,24 +93,45 @@ export const AccountWithAvatar = ({ account }: { readonly account: string | null
 )
 
 export const EventLink = ({ eventId, children }: { readonly eventId: string; readonly children: ReactNode }) => (
-  <Link to="/events/$eventId" params={{ eventId }}>
+  <PageLink to="/events/$eventId" params={{ eventId }}>
     {children}
-  </Link>
+  </PageLink>
 )
 
 export const OperationLink = ({ operationId, children }: { readonly operationId: string; readonly children: ReactNode }) => (
-  <Link to="/operations" search={{ operationId }}>
+  <PageLink to="/operations" search={{ operationId }}>
     {children}
-  </Link>
+  </PageLink>
 )
 
 /** Returns whether a value is null, undefined, an empty string, or an empty array. */
 export const isEmptyValue = (value: unknown): boolean =>
   value === null || value === undefined || value === '' || (Array.isArray(value) && value.length === 0)
 
-/** Formats the value of a room property for display. */
+/** Stands for a value that an erasure removed. */
+export const Erased = () => <em className="quiet">{useUiStrings().erased}</em>
+
+/** Quotes the reason of a command on a line of its own. Renders nothing if none was given. */
+export const Reason = ({
+  reason,
+  reasonErased,
+}: {
+  readonly reason?: string | null | undefined
+  readonly reasonErased?: boolean | undefined
+}) => {
+  const texts = useUiStrings()
+  if (reasonErased) {
+    return <em className="line quiet">{texts.reasonErased}</em>
+  }
+  return reason && <q className="line">{reason}</q>
+}
+
+/** Formats the value of a room property for display. Only an erasure sets a property to null. */
 export const FieldValue = ({ field, value }: { readonly field?: string | undefined; readonly value: unknown }) => {
   const texts = useUiStrings()
+  if (value === null) {
+    return <Erased />
+  }
   if (isEmptyValue(value)) {
     return <span className="quiet">–</span>
   }

@@ -1,7 +1,7 @@
-import { useMemo, useState } from 'react'
+import { useEffect, useMemo, useState } from 'react'
 import type { SearchParams } from './filters.js'
 import { parseTime, formatForDateTimeInput } from '../preferences/time-input.js'
-import { toLocale, usePreferences, useUiStrings } from '../preferences/preferences.js'
+import { toLocale, usePreferences, useShortTimeFormat, useUiStrings } from '../preferences/preferences.js'
 import type { TimeZoneChoice } from '../preferences/time-zone.js'
 
 /** A range of days and its start and end times. */
@@ -15,7 +15,7 @@ export interface Period {
    * duration in every total on the page.
    */
   readonly to: string
-  /** The end of the last day, which can be in the future. Use it for a list that should include new items. */
+  /** The end of the last day, which can be in the future. Use it for a download, and for a list that should include new items. */
   readonly end: string
   /** The end of the last day in `dates`. */
   readonly endOfDates: string
@@ -66,13 +66,16 @@ const isDate = (text = ''): boolean => /^20\d\d-\d\d-\d\d$/.test(text) && !Numbe
  * - With the prefix `last-`, as in `last-quarter`, it selects the period before the current one.
  * - `period=7d` selects the last 7 days.
  * - Otherwise, the period is the last 30 days.
+ * @param selectedAt Decides which calendar period is the current one, so that an open page keeps its month when the next one begins.
  */
-const resolvePeriod = ({ period = '', date, from, to }: SearchParams, zone: TimeZoneChoice, now: Date): Period => {
-  const today = formatForDateTimeInput(now.toISOString(), zone).slice(0, 10)
+const resolvePeriod = ({ period = '', date, from, to }: SearchParams, zone: TimeZoneChoice, now: Date, selectedAt: Date): Period => {
+  const toDate = (time: Date): string => formatForDateTimeInput(time.toISOString(), zone).slice(0, 10)
+  const [today, defaultDate] = [toDate(now), toDate(selectedAt)]
   const unit = period.replace(/^last-/, '')
   const span = spans.get(unit)
-  const requestedDate = span && unit !== period ? addDays(span(today)[0], -1) : date
-  const selectedDate = isDate(requestedDate) && requestedDate! < today ? requestedDate! : today
+  const requestedDate = span && unit !== period ? addDays(span(defaultDate)[0], -1) : date
+  const wantedDate = isDate(requestedDate) ? requestedDate! : defaultDate
+  const selectedDate = wantedDate < today ? wantedDate : today
   const hasDateRange = isDate(from) && isDate(to) && from! <= to! && from! <= today
   const defaultKind = period === '7d' ? 'last7Days' : 'last30Days'
   const namedKind = span ? (unit as Period['kind']) : defaultKind
@@ -103,16 +106,40 @@ const resolvePeriod = ({ period = '', date, from, to }: SearchParams, zone: Time
   }
 }
 
-/** Returns the memoized period for a query string (see `resolvePeriod`). "Now" is fixed at the time the page was opened. */
+/** Returns the memoized period for a query string (see `resolvePeriod`). "Now" advances when the user changes a filter or returns to the tab. */
 export const usePeriod = (search: SearchParams = noFilters): Period => {
   const { zone } = usePreferences()
-  const [now] = useState(() => new Date())
-  return useMemo(() => resolvePeriod(search, zone, now), [search, zone, now])
+  const filterKey = JSON.stringify(search)
+  const periodKey = JSON.stringify([search['period'], search['date'], search['from'], search['to']])
+  const [clock, setClock] = useState(() => ({ filterKey, periodKey, now: new Date(), selectedAt: new Date() }))
+  if (clock.filterKey !== filterKey) {
+    setClock(({ selectedAt }) => ({
+      filterKey,
+      periodKey,
+      now: new Date(),
+      selectedAt: clock.periodKey === periodKey ? selectedAt : new Date(),
+    }))
+  }
+  useEffect(() => {
+    const listening = new AbortController()
+    const advance = () => document.hidden || setClock((previous) => ({ ...previous, now: new Date() }))
+    addEventListener('focus', advance, { signal: listening.signal })
+    document.addEventListener('visibilitychange', advance, { signal: listening.signal })
+    return () => listening.abort()
+  }, [])
+  return useMemo(() => resolvePeriod(search, zone, clock.now, clock.selectedAt), [search, zone, clock])
 }
 const noFilters = {}
 
-/** Returns the name of a period, such as `Last 7 days` or `December 2026`, and the dates that it covers. */
-export const usePeriodName = ({ kind, dates, lastDate }: Period): { readonly name: string; readonly range: string } => {
+/** Returns the name of a period, such as `Last 7 days` or `December 2026`, the dates that it covers, and where it ends early. */
+export const usePeriodName = ({
+  kind,
+  dates,
+  lastDate,
+  to,
+  end,
+}: Period): { readonly name: string; readonly range: string; readonly asOf: string | undefined } => {
+  const formatTime = useShortTimeFormat()
   const texts = useUiStrings().broadcasts
   const locale = toLocale(usePreferences().language)
   const first = new Date(dates[0]!)
@@ -128,5 +155,5 @@ export const usePeriodName = ({ kind, dates, lastDate }: Period): { readonly nam
     quarter: texts.quarterOf(first.getUTCFullYear(), Math.floor(first.getUTCMonth() / 3) + 1),
     range,
   }
-  return { name: names[kind], range }
+  return { name: names[kind], range, asOf: to < end ? texts.asOf(formatTime(to)) : undefined }
 }

@@ -7,6 +7,7 @@ import { useHasScope } from '../api/session.js'
 import { parseTime, parseTimeCandidates, formatForDateTimeInput, appendUtcOffset } from '../preferences/time-input.js'
 import { normalizeTypedTime } from '../preferences/typed-time.js'
 import { usePreferences, useUiStrings } from '../preferences/preferences.js'
+import type { TimeZoneChoice } from '../preferences/time-zone.js'
 import { Field } from './form.js'
 import { Button } from './page.js'
 
@@ -131,6 +132,14 @@ export const IdField = ({
   )
 }
 
+/** Adds the UTC offset to a time that occurs twice, because it would otherwise not parse when the form is submitted again. */
+const formatUnambiguously = (at: string, zone: TimeZoneChoice): string => {
+  const text = formatForDateTimeInput(at, zone)
+    .replace('T', ' ')
+    .replace(/\.000$/, '')
+  return parseTimeCandidates(text, zone).length > 1 ? appendUtcOffset(text, at, zone) : text
+}
+
 /**
  * A date and time input. The user can pick a value from the browser's calendar, type it in the displayed time zone, or paste it in
  * any format that the console displays. If the time occurs twice because clocks were set back, the field asks which one the user means.
@@ -163,12 +172,7 @@ export const TimeField = ({ value, placeholder = 'YYYY-MM-DD hh:mm', ...field }:
         {...field}
         ref={textInput}
         key={`${value} ${zone}`}
-        defaultValue={
-          value &&
-          formatForDateTimeInput(value, zone)
-            .replace('T', ' ')
-            .replace(/\.000$/, '')
-        }
+        defaultValue={value && formatUnambiguously(value, zone)}
         placeholder={placeholder}
         onInput={({ currentTarget }) => validate(currentTarget.value)}
       />

@@ -19,7 +19,8 @@ export interface EventData {
   readonly exists?: boolean
   readonly parameters?: { readonly newOwner?: string }
   readonly requestedBy?: Schemas['Requester']
-  readonly reason?: string
+  /** Null if it was erased. */
+  readonly reason?: string | null
   readonly vendor?: { readonly errorCode?: number; readonly errorInfo?: string }
 }
 
@@ -30,6 +31,7 @@ export interface DescribedEvent {
   readonly actor?: Schemas['Actor'] | undefined
   /** Set if the event belongs to a command that was sent through this service. */
   readonly operationId?: string | undefined
+  readonly attribution?: 'unique' | 'ambiguous' | undefined
   readonly source?: 'callback' | 'command' | 'reconciliation' | undefined
 }
 

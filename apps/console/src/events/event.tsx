@@ -1,16 +1,15 @@
 import { useParams } from '@tanstack/react-router'
 import { formatCredential, parseRoomStreamName, roomStreamPrefix } from '#room'
 import type { Schemas } from '../api/client.js'
-import { useHasScope } from '../api/session.js'
-import { AccountWithAvatar, DescriptionItem, OperationLink, RoomLink } from '../components/inline.js'
+import { AccountWithAvatar, DescriptionItem, Erased, OperationLink, RoomLink } from '../components/inline.js'
 import { CopyableText, Page, QueryResult, Section } from '../components/page.js'
 import { Time, useTimeZoneName, useUiStrings } from '../preferences/preferences.js'
 import { TimeOrRange } from '../room/shared.js'
 import { useEventDescriptions, type DescribedEvent, type EventData } from './describe-event.js'
-import { EventSummary, useRequester } from './event-summary.js'
+import { EventSummary } from './event-summary.js'
 import { StoredEventJson, useStoredEvent } from './stored-event.js'
 
-interface EventMetadata extends Pick<DescribedEvent, 'actor' | 'source' | 'operationId'> {
+interface EventMetadata extends Pick<DescribedEvent, 'actor' | 'source' | 'operationId' | 'attribution'> {
   readonly occurredAt?: string
   readonly occurredAfter?: string
 }
@@ -31,11 +30,12 @@ export const EventPage = () => {
 const EventDetails = ({ event }: { readonly event: Schemas['KeptEvent'] }) => {
   const { event: texts, room, rooms, operations, history, fields, sources } = useUiStrings()
   const zoneName = useTimeZoneName()
-  const canReadRooms = useHasScope()('rooms:read')
   const { content, recordedAt, callback } = event
-  const data = content.data as EventData
-  const { actor, source, occurredAt, occurredAfter, operationId = data.operationId } = content.metadata as EventMetadata
-  const describedEvent = { type: content.type, data, actor, source, operationId }
+  const storedData = content.data as EventData
+  const data = { ...storedData, requestedBy: event.requestedBy ?? storedData.requestedBy }
+  const isReasonErased = event.reasonErased ?? data.reason === null
+  const { actor, source, attribution, occurredAt, occurredAfter, operationId = data.operationId } = content.metadata as EventMetadata
+  const describedEvent = { type: content.type, data, actor, source, operationId, attribution }
   const roomId = content.stream.startsWith(roomStreamPrefix) ? parseRoomStreamName(content.stream) : undefined
   const within = occurredAt && occurredAfter ? { after: occurredAfter, by: occurredAt } : undefined
   return (
@@ -45,13 +45,13 @@ const EventDetails = ({ event }: { readonly event: Schemas['KeptEvent'] }) => {
           <EventSummary event={describedEvent} />
         </p>
         <dl className="properties">
-          <DescriptionItem name={rooms.room} value={roomId && (canReadRooms ? <RoomLink roomId={roomId} /> : roomId)} />
+          <DescriptionItem name={rooms.room} value={roomId && <RoomLink roomId={roomId} />} />
           <DescriptionItem
             name={operations.operation}
-            value={operationId && (canReadRooms ? <OperationLink operationId={operationId}>{operationId}</OperationLink> : operationId)}
+            value={operationId && <OperationLink operationId={operationId}>{operationId}</OperationLink>}
           />
           <ActorItems event={describedEvent} />
-          <DescriptionItem name={fields.reason} value={data.reason} />
+          <DescriptionItem name={fields.reason} value={isReasonErased ? <Erased /> : (event.reason ?? data.reason)} />
           <DescriptionItem name={texts.occurred} value={occurredAt && <TimeOrRange at={within ? null : occurredAt} within={within} />} />
           <DescriptionItem name={texts.recorded} value={<Time at={recordedAt} precise />} />
           <DescriptionItem name={texts.source} value={callback ? history.sender(callback) : source && sources[source]} />
@@ -68,12 +68,11 @@ const EventDetails = ({ event }: { readonly event: Schemas['KeptEvent'] }) => {
 /** Shows who caused an event. For a command, the requester differs from the account that the vendor saw, so both are listed. */
 const ActorItems = ({ event }: { readonly event: DescribedEvent }) => {
   const { actor: texts, operations, history, userMenu, fields } = useUiStrings()
-  const canReadRooms = useHasScope()('rooms:read')
-  const requester = useRequester(event)
+  const requester = event.data.requestedBy
   const { actor, source } = event
   const isVendorAccount = actor?.kind === 'apiClient' && source !== 'command'
   const actorName = actor?.kind === 'system' ? texts.system : actor?.id
-  const actorLabel = actor?.kind === 'account' && canReadRooms ? <AccountWithAvatar account={actor.id} /> : actorName
+  const actorLabel = actor?.kind === 'account' ? <AccountWithAvatar account={actor.id} /> : actorName
   return (
     <>
       {requester && (

@@ -2,7 +2,6 @@ import { Braces, Pause, Play, Rss } from 'lucide-react'
 import { useState } from 'react'
 import { withBasePath, api, serviceUrl, type Schemas } from '../api/client.js'
 import { useRefetchAndClose } from '../api/refetch.js'
-import { useHasScope } from '../api/session.js'
 import { SelectFilter, FilterBar, TextFilter, useFilters } from '../components/filters.js'
 import { Dialog, Field, DialogForm } from '../components/form.js'
 import { Button, CodeBlock, CopyButton, ErrorNotice, JsonBlock, QueryResult, Page, Section } from '../components/page.js'
@@ -89,7 +88,6 @@ const LiveEvents = ({ filter }: FilterProps) => {
 const EventCell = ({ event }: { readonly event: FeedEvent }) => {
   const { feed: texts, event: eventTexts } = useUiStrings()
   const { getTitle } = useEventDescriptions()
-  const canAudit = useHasScope()('audit:read')
   const [isExpanded, setExpanded] = useState(false)
   const described = fromFeedEvent(event)
   const title = getTitle(described.type)
@@ -98,7 +96,7 @@ const EventCell = ({ event }: { readonly event: FeedEvent }) => {
       <div className="apart nowrap">
         <div className="feed-event">
           <span className="quiet">
-            {canAudit ? <EventLink eventId={event.id}>{title}</EventLink> : title} {event.imported && <ImportedBadge />}
+            <EventLink eventId={event.id}>{title}</EventLink> {event.imported && <ImportedBadge />}
           </span>
           <EventSummary event={described} />
         </div>
@@ -155,7 +153,7 @@ type Consumer = Schemas['Consumer']
 
 /** Lists the registered feed consumers and the lag of each. */
 const Consumers = () => {
-  const texts = useUiStrings().feed
+  const { feed: texts, actor } = useUiStrings()
   const [dialog, setDialog] = useState<{ readonly name: string; readonly Component: typeof SeekDialog }>()
   const consumers = api.useQuery('get', '/v1/consumers', {}, { refetchInterval: 5_000 })
   const columns: readonly TableColumn<Consumer>[] = [
@@ -167,7 +165,7 @@ const Consumers = () => {
         <Badge tone={lag ? 'warn' : 'good'}>{lag ? texts.behind(lag, lagIsAtLeast) : texts.upToDate}</Badge>
       ),
     },
-    { title: texts.createdBy, cell: ({ createdBy }) => createdBy.id },
+    { title: texts.createdBy, cell: ({ createdBy }) => actor.requester(createdBy) },
     {
       title: texts.actions,
       className: 'text self-evident',

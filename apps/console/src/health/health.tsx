@@ -5,6 +5,7 @@ import { api, type Schemas } from '../api/client.js'
 import { SigningStoppedAlert } from '../audit/restores.js'
 import { InboxNotice } from '../callbacks/inbox-notice.js'
 import { Button, ErrorNotice, noticeIcons, QueryResult, Page, Section } from '../components/page.js'
+import { PageLink } from '../components/page-link.js'
 import { Badge, DescriptionItem, RoomLink } from '../components/inline.js'
 import { Time, useShortTimeFormat, useUiStrings } from '../preferences/preferences.js'
 import { getFieldLabel, omitManualPaths } from '../texts/format.js'
@@ -105,7 +106,7 @@ const HealthSummary = ({ status }: StatusProps) => {
         <p key={text}>
           {index === 0 && <strong>{isFatal ? texts.unhealthy : texts.running}</strong>}
           {index === 0 && (isFatal ? texts.fatalSeparator : texts.warningSeparator)}
-          {to ? <Link to={to}>{text}</Link> : <span>{text}</span>}
+          {to ? <PageLink to={to}>{text}</PageLink> : <span>{text}</span>}
         </p>
       ))}
       {lostCallbacks > 0 && (

@@ -23,7 +23,10 @@ export const KeysPage = () => {
         </span>
       ),
     },
-    { title: texts.lastUsed, cell: ({ lastUsedAt }) => <Time at={lastUsedAt} isRelative /> },
+    {
+      title: texts.lastUsed,
+      cell: ({ lastUsedAt }) => (lastUsedAt ? <Time at={lastUsedAt} isRelative /> : <span className="quiet">{texts.notUsed}</span>),
+    },
   ]
   return (
     <Page title={layout.keys} description={texts.description}>

@@ -13,33 +13,33 @@ import {
   type LucideIcon,
 } from 'lucide-react'
 import { useEffect, useRef } from 'react'
-import { useHasScope, type Scope } from '../api/session.js'
+import { useHasScope } from '../api/session.js'
 import { useOpenAnomalyCount } from '../audit/open-anomalies.js'
 import { useUiStrings } from '../preferences/preferences.js'
+import { listPageScopes } from './page-scopes.js'
 
-/** The pages in the navigation menu, each with the scope that it requires. */
-export const menuPages = [
-  { name: 'overview', scope: 'rooms:read', icon: LayoutDashboard, group: 'rooms' },
-  { name: 'rooms', scope: 'rooms:read', icon: DoorOpen, group: 'rooms' },
-  { name: 'broadcasts', scope: 'rooms:read', icon: Radio, group: 'rooms' },
-  { name: 'operations', scope: 'rooms:read', icon: ListChecks, group: 'rooms' },
-  { name: 'callbacks', scope: 'admin', icon: ArrowDownToLine, group: 'integrations' },
-  { name: 'webhooks', scope: 'events:read', icon: Webhook, group: 'integrations' },
-  { name: 'feed', scope: 'events:read', icon: Rss, group: 'integrations' },
-  { name: 'audit', scope: 'audit:read', icon: ShieldCheck, group: 'administration' },
-  { name: 'health', scope: 'admin', icon: Activity, group: 'administration' },
-  { name: 'keys', scope: 'admin', icon: KeyRound, group: 'administration' },
-] as const satisfies readonly { name: string; scope: Scope; icon: LucideIcon; group: string }[]
+const menuPages = [
+  { name: 'overview', icon: LayoutDashboard, group: 'rooms' },
+  { name: 'rooms', icon: DoorOpen, group: 'rooms' },
+  { name: 'broadcasts', icon: Radio, group: 'rooms' },
+  { name: 'operations', icon: ListChecks, group: 'rooms' },
+  { name: 'callbacks', icon: ArrowDownToLine, group: 'integrations' },
+  { name: 'webhooks', icon: Webhook, group: 'integrations' },
+  { name: 'feed', icon: Rss, group: 'integrations' },
+  { name: 'audit', icon: ShieldCheck, group: 'administration' },
+  { name: 'health', icon: Activity, group: 'administration' },
+  { name: 'keys', icon: KeyRound, group: 'administration' },
+] as const satisfies readonly { name: string; icon: LucideIcon; group: string }[]
 
 /** The menu item to highlight on the detail pages whose paths do not start with the name of a menu page. */
 const parentPages: Readonly<Record<string, string>> = { accounts: 'broadcasts', events: 'feed' }
 
-/** Returns the user's menu. For a user who can only manage legal holds, Audit leads to that page. */
+/** Returns the user's menu. For a user who can manage legal holds but not read the audit pages, Audit leads to the holds. */
 export const useMenuPages = () => {
   const hasScope = useHasScope()
   return menuPages
-    .filter(({ name, scope }) => hasScope(scope) || (name === 'audit' && hasScope('audit:hold')))
-    .map((page) => ({ ...page, to: hasScope(page.scope) ? `/${page.name}` : '/audit/legal-holds' }) as const)
+    .map((page) => ({ ...page, to: page.name === 'audit' && !hasScope('audit:read') ? '/audit/legal-holds' : `/${page.name}` }) as const)
+    .filter(({ to }) => listPageScopes(to).some(hasScope))
 }
 
 export const Navigation = () => {
@@ -88,7 +88,7 @@ const AnomalyBadge = () => {
     return null
   }
   return (
-    <Link to="/audit/anomalies" className="badge warn" title={texts.unreviewedCount(count)} aria-label={texts.unreviewedCount(count)}>
+    <Link to="/audit/anomalies" className="badge warn" title={texts.routineNote} aria-label={texts.unreviewedCount(count)}>
       {count > 999 ? '999+' : count}
     </Link>
   )

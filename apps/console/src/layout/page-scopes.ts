@@ -1,13 +1,21 @@
 import type { Scope } from '../api/session.js'
-import { menuPages } from './navigation.js'
 
 const scopesByPath: Readonly<Record<string, readonly Scope[]>> = {
-  ...Object.fromEntries(menuPages.map(({ name, scope }) => [`/${name}`, [scope]])),
+  '/overview': ['rooms:read'],
+  '/rooms': ['rooms:read'],
+  '/broadcasts': ['rooms:read'],
+  '/operations': ['rooms:read'],
   '/accounts': ['rooms:read'],
   '/coverage': ['rooms:read', 'audit:read'],
+  '/callbacks': ['admin'],
+  '/webhooks': ['events:read'],
+  '/feed': ['events:read'],
   '/events': ['audit:read'],
+  '/audit': ['audit:read'],
   '/audit/legal-holds': ['audit:read', 'audit:hold', 'admin'],
   '/audit/erasures': ['audit:read', 'admin'],
+  '/health': ['admin'],
+  '/keys': ['admin'],
 }
 
 /** Returns the scopes that open a page. Any one of them is enough. An unknown path has none. */

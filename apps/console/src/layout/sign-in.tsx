@@ -21,8 +21,8 @@ export const SignInPage = ({ session, hasEnded }: { readonly session: Session; r
       </div>
       <div className="card">
         {hasEnded && <Notice title={texts.ended} role="alert" />}
-        <ApiKeyForm />
         {session.oidc && <OidcLink />}
+        <ApiKeyForm isSecondary={session.oidc} />
         <p className="quiet small">{session.sandbox ? texts.sandboxHint : texts.hint}</p>
       </div>
       <PreferenceFields />
@@ -48,13 +48,13 @@ export const SignInAgainDialog = ({ isOidc, onClose }: { readonly isOidc: boolea
   )
 }
 
-const ApiKeyForm = () => {
+const ApiKeyForm = ({ isSecondary = false }: { readonly isSecondary?: boolean }) => {
   const texts = useUiStrings().signIn
   const { mutate, error, isPending } = useSignIn()
   return (
-    <Form className="stack" onSubmit={(read) => mutate({ body: { apiKey: read('apiKey') } })}>
-      <Field label={texts.apiKey} name="apiKey" type="password" autoComplete="current-password" required autoFocus />
-      <button type="submit" disabled={isPending}>
+    <Form className={isSecondary ? 'stack divided' : 'stack'} onSubmit={(read) => mutate({ body: { apiKey: read('apiKey') } })}>
+      <Field label={texts.apiKey} name="apiKey" type="password" autoComplete="current-password" required autoFocus={!isSecondary} />
+      <button type="submit" className={isSecondary ? 'second' : undefined} disabled={isPending}>
         {texts.signIn}
       </button>
       <ErrorNotice error={error} />
@@ -66,7 +66,7 @@ const OidcLink = ({ target }: { readonly target?: '_blank' }) => {
   // The path to return to after signing in. It excludes the base path, because the service does not see the proxy's prefix.
   const returnPath = location.pathname.slice(basePath.length) + location.search
   return (
-    <a className="button" target={target} href={withBasePath(`/session/oidc?to=${encodeURIComponent(returnPath)}`)}>
+    <a className="button main" target={target} href={withBasePath(`/session/oidc?to=${encodeURIComponent(returnPath)}`)}>
       {useUiStrings().signIn.withOidc}
     </a>
   )

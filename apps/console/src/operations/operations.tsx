@@ -1,11 +1,12 @@
 import { ListChecks, type LucideIcon } from 'lucide-react'
+import { formatCredential } from '#room'
 import { OperationParameters, toneByStatus, RetryButton } from '../commands/progress.js'
 import { api, type Schemas } from '../api/client.js'
 import { flattenPages, paginationOptions, useLoadMore } from '../api/pagination.js'
 import { SelectFilter, FilterBar, TextFilter, useFilters, type SearchParams } from '../components/filters.js'
 import { QueryResult, Page, Section } from '../components/page.js'
-import { Badge, RoomLink } from '../components/inline.js'
-import { Table, type TableColumn } from '../components/table.js'
+import { Badge, Reason, RoomLink } from '../components/inline.js'
+import { Table, toSearchText, type TableColumn } from '../components/table.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 import { capitalize } from '../texts/format.js'
 
@@ -34,7 +35,7 @@ export const OperationsPage = () => {
           title={texts.onBehalfOf(search['requestedBy'])}
         />
       )}
-      {!search['status'] && <PendingOperations />}
+      {!search['status'] && <PendingOperations filter={search} />}
       <Section title={texts.all}>
         <QueryResult query={operations}>
           {(data) => (
@@ -66,10 +67,10 @@ const SingleOperation = ({ operationId }: { readonly operationId: string }) => {
   )
 }
 
-/** Lists pending operations. Renders nothing if there are none. */
-const PendingOperations = () => {
+/** Lists the pending operations that match the page's filters. Renders nothing if there are none. */
+const PendingOperations = ({ filter }: { readonly filter: SearchParams }) => {
   const texts = useUiStrings().operations
-  const query = { status: 'requested,accepted,unresolved', limit: 100 } as const
+  const query = { ...filter, status: 'requested,accepted,unresolved', limit: 100 } as const
   const { data } = api.useQuery('get', '/v1/operations', { params: { query } }, { refetchInterval: 3_000 })
   if (!data?.items.length) {
     return null
@@ -151,10 +152,10 @@ const OperationsTable = ({ operations, withRoom, ...table }: OperationsTableProp
     {
       title: texts.requestedBy,
       className: 'text inline',
-      cell: ({ requestedBy, reason }) => (
+      cell: ({ requestedBy, reason, reasonErased }) => (
         <>
-          {actor.requester(requestedBy)}
-          {reason && <q className="line">{reason}</q>}
+          <span title={formatCredential(requestedBy)}>{actor.requester(requestedBy)}</span>
+          <Reason reason={reason} reasonErased={reasonErased} />
         </>
       ),
     },
@@ -175,7 +176,17 @@ const OperationsTable = ({ operations, withRoom, ...table }: OperationsTableProp
       ),
     },
   ]
-  return <Table {...table} label={layout.operations} columns={columns} rows={operations} keyOf={({ operationId }) => operationId} />
+  const getSearchText = (operation: Operation) => toSearchText([operation, texts.kinds[operation.kind], texts.statuses[operation.status]])
+  return (
+    <Table
+      {...table}
+      label={layout.operations}
+      columns={columns}
+      rows={operations}
+      keyOf={({ operationId }) => operationId}
+      getSearchText={getSearchText}
+    />
+  )
 }
 
 /** Shows the vendor's response. The request ID is mainly useful for errors, so it is collapsed if the call succeeded. */

@@ -18,7 +18,8 @@ import { TopHosts } from './top-hosts.js'
 import { getExactTotal } from '../api/completeness.js'
 
 const rowsPerList = 5
-const weekMs = 7 * 24 * 3_600_000
+const hourMs = 3_600_000
+const weekMs = 7 * 24 * hourMs
 /** The newest few items do not depend on whether old records have expired. */
 const newestItemsMeta = { skipsNotices: true }
 const polling = { refetchInterval: 5_000 }
@@ -30,9 +31,10 @@ export const OverviewPage = () => {
   const { overview: texts, layout, broadcasts } = useUiStrings()
   const hasScope = useHasScope()
   const [openedAt] = useState(Date.now)
-  const weekAgo = new Date(openedAt - weekMs).toISOString()
-  const failureFilter = { status: 'rejected', since: weekAgo } as const
   const live = api.useQuery('get', '/v1/broadcasts', { params: { query: { status: 'live', limit: rowsPerList, count: true } } }, polling)
+  // The week moves forward once an hour on a page that stays open.
+  const hoursOpen = Math.max(0, Math.floor((live.dataUpdatedAt - openedAt) / hourMs))
+  const failureFilter = { status: 'rejected', since: new Date(openedAt + hoursOpen * hourMs - weekMs).toISOString() } as const
   const failures = api.useQuery(
     'get',
     '/v1/operations',
@@ -131,12 +133,12 @@ const OwnerChanges = () => {
     { ...polling, meta: newestItemsMeta },
   )
   const rows = (query.data?.items ?? []).map((change) => {
-    const { eventId, roomId, roomName, life, at, from, to, since, actor, source, requestedBy } = change
-    const event = { type: 'OwnerChanged', data: { from: from ?? undefined, to, requestedBy }, actor, source }
+    const { eventId, roomId, roomName, life, at, from, to, since, actor, source, requestedBy, attribution } = change
+    const event = { type: 'OwnerChanged', data: { from: from ?? undefined, to, requestedBy }, actor, source, attribution }
     const summary = since === null ? <Sentence text={texts.unreportedChange(markName(to))} /> : <EventSummary event={event} />
     return {
       key: `${eventId} ${change.link}`,
-      title: canAudit ? <EventLink eventId={eventId}>{summary}</EventLink> : summary,
+      title: <EventLink eventId={eventId}>{summary}</EventLink>,
       detail: (
         <RoomLink roomId={roomId} life={life}>
           {roomName || roomId}

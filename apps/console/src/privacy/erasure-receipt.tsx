@@ -1,4 +1,5 @@
 import { Download } from 'lucide-react'
+import { formatCredential } from '#room'
 import { api, type Schemas } from '../api/client.js'
 import { downloadText } from '../components/download.js'
 import { DescriptionItem } from '../components/inline.js'
@@ -24,13 +25,18 @@ export const ErasureReceipt = ({ erasureId }: { readonly erasureId: string }) =>
 )
 
 const Receipt = ({ erasure }: { readonly erasure: Erasure }) => {
-  const { erasures: texts, account, operations, fields, actor } = useUiStrings()
+  const { erasures: texts, account, operations, fields, erased } = useUiStrings()
   const formatTime = useTimeFormat()
   const { erasureId, status, requestedAt, requestedBy, reason, events, rooms, mentions, remaining } = erasure
   const listDetails = (time: string) => [
     { name: operations.requested, value: time },
-    { name: operations.requestedBy, value: actor.requester(requestedBy) },
-    { name: fields.reason, value: reason ?? '–' },
+    {
+      name: operations.requestedBy,
+      value: [formatCredential(requestedBy), requestedBy.onBehalfOf && `${fields.onBehalfOf}: ${requestedBy.onBehalfOf}`]
+        .filter(Boolean)
+        .join(' · '),
+    },
+    { name: fields.reason, value: reason ?? erased },
     { name: texts.extent, value: texts.counts(events, rooms) },
     { name: texts.keptMentions, value: mentions ? formatNumber(mentions.kept) : '–' },
   ]

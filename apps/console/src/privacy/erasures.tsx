@@ -4,7 +4,7 @@ import { paginationOptions } from '../api/pagination.js'
 import { AuditLayout } from '../audit/audit-layout.js'
 import { useFilters } from '../components/filters.js'
 import { Dialog } from '../components/form.js'
-import { Badge, Id } from '../components/inline.js'
+import { Badge, Erased, Id } from '../components/inline.js'
 import { Button, Section } from '../components/page.js'
 import { PagedTable, type TableColumn } from '../components/table.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
@@ -28,7 +28,7 @@ export const ErasuresPage = () => {
       title: fields.reason,
       cell: ({ reason, erasureId }) => (
         <>
-          <strong>{reason ?? '–'}</strong>
+          <strong>{reason ?? <Erased />}</strong>
           <span className="line quiet">
             <Id value={erasureId} />
           </span>

@@ -8,7 +8,7 @@ import { useHasScope } from '../api/session.js'
 import { AuditLayout } from '../audit/audit-layout.js'
 import { FilterBar, SelectFilter, useFilters } from '../components/filters.js'
 import { Dialog, DialogForm, ReasonAndSubmit } from '../components/form.js'
-import { AccountWithAvatar, Badge, Id, RoomLink } from '../components/inline.js'
+import { AccountWithAvatar, Badge, Erased, Id, Reason, RoomLink } from '../components/inline.js'
 import { Button, QueryResult, Section } from '../components/page.js'
 import { Table, type TableColumn } from '../components/table.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
@@ -34,7 +34,7 @@ export const LegalHoldsPage = () => {
       className: 'text',
       cell: ({ reason, holdId }) => (
         <>
-          {reason ?? '–'}
+          {reason ?? <Erased />}
           <span className="line quiet">
             <Id value={holdId} />
           </span>
@@ -64,7 +64,7 @@ export const LegalHoldsPage = () => {
           <>
             <Time at={hold.releasedAt} />
             {hold.releasedBy && <span className="line quiet">{actor.requester(hold.releasedBy)}</span>}
-            {hold.releaseReason && <q className="line">{hold.releaseReason}</q>}
+            <Reason reason={hold.releaseReason} reasonErased={hold.releaseReason === null} />
           </>
         ) : (
           canManage && <Button label={texts.release} onClick={() => setHoldToRelease(hold)} />
@@ -103,11 +103,9 @@ export const LegalHoldsPage = () => {
 
 const HoldSubject = ({ hold: { roomId, account, scope, covers, warning, releasedAt } }: { readonly hold: LegalHold }) => {
   const { kinds, scopes, roomCount, matchesNothing } = useUiStrings().legalHolds
-  const canReadRooms = useHasScope()('rooms:read')
-  const link = roomId ? <RoomLink roomId={roomId} /> : <AccountWithAvatar account={account} />
   return (
     <>
-      {canReadRooms ? link : <Id value={roomId ?? account ?? ''} />}
+      {roomId ? <RoomLink roomId={roomId} /> : <AccountWithAvatar account={account} />}
       <span className="line quiet">
         {roomId ? kinds.roomId : kinds.account} · {roomCount(covers.rooms)}
       </span>

@@ -13,7 +13,9 @@ export const HistoryEntryDetails = ({ entry }: { readonly entry: HistoryEntry })
   const title = useEventDescriptions().getTitle(entry.type)
   return (
     <div>
-      <h3>{canAudit ? <EventLink eventId={entry.eventId}>{title}</EventLink> : title}</h3>
+      <h3>
+        <EventLink eventId={entry.eventId}>{title}</EventLink>
+      </h3>
       <span className="line quiet">
         <Time at={entry.recordedAt} precise />
       </span>

@@ -76,7 +76,7 @@ interface HistoryTableProps {
 }
 
 const HistoryTable = ({ entries, inferredOwners, ...paging }: HistoryTableProps) => {
-  const { history: texts, eventTypes } = useUiStrings()
+  const { history: texts, eventTypes, fields } = useUiStrings()
   const groups = useMemo(() => groupByOperation(entries), [entries])
   const columns: readonly TableColumn<Group>[] = [
     { title: texts.time, className: 'when', cell: (group) => <TimeCell entry={summarizeGroup(group).main} /> },
@@ -84,8 +84,13 @@ const HistoryTable = ({ entries, inferredOwners, ...paging }: HistoryTableProps)
     { title: texts.actor, className: 'text inline', cell: (group) => <ActorLabel {...summarizeGroup(group).main} /> },
   ]
   const wordsOf = useCallback(
-    ({ entries }: Group) => toSearchText([entries, entries.map(({ type }) => eventTypes[type as keyof typeof eventTypes])]),
-    [eventTypes],
+    ({ entries }: Group) =>
+      toSearchText([
+        entries,
+        entries.map(({ type }) => getFieldLabel(eventTypes, type)),
+        entries.map((entry) => (entry.life === null ? [] : entry.changes.map(({ field }) => getFieldLabel(fields, field)))),
+      ]),
+    [eventTypes, fields],
   )
   return <Table label={texts.title} columns={columns} rows={groups} keyOf={keyOf} {...paging} rowHeight={56} getSearchText={wordsOf} />
 }
@@ -94,6 +99,7 @@ const EventCell = ({ group, inferredOwners }: Pick<HistoryTableProps, 'inferredO
   const { eventTypes, rooms, history, fields } = useUiStrings()
   const { main, outcome } = summarizeGroup(group)
   const changes = main.life === null ? [] : main.changes.filter(({ before, after }) => !isEmptyValue(before) || !isEmptyValue(after))
+  const erasedFields = (main.life !== null && main.erasedFields) || []
   const hadKnownOwner = changes.some(({ field, before }) => field === 'owner' && before !== null)
   const unreportedOwner = hadKnownOwner ? inferredOwners.get(main.eventId) : undefined
   return (
@@ -107,7 +113,7 @@ const EventCell = ({ group, inferredOwners }: Pick<HistoryTableProps, 'inferredO
         {main.afterDestroy && <Badge tone="warn">{history.afterDestroy}</Badge>}
       </span>
       <ul className="changes">
-        {changes.map(({ field, before, after, applied }) => (
+        {changes.map(({ field, before, beforeErased, after, applied }) => (
           <li key={field}>
             <span className="quiet">{getFieldLabel(fields, field)}:</span>{' '}
             {!isEmptyValue(before) && (
@@ -118,9 +124,14 @@ const EventCell = ({ group, inferredOwners }: Pick<HistoryTableProps, 'inferredO
                 <span aria-hidden="true">→</span>{' '}
               </>
             )}
-            <FieldValue field={field} value={after} /> {!applied && <span className="quiet">{history.superseded}</span>}
+            {after === null ? <span className="quiet">{history.deleted}</span> : <FieldValue field={field} value={after} />}{' '}
+            {!applied && <span className="quiet">{history.superseded}</span>}
+            {beforeErased && <span className="quiet">{history.beforeErased}</span>}
           </li>
         ))}
+        {erasedFields.length > 0 && (
+          <li className="quiet">{history.erasedFields(erasedFields.map((field) => getFieldLabel(fields, field)))}</li>
+        )}
       </ul>
       {unreportedOwner && <span className="line unsure small">{history.unreportedOwner(unreportedOwner)}</span>}
       <Details entries={group.entries} />

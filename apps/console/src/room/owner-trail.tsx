@@ -3,7 +3,7 @@ import { livePaginationOptions, flattenPages, useLoadEveryPage } from '../api/pa
 import { useHasScope } from '../api/session.js'
 import { EvidencePageLink } from '../audit/evidence-link.js'
 import { Notice, QueryResult, Section } from '../components/page.js'
-import { AccountWithAvatar, Badge } from '../components/inline.js'
+import { AccountWithAvatar, Badge, EventLink } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
 import { CoverageLines } from '../coverage/coverage-lines.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
@@ -105,15 +105,20 @@ export const OwnersTable = ({ owners }: { readonly owners: readonly Owner[] }) =
     {
       title: texts.evidence,
       cell: (owner) => {
-        const { link, late, since, recordedAt, source, timeSource, imported } = owner
+        const { eventId, link, late, since, recordedAt, source, timeSource, imported } = owner
         return (
           <>
             <span className="row">
               {followsGap(owner) && <Badge tone="warn">{rooms.flags.gap}</Badge>}
               {link === 'inferred' && <Badge tone="warn">{texts.inferred}</Badge>}
               {late && <Badge tone="warn">{rooms.flags.late}</Badge>}
-              {link !== 'inferred' && !imported && sources[source]}
-              {imported && <ImportedBadge />}
+              {imported ? (
+                <EventLink eventId={eventId}>
+                  <ImportedBadge />
+                </EventLink>
+              ) : (
+                link !== 'inferred' && <EventLink eventId={eventId}>{sources[source]}</EventLink>
+              )}
             </span>
             {link === 'inferred' && <span className="line quiet">{texts.inferredDetail}</span>}
             {wasRecordedLate(since, recordedAt) && (

@@ -20,19 +20,24 @@ export const PointInTimeForm = ({ roomId }: { readonly roomId: string }) => {
   const hasInvalidTime = (at && !asOf.at) || (knownAt && !asOf.knownAt)
   const send = (read: FieldReader) => show({ at: parseTypedTime(read('at'), zone), knownAt: parseTypedTime(read('knownAt'), zone) })
   const isNow = !asOf.at && !asOf.knownAt
+  const [isExpanded, setExpanded] = useState(false)
+  const isFolded = isNow && !isExpanded && !hasInvalidTime
+  const nowClassName = isFolded ? 'time-form folded' : 'time-form'
   return (
     <section aria-label={texts.pointInTime}>
-      <Form className={isNow ? 'time-form' : 'time-form past'} onSubmit={send}>
-        <TimeField label={texts.at} name="at" value={asOf.at} placeholder={texts.now} />
+      {/* The folded form shows only a prompt, which is its first field. */}
+      <Form className={isNow ? nowClassName : 'time-form past'} onSubmit={send} onFocus={() => setExpanded(true)}>
+        <TimeField label={texts.at} name="at" value={asOf.at} placeholder={isFolded ? texts.viewEarlier : texts.now} />
         <TimeField label={texts.knownAt} name="knownAt" value={asOf.knownAt} placeholder={texts.now} />
         <button type="submit" className="second">
           {texts.show}
         </button>
-        <details>
-          <summary>{texts.pointInTimeHelp}</summary>
-          <Slider roomId={roomId} at={asOf.at} onChange={(at) => show({ ...asOf, at })} />
-          <p className="quiet hint">{texts.pointInTimeHint(zoneName)}</p>
-        </details>
+        {!isFolded && (
+          <div className="help">
+            <Slider roomId={roomId} at={asOf.at} onChange={(at) => show({ ...asOf, at })} />
+            <p className="quiet hint">{texts.pointInTimeHint(zoneName)}</p>
+          </div>
+        )}
       </Form>
       {hasInvalidTime && <Notice role="alert" title={timeInput.invalid} />}
       {/* The notice follows the form, so that it does not move the slider when it appears. */}
@@ -83,7 +88,7 @@ const Slider = ({ roomId, at, onChange }: SliderProps) => {
   const formatShortTime = useShortTimeFormat()
   const [dragValue, setDragValue] = useState<number>()
   const firstEventAt = useFirstEventTime(roomId)
-  const [now] = useState(Date.now)
+  const [now, setNow] = useState(Date.now)
   const start = firstEventAt === undefined ? undefined : Date.parse(firstEventAt)
   if (start === undefined || start >= now) {
     return null
@@ -106,6 +111,7 @@ const Slider = ({ roomId, at, onChange }: SliderProps) => {
         step={Math.max(1, Math.round((now - start) / 1_000))}
         value={value}
         onChange={({ target }) => setDragValue(Number(target.value))}
+        onPointerEnter={() => setNow(Date.now())}
         onPointerUp={commit}
         onKeyUp={commit}
         onBlur={commit}

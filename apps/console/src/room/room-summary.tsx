@@ -21,10 +21,11 @@ export const RoomSummary = ({ room, isNow }: RoomSummaryProps) => {
   const { status, admins, info, createdAt, updatedAt, destroyedAt, destroyCause, statistics, metadata } = room
   const withLabels = (values: object) => Object.entries(values).map(([name, value]) => [getFieldLabel(fields, name), value, name] as const)
   const details: readonly (readonly [label: string, value: unknown, field?: string])[] = [
-    ...withLabels(info),
+    // An uncertain property is null too, and has a note of its own.
+    ...withLabels(info).filter(([, , name]) => !room.uncertain?.some(({ field }) => field === name)),
     ...Object.entries(metadata),
-    ...withLabels(statistics ?? {}),
-  ].filter(([, value]) => !isEmptyValue(value))
+    ...withLabels(statistics ?? {}).filter(([, value]) => value !== null),
+  ].filter(([, value]) => value === null || !isEmptyValue(value))
   return (
     <Section
       title={isNow ? texts.currentState : texts.pastState}
@@ -77,6 +78,7 @@ const OwnerHeadline = ({ room, isNow }: RoomSummaryProps) => {
   const knownOwners = owner ? [owner] : []
   const accounts = ownerUncertainty ? ownerUncertainty.candidates.map(String) : knownOwners
   const links = accounts.map((account) => <AccountLink key={account} account={account} />)
+  const canTransferBack = previousOwner !== undefined && previousOwner !== owner && !/erased:\d+$/.test(previousOwner)
   const isDestroyed = status === 'destroyed'
   const since = isDestroyed ? (
     <Time at={destroyedAt} isRelative={isNow} />
@@ -94,7 +96,7 @@ const OwnerHeadline = ({ room, isNow }: RoomSummaryProps) => {
           </p>
         )}
       </div>
-      {isNow && canCommand && status === 'active' && previousOwner && previousOwner !== owner && (
+      {isNow && canCommand && status === 'active' && canTransferBack && (
         <Button icon={Undo2} label={commands.transferBack(previousOwner)} onClick={() => setTransferringBack(true)} />
       )}
       {isTransferringBack && (
@@ -106,7 +108,7 @@ const OwnerHeadline = ({ room, isNow }: RoomSummaryProps) => {
 
 /** Lists the room fields whose values are uncertain, and warns if an operation is pending. */
 const UncertaintyNotes = ({ room, isNow }: RoomSummaryProps) => {
-  const { room: texts, rooms, fields } = useUiStrings()
+  const { room: texts, rooms, fields, erased } = useUiStrings()
   const formatTime = useTimeFormat()
   const { uncertain = [], pendingOperations } = room
   return (
@@ -116,7 +118,7 @@ const UncertaintyNotes = ({ room, isNow }: RoomSummaryProps) => {
           <Badge tone="warn">{rooms.flags.uncertain}</Badge>{' '}
           {texts.uncertain(
             getFieldLabel(fields, field),
-            candidates.map((value) => rooms.statuses[value as 'active'] ?? String(value ?? '–')),
+            candidates.map((value) => rooms.statuses[value as 'active'] ?? String(value ?? erased)),
             after && formatTime(after),
             formatTime(by),
           )}

@@ -1,7 +1,8 @@
+import { formatCredential } from '#room'
 import type { Schemas } from '../api/client.js'
 import type { paths } from '../api/schema.js'
 import { useFilters } from '../components/filters.js'
-import { AccountLink, Badge, Id } from '../components/inline.js'
+import { AccountLink, Badge, Id, Reason } from '../components/inline.js'
 import { parseTime } from '../preferences/time-input.js'
 import { Time, usePreferences, useUiStrings, useTimeFormat } from '../preferences/preferences.js'
 
@@ -43,16 +44,17 @@ interface ActorLabelProps {
   readonly actor: Schemas['Actor']
   readonly requestedBy?: Schemas['Requester']
   readonly reason?: string
+  readonly reasonErased?: boolean
   readonly attribution?: 'unique' | 'ambiguous'
 }
 
 /** Shows who made a change. For a command sent through this service, shows the requester, the person they acted for, and the reason. */
-export const ActorLabel = ({ actor, requestedBy, reason, attribution }: ActorLabelProps) => {
+export const ActorLabel = ({ actor, requestedBy, reason, reasonErased, attribution }: ActorLabelProps) => {
   const texts = useUiStrings().actor
   return (
     <>
       {requestedBy ? (
-        <span className="line">
+        <span className="line" title={formatCredential(requestedBy)}>
           {texts.requestedBy(requestedBy)}
           {attribution === 'ambiguous' && ` ${texts.ambiguous}`}
         </span>
@@ -63,7 +65,7 @@ export const ActorLabel = ({ actor, requestedBy, reason, attribution }: ActorLab
       ) : (
         <span className="line">{actor.kind === 'system' ? texts.system : texts.apiClient(actor.id)}</span>
       )}
-      {reason && <q className="line">{reason}</q>}
+      <Reason reason={reason} reasonErased={reasonErased} />
     </>
   )
 }

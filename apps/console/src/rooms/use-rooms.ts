@@ -41,9 +41,11 @@ const useLiveRooms = (queryKey: readonly unknown[]) => {
       }),
     [queryClient, key],
   )
-  useLiveEvents({ onEvent: ({ subject }) => refresh(subject) })
-  // A failed poll needs no handling, because the next one follows.
-  usePollingWithoutFeed(() => queryClient.isFetching({ queryKey }) > 0 || refreshList(queryClient, queryKey).catch(() => undefined))
+  // A failure needs no handling, because another poll or connection follows.
+  const refreshAll = () => refreshList(queryClient, queryKey).catch(() => undefined)
+  // Rooms may have changed while the stream was disconnected.
+  useLiveEvents({ onEvent: ({ subject }) => refresh(subject), onOpen: () => setTimeout(refreshAll, indexDelayMs) })
+  usePollingWithoutFeed(() => queryClient.isFetching({ queryKey }) > 0 || refreshAll())
   // Trim the cached list on unmount. When the user returns, each cached page is refetched with a separate request.
   useEffect(() => () => void queryClient.setQueryData<RoomPages>(JSON.parse(key), trimToFirstPages), [queryClient, key])
   const update = () => {

@@ -60,10 +60,12 @@ export const accountTexts = {
         `其他文本中有 ${formatNumber(count)} 处提及`,
       ],
       mentionsDetail: ['These matches may be coincidences. Check them before you replace them.', '这些匹配可能只是巧合，替换前请先核对。'],
+      repeated: (count: number) => [`${formatNumber(count)} times`, `${formatNumber(count)} 次`],
+      firstMentions: (count: number) => [`The list covers only the first ${count}.`, `列表仅包含前 ${count} 处。`],
       replaceMentions: ['Replace these mentions too', '同时替换这些提及'],
       effect: [
-        'A pseudonym replaces the account in every event. The events, their times, and the totals are kept.',
-        '所有事件中的此账号都会被化名替换。事件本身、时间和各项合计会保留。',
+        'A pseudonym replaces the account in every event. The events, their times, and the totals are kept. Events that name the account permanently lose their text: the reasons that staff gave, including those of released legal holds, and room names, notices, and metadata. Save any case number that you still need.',
+        '所有事件中的此账号都会被化名替换。事件本身、时间和各项合计会保留。涉及此账号的事件会永久失去其中的文字：工作人员填写的原因（包括已解除的法律保全的原因），以及房间名称、公告和元数据。如仍需要其中的案件编号，请先另行保存。',
       ],
       backups: [
         'Backups made before the erasure still contain the account. Delete them, or erase the account again after a restore.',

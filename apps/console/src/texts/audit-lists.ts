@@ -17,15 +17,18 @@ export const auditListTexts = {
     lastKnown: ['Last known owner', '最后已知的房主'],
     unknownOwner: ['Unknown', '未知'],
     count: (count: number) => [pluralize(count, 'owner change', 'owner changes'), `${formatNumber(count)} 次房主变更`],
-    empty: ['No owner changes match these filters.', '没有符合筛选条件的房主变更。'],
+    empty: [
+      'No owner changes match these filters. People and accounts must match exactly, and a room needs its ID, not its name.',
+      '没有符合筛选条件的房主变更。人员和账号须完全一致，房间须填写房间号而非名称。',
+    ],
   },
   people: {
     title: ['People', '人员'],
     description: ['What one person did to rooms, at the vendor or through this service.', '某个人在服务商处或通过本服务对房间执行的操作。'],
     person: ['Person', '人员标识'],
     prompt: [
-      'Enter a vendor account, an API key’s ID, or the name for which commands were sent.',
-      '请输入服务商账号、API 密钥 ID 或命令所代表的用户名。',
+      'Enter a vendor account, the name or ID of a person who signed in, an API key’s ID, or the name for which commands were sent.',
+      '请输入服务商账号、登录用户的名称或 ID、API 密钥 ID 或命令所代表的用户名。',
     ],
     activity: ['Activity', '操作记录'],
     newOwner: (account: string) => [`New owner: ${account}`, `新房主：${account}`],

@@ -34,9 +34,8 @@ export const auditTexts = {
     description: ['Look up past owners, review anomalies, and verify the ledger.', '查询历任房主、审核异常并验证账本。'],
     tabs: { lookup: ['Look up and verify', '查询与验证'], integrity: ['Integrity', '完整性'] },
     ownerLookup: ['Owner lookup', '查询房主'],
-    ownedRoom: (owner: string, room: string, at: string) => [`${owner} owned ${room} on ${at}`, `${at}，${room} 的房主是 ${owner}`],
-    ownerUnknown: (room: string, at: string) => [`The owner of ${room} on ${at} is unknown`, `${at}，${room} 的房主未知`],
-    noOwner: (room: string, at: string) => [`${room} had no known owner on ${at}`, `${at}，${room} 没有已知的房主`],
+    roomNameThen: (name: string) => [`Room name at that time: ${name}`, `当时的房间名称：${name}`],
+    checkRoomId: ['Check the room ID. If you entered a name, enter the ID instead.', '请检查房间号。如果填写的是房间名称，请改填房间号。'],
     importedEvidence: [
       'This result rests on events from a file, so it is only as trustworthy as that import.',
       '此结果依据的事件来自导入的文件，其可信度取决于该文件。',
@@ -69,6 +68,7 @@ export const auditTexts = {
     },
     intact: ['The ledger is intact', '账本完好无损'],
     signatureValid: ['The latest checkpoint has a valid signature', '最新检查点的签名有效'],
+    routineNote: ['Routine handovers and actions are not counted.', '不含常规转让和操作。'],
     showRoutine: ['Show routine handovers and actions', '显示常规转让和操作'],
     namedBefore: ['Previously an owner or admin', '此前已是房主或管理员'],
     viewEvent: ['View event', '查看事件'],
@@ -142,6 +142,7 @@ export const auditTexts = {
       'POST /v1/drift': ['Resolved missing rooms', '处理了消失的房间'],
       'GET /v1/keys': ['Listed API keys', '查看了 API 密钥'],
     } as Readonly<Record<string, readonly string[]>>,
+    failed: (status: number) => [`Failed (${status})`, `失败（${status}）`],
     denied: ['Denied', '被拒绝'],
   },
   restores: {
@@ -229,7 +230,7 @@ export const auditTexts = {
       ],
     },
     'owner-gap': {
-      title: ['Gap in the owner trail', '房主记录有缺口'],
+      title: ['Gap in the owner trail', '房主记录有断档'],
       detail: [
         'The owner changed, but no earlier event shows the previous owner taking over the room.',
         '服务商提到了一位此前从未上报的前任房主。',

@@ -28,8 +28,8 @@ export const broadcastsPageTexts = {
     payStatement: ['Pay statement (CSV)', '结算明细（CSV）'],
     payStatementHint: ['One row per account and day', '每个账号每天一行'],
     openTimeNote: [
-      'Open time is the time that the room was open, even if nobody was on air. The vendor closes an empty room only after an idle period of 10 minutes to 24 hours.',
-      '开放时长是房间处于开放状态的时间，无人在麦时也计入。空房间要空闲 10 分钟至 24 小时后才会被服务商关闭。',
+      'Open time is the time that the room was open, even if nobody was on air. Rooms that were open at once each count. The vendor closes an empty room only after an idle period of 10 minutes to 24 hours.',
+      '开放时长是房间处于开放状态的时间，无人在麦时也计入，同时开放的房间分别计入。空房间要空闲 10 分钟至 24 小时后才会被服务商关闭。',
     ],
     statisticsNote: [
       'Room entries are not unique viewers: a viewer who returns is counted again. The vendor reports room entries, gifts, and likes when a broadcast ends. They count toward that day, and toward the account that owned the room longest.',
@@ -39,6 +39,10 @@ export const broadcastsPageTexts = {
       'Includes broadcasts that are still open. They count up to now, even if the end was never reported.',
       '包含尚未结束的直播。即使只是结束回调丢失，也会计到当前时间。',
     ],
+    doubtful: ['Doubtful', '存疑'],
+    doubtfulNote: ['The figure may be wrong. Check the marked broadcasts before you pay.', '数字可能不准确，结算前请核对带标记的场次。'],
+    withoutOverlaps: (duration: string) => [`${duration} without overlaps`, `去除重叠后 ${duration}`],
+    asOf: (at: string) => [`Figures as of ${at}`, `数据截至 ${at}`],
     includesIdleTime: ['includes idle time', '含空闲时间'],
     exports: {
       day: ['Export daily totals', '导出每日合计'],

@@ -69,20 +69,25 @@ export const callbacksPageTexts = {
       refused: ['Rejected', '已拒绝'],
       failed: ['Failed', '失败'],
     },
-    neverReceived: ['Never received', '从未收到'],
-    neverReceivedDetail: [
-      'These callback types have never been received. If you expect them, check that they are enabled in the vendor’s settings.',
-      '这些回调尚未收到过。如果本应收到，请检查是否已在服务商处开启。',
+    notReceivedSince: (startedAt: string) => [
+      `Not received since the service started on ${startedAt}`,
+      `自服务于 ${startedAt} 启动以来未收到`,
+    ],
+    notReceivedDetail: [
+      'Rare callback types are normal here. If you expected one in that time, check that it is enabled in the vendor’s settings.',
+      '少见的回调类型出现在这里是正常的。如果这段时间内本应收到，请检查是否已在服务商处开启。',
     ],
     rejections: ['Rejected callbacks', '被拒绝的回调'],
-    noRejections: ['No callbacks have been rejected.', '没有被拒绝的回调。'],
+    rejectionsDetail: (startedAt: string) => [
+      `The latest rejections since the service started on ${startedAt}.`,
+      `自服务于 ${startedAt} 启动以来最近被拒绝的回调。`,
+    ],
     sender: ['Sender', '发送方'],
     quarantine: ['Quarantine', '隔离区'],
     quarantineDetail: [
       'The ledger did not recognize these callbacks. They are stored so that you can replay them after an upgrade.',
       '账本无法识别这些回调。它们已被保存，升级后可以重放。',
     ],
-    noQuarantine: ['No callbacks are in quarantine.', '隔离区为空。'],
     quarantineReason: ['Reason', '原因'],
     body: ['Body', '正文'],
     replay: ['Replay', '重放'],

@@ -10,6 +10,8 @@ export const commonTexts = {
   viewAll: ['View all', '查看全部'],
   yes: ['Yes', '是'],
   no: ['No', '否'],
+  erased: ['erased', '已抹除'],
+  reasonErased: ['Reason erased', '原因已抹除'],
   more: ['More', '更多'],
   downloadCsv: ['Download CSV', '下载 CSV'],
   showAsTable: ['Show as table', '以表格显示'],

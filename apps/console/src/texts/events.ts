@@ -1,4 +1,4 @@
-import { formatCredential, type Requester, type RoomEvent } from '#room'
+import type { Requester, RoomEvent } from '#room'
 
 export const eventsPageTexts = {
   eventTypes: {
@@ -103,9 +103,9 @@ export const eventsPageTexts = {
     reconciliation: ['Vendor check', '向服务商核对'],
   },
   actor: {
-    requestedBy: ({ onBehalfOf, ...credential }: Omit<Requester, 'kind'>) => [
-      `Requested by ${formatCredential(credential)}${onBehalfOf ? ` on behalf of ${onBehalfOf}` : ''}`,
-      `由 ${formatCredential(credential)} ${onBehalfOf ? `代表 ${onBehalfOf} ` : ''}请求`,
+    requestedBy: ({ id, name = id, onBehalfOf }: Omit<Requester, 'kind'>) => [
+      `Requested by ${name}${onBehalfOf ? ` on behalf of ${onBehalfOf}` : ''}`,
+      `由 ${name} ${onBehalfOf ? `代表 ${onBehalfOf} ` : ''}请求`,
     ],
     ambiguous: ['(another request also matches)', '（也可能对应另一个请求）'],
     system: ['The vendor', '服务商'],
@@ -113,9 +113,9 @@ export const eventsPageTexts = {
     vendorAccount: ['Vendor account', '服务商账号'],
     credential: (id: string, kind: string) => [`${id} (${kind})`, `${id}（${kind}）`],
     unknown: ['Someone', '未知操作人'],
-    requester: ({ id, name, onBehalfOf }: Omit<Requester, 'kind'>) => [
-      onBehalfOf ? `${onBehalfOf} (through ${id})` : formatCredential({ id, name }),
-      onBehalfOf ? `${onBehalfOf}（通过 ${id}）` : formatCredential({ id, name }),
+    requester: ({ id, name = id, onBehalfOf }: Omit<Requester, 'kind'>) => [
+      onBehalfOf ? `${onBehalfOf} (through ${name})` : name,
+      onBehalfOf ? `${onBehalfOf}（通过 ${name}）` : name,
     ],
     apiClient: (id: string) => [`API client ${id}`, `API 客户端 ${id}`],
   },

@@ -17,6 +17,7 @@ export const keysPageTexts = {
     scopes: ['Scopes', '权限'],
     mayActFor: ['Can act on behalf of others', '可代表他人'],
     lastUsed: ['Last used', '最近使用'],
+    notUsed: ['Not since this instance started', '本实例启动后未使用'],
     secret: ['Secret (shown only once)', '密钥（仅显示一次）'],
     testTitle: ['Test a credential', '测试凭证'],
     test: ['Test', '测试'],

@@ -12,7 +12,7 @@ export const operationsPageTexts = {
     ],
     conflictDestroyed: ['It has been destroyed. Your change was not applied.', '房间已解散。您的更改尚未执行。'],
     categoryPlaceholder: ['Up to 3 numbers, such as 1, 2', '最多 3 个数字，例如 1，2'],
-    acknowledgeConflict: ['Continue anyway', '仍然继续'],
+    overruleConflict: ['Continue anyway', '仍然继续'],
     showCurl: ['Show as curl', '显示 curl 命令'],
     neverOwned: (account: string) => [`${account} has never owned a room in this ledger.`, `${account} 在本账本中从未拥有过房间。`],
     transferBack: (owner: string) => [`Transfer back to ${owner}`, `交还给 ${owner}`],
@@ -49,6 +49,7 @@ export const operationsPageTexts = {
       rejected: ['Nothing was changed.', '没有任何改变。'],
       unresolved: ['The outcome is unknown. The service is checking with the vendor.', '结果未知，服务正在向服务商核对。'],
     },
+    confirmedByCheck: ['A check with the vendor found the room as requested.', '向服务商核对时，房间已是所请求的状态。'],
     /** Messages for failures that the vendor's response does not explain. A cause that is not listed is displayed by its API name. */
     causes: {
       'accepted-but-not-done': ['The vendor returned OK but did not apply the change.', '服务商返回了 OK，但没有执行变更。'],

@@ -25,7 +25,7 @@ export const overviewTexts = {
     ownerChanges: ['Recent owner changes', '最近的房主变更'],
     noOwnerChanges: ['No recent owner changes.', '最近没有房主变更。'],
     openAnomalies: ['Open anomalies', '待审核的异常'],
-    needReview: ['Waiting for review', '尚未审核'],
+    needReview: ['Not reviewed, excluding routine ones', '尚未审核，不含常规操作'],
     failedOperations: ['Failed operations', '失败的操作'],
     noFailures: ['No operations failed in the last 7 days.', '最近 7 天没有失败的操作。'],
     callbackStates: {

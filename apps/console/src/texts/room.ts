@@ -36,7 +36,7 @@ export const roomTexts = {
     backToNow: ['Back to now', '回到现在'],
     at: ['At', '时间点'],
     knownAt: ['Known at', '记录截至'],
-    pointInTimeHelp: ['More about earlier times', '如何查看过去的状态'],
+    viewEarlier: ['View an earlier time…', '查看过去的状态…'],
     pointInTimeHint: (zone: string) => [
       `“At” shows the room at an earlier time. “Known at” hides events that were recorded later. Times are in ${zone}.`,
       `“时间点”显示房间过去的状态，“记录截至”排除之后才记录的事件。时区：${zone}。`,
@@ -95,8 +95,8 @@ export const roomTexts = {
     allBroadcasts: ['All broadcasts', '全部场次'],
     handovers: (count: number) => [pluralize(count, 'handover', 'handovers'), `${formatNumber(count)} 次转让`],
     gaps: (count: number) => [
-      `The owner trail has ${pluralize(count, 'gap', 'gaps')}. The vendor did not report every owner change.`,
-      `${formatNumber(count)} 处缺口：服务商没有上报全部房主变更。`,
+      `The owner trail has ${pluralize(count, 'gap', 'gaps')} between owners. No callback arrived for at least one change in each.`,
+      `房主记录有 ${formatNumber(count)} 处断档：每处至少有一次变更没有收到回调。`,
     ],
     start: ['Start', '开始'],
     end: ['End', '结束'],
@@ -123,6 +123,12 @@ export const roomTexts = {
     event: ['Event', '事件'],
     actor: ['Actor', '操作人'],
     afterDestroy: ['After the room was destroyed', '解散之后'],
+    deleted: ['deleted', '已删除'],
+    beforeErased: ['(the previous value was erased, and may be the same)', '（之前的值已抹除，可能与此相同）'],
+    erasedFields: (fields: readonly string[]) => [
+      `Later erased from this event: ${fields.join(', ')}`,
+      `事后已从此事件中抹除：${fields.join('、')}`,
+    ],
     superseded: ['(superseded by a newer value)', '（已被更新的值取代）'],
     unreportedOwner: (owner: string) => [
       `${owner} owned the room in between, but that change was not reported.`,

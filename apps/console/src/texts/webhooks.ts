@@ -19,6 +19,7 @@ export const webhooksPageTexts = {
     nextAttempt: ['Next attempt', '下次尝试'],
     lastResponse: ['Last response', '最近的响应'],
     recentResponses: ['Recent responses', '最近的响应'],
+    changePosition: ['Resend or skip events', '重发或跳过事件'],
     blockedRooms: ['Blocked rooms', '受阻的房间'],
     blockedRoomsDetail: [
       'Each of these rooms has an event that could not be delivered, which blocks the room’s later events. Other rooms are not affected.',

@@ -57,14 +57,6 @@ export const ManageWebhookDialog = ({ webhook: { name, state, types, lastAnswers
       </div>
       <div role="status">{secret.data && <WebhookSecret secret={secret.data.secret} isRotated />}</div>
       <ErrorNotice error={[pause, resume, seek, skip, secret, remove].find(({ error }) => error)?.error} />
-      <Form onSubmit={(read) => seek.mutate({ params, body: { to: read('to') } })}>
-        <Field label={feed.seekTo} name="to" required placeholder={feed.seekDetail} />
-        <div className="row">
-          <button type="submit" className="second">
-            {feed.seek}
-          </button>
-        </div>
-      </Form>
       {waitingRooms.map((room) => (
         <p key={room.roomId} className="row">
           {texts.roomBlocked(room.roomId)}
@@ -72,15 +64,26 @@ export const ManageWebhookDialog = ({ webhook: { name, state, types, lastAnswers
         </p>
       ))}
       {lastAnswers.length > 0 && (
-        <details>
-          <summary>{texts.recentResponses}</summary>
+        <section aria-label={texts.recentResponses} className="stack">
+          <h3>{texts.recentResponses}</h3>
           {lastAnswers.map((attempt) => (
             <p key={attempt.at + attempt.eventId}>
               <DeliveryAttemptResult attempt={attempt} />
             </p>
           ))}
-        </details>
+        </section>
       )}
+      <details>
+        <summary>{texts.changePosition}</summary>
+        <Form onSubmit={(read) => seek.mutate({ params, body: { to: read('to') } })}>
+          <Field label={feed.seekTo} name="to" required placeholder={feed.seekDetail} />
+          <div className="row">
+            <button type="submit" className="second">
+              {feed.seek}
+            </button>
+          </div>
+        </Form>
+      </details>
       <details>
         <summary>{feed.delete}</summary>
         <p>{texts.deleteDetail}</p>
