@@ -326,6 +326,7 @@ var englishMessages = {
 	"several-exports": "These files contain several exports. Extract them, and verify one at a time.",
 	"damaged-archive": "{file} is damaged or incomplete. Get the file again.",
 	"unsupported-archive": "{file} has a password, or is packed in a way that cannot be opened here. Extract it, and verify the extracted files.",
+	"other-archive": "{file} is packed with {format}, and only ZIP files can be opened here. Extract it, and verify the extracted files.",
 	"cannot-run": "The verifier cannot run here. Use a current browser, or Node 20 or later. ({why})",
 	unreadable: "{file} cannot be read. Choose it again.",
 	"not-an-export": "{file} is not an NDJSON export. Other formats, such as CSV, cannot be verified. Export the events again as NDJSON."
@@ -370,6 +371,33 @@ var readBytes = async (file, start, length) => {
 	const chunks = [];
 	for await (const chunk of sliceChunks(file.read(start), 0, length)) chunks.push(chunk);
 	return joinBytes(chunks);
+};
+// libs/audit/src/export/verify/other-archives.ts
+/** The hexadecimal bytes that identify each format, and their offset. */
+var signatures$1 = [
+	["gzip", "1f8b"],
+	["bzip2", "425a68"],
+	["xz", "fd377a585a00"],
+	["Zstandard", "28b52ffd"],
+	["7z", "377abcaf271c"],
+	["RAR", "526172211a07"],
+	[
+		"tar",
+		"7573746172",
+		257
+	]
+];
+var headerBytes = 512;
+/** @throws CannotVerifyError if the file is compressed or packed in a format other than ZIP */
+var assertNoOtherArchive = async (file) => {
+	if (file.size === void 0) return;
+	const header = await readBytes(file, 0, headerBytes);
+	const headerHex = Array.from(header, (byte) => byte.toString(16).padStart(2, "0")).join("");
+	const [format] = signatures$1.find(([, hex, offset = 0]) => headerHex.startsWith(hex, 2 * offset) && (offset === 0 || header.includes(0))) ?? [];
+	if (format !== void 0) throw new CannotVerifyError("other-archive", {
+		file: file.name,
+		format
+	});
 };
 // libs/audit/src/export/verify/zip.ts
 var signatures = {
@@ -518,6 +546,7 @@ var findEvidenceFiles = async (selected) => {
 		files = await listZipFiles(exportFile);
 		exportFile = selectExportOrArchive(files);
 	}
+	if (exportFile === selected[0]) await assertNoOtherArchive(exportFile);
 	const directory = exportFile.name.slice(0, exportFile.name.lastIndexOf("/") + 1);
 	const readText = async (fileName) => {
 		const file = files.find(({ name }) => name === directory + fileName);
@@ -1977,6 +2006,7 @@ var messageCatalogs = {
 		"several-exports": "其中有多个导出文件。请解压后逐个验证。",
 		"damaged-archive": "{file} 已损坏或不完整。请重新获取该文件。",
 		"unsupported-archive": "{file} 设有密码，或其压缩方式在此无法打开。请先解压，再验证解压出的文件。",
+		"other-archive": "{file} 是 {format} 格式的压缩包，此处只能打开 ZIP 文件。请先解压，再验证解压出的文件。",
 		"cannot-run": "验证程序无法在此运行。请使用新版浏览器，或 Node 20 及以上版本。（{why}）",
 		unreadable: "无法读取 {file}。请重新选择文件。",
 		"not-an-export": "{file} 不是 NDJSON 导出。CSV 等其他格式无法验证。请重新导出为 NDJSON。"
@@ -4040,6 +4070,7 @@ var buildFilterNotes = ({ end, hasAcknowledgedGaps, lastRoomRevision }, head) =>
 var verifyEvidence = async (files, options, onChunk) => {
 	installPolyfills();
 	const { checkpoint = files.checkpoint, allowUnsealed } = options;
+	if (files.key === void 0 && !options.keys?.length && !await looksLikeExport(files.exportFile)) throw new CannotVerifyError("not-an-export", { file: files.exportFile.name });
 	const trust = loadTrustedKeys(files, options);
 	if (checkpoint !== void 0 && !isWellFormedCheckpoint(normalizeNote(checkpoint))) throw new CannotVerifyError("invalid-checkpoint");
 	async function* readChunks() {
@@ -4056,6 +4087,8 @@ var verifyEvidence = async (files, options, onChunk) => {
 	if (!verdict.isExport) throw new CannotVerifyError("not-an-export", { file: files.exportFile.name });
 	return verdict;
 };
+/** A pipe is not inspected, because it may never send anything. */
+var looksLikeExport = async (file) => file.size === void 0 || decodeText(await readBytes(file, 0, 1024)).includes("roomLedgerExport");
 var loadTrustedKeys = (files, options) => {
 	const { keys = files.key === void 0 ? [] : [files.key], rotations = files.rotations, origin } = options;
 	if (keys.length === 0) throw new CannotVerifyError("no-key");

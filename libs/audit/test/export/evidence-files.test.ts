@@ -1,3 +1,4 @@
+import { gzipSync } from 'node:zlib'
 import { expect, it } from 'vitest'
 import { describeFailure, findEvidenceFiles, verifyEvidence, type TrustOptions } from '../../src/export/index.js'
 import { buildEvents, createFakeLedger, createSigner, generateKey, getVerifierString, toChunks } from './support/export-fixture.js'
@@ -31,6 +32,17 @@ it.each<[string, () => Promise<Buffer>, boolean | string]>([
   ['without its key', () => createZip({ 'export.ndjson': text }), 'no-key'],
 ])('judges evidence that was zipped %s', async (_, build, expected) => {
   expect(await verify(await build())).toBe(expected)
+})
+
+const tarFile = Buffer.concat([Buffer.alloc(257), Buffer.from('ustar'), Buffer.alloc(250), Buffer.from(text)])
+
+it.each([
+  ['a .tar.gz file', gzipSync(tarFile), 'other-archive'],
+  ['a .tar file', tarFile, 'other-archive'],
+  ['a compressed export', gzipSync(text), 'other-archive'],
+  ['a CSV file', Buffer.from('at,roomId\r\n'), 'not-an-export'],
+])('names the real problem with %s, with or without a key', async (_, bytes, code) => {
+  expect([await verify(bytes), await verify(bytes, { keys: [files['public-key.txt']] })]).toEqual([code, code])
 })
 
 it('does not mistake a damaged archive for a forgery', async () => {

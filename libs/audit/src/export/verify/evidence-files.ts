@@ -1,5 +1,6 @@
 import { decodeText } from '#formats'
 import { CannotVerifyError, readBytes, type InputFile } from './input-file.js'
+import { assertNoOtherArchive } from './other-archives.js'
 import { isZipFile, listZipFiles } from './zip.js'
 
 /** The files of an evidence download that the verifier recognizes by name. */
@@ -36,6 +37,9 @@ export const findEvidenceFiles = async (selected: readonly InputFile[]): Promise
     }
     files = await listZipFiles(exportFile)
     exportFile = selectExportOrArchive(files)
+  }
+  if (exportFile === selected[0]) {
+    await assertNoOtherArchive(exportFile)
   }
   const directory = exportFile.name.slice(0, exportFile.name.lastIndexOf('/') + 1)
   const readText = async (fileName: string): Promise<string | undefined> => {

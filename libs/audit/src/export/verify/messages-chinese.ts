@@ -155,6 +155,7 @@ export const chineseMessages: VerifierMessageCatalog = {
   'several-exports': '其中有多个导出文件。请解压后逐个验证。',
   'damaged-archive': '{file} 已损坏或不完整。请重新获取该文件。',
   'unsupported-archive': '{file} 设有密码，或其压缩方式在此无法打开。请先解压，再验证解压出的文件。',
+  'other-archive': '{file} 是 {format} 格式的压缩包，此处只能打开 ZIP 文件。请先解压，再验证解压出的文件。',
   'cannot-run': '验证程序无法在此运行。请使用新版浏览器，或 Node 20 及以上版本。（{why}）',
   unreadable: '无法读取 {file}。请重新选择文件。',
   'not-an-export': '{file} 不是 NDJSON 导出。CSV 等其他格式无法验证。请重新导出为 NDJSON。',

@@ -178,6 +178,7 @@ export const englishMessages = {
   'damaged-archive': '{file} is damaged or incomplete. Get the file again.',
   'unsupported-archive':
     '{file} has a password, or is packed in a way that cannot be opened here. Extract it, and verify the extracted files.',
+  'other-archive': '{file} is packed with {format}, and only ZIP files can be opened here. Extract it, and verify the extracted files.',
   'cannot-run': 'The verifier cannot run here. Use a current browser, or Node 20 or later. ({why})',
   unreadable: '{file} cannot be read. Choose it again.',
   'not-an-export': '{file} is not an NDJSON export. Other formats, such as CSV, cannot be verified. Export the events again as NDJSON.',

@@ -1,6 +1,7 @@
 import { parseUnverifiedCheckpoint, verifyNote } from '#audit/verify'
+import { decodeText } from '#formats'
 import type { EvidenceFiles } from './evidence-files.js'
-import { CannotVerifyError } from './input-file.js'
+import { CannotVerifyError, readBytes, type InputFile } from './input-file.js'
 import { readExportLines } from './lines.js'
 import { installPolyfills } from './polyfills.js'
 import { createTrustedKeyLookup, parseRotationStatements, type TrustedKeyLookup } from './trust.js'
@@ -31,6 +32,10 @@ export const verifyEvidence = async (
 ): Promise<ExportVerdict> => {
   installPolyfills()
   const { checkpoint = files.checkpoint, allowUnsealed } = options
+  if (files.key === undefined && !options.keys?.length && !(await looksLikeExport(files.exportFile))) {
+    // A key would not help, so do not send the user to look for one.
+    throw new CannotVerifyError('not-an-export', { file: files.exportFile.name })
+  }
   const trust = loadTrustedKeys(files, options)
   if (checkpoint !== undefined && !isWellFormedCheckpoint(normalizeNote(checkpoint))) {
     throw new CannotVerifyError('invalid-checkpoint')
@@ -47,6 +52,10 @@ export const verifyEvidence = async (
   }
   return verdict
 }
+
+/** A pipe is not inspected, because it may never send anything. */
+const looksLikeExport = async (file: InputFile): Promise<boolean> =>
+  file.size === undefined || decodeText(await readBytes(file, 0, 1024)).includes('roomLedgerExport')
 
 const loadTrustedKeys = (files: EvidenceFiles, options: TrustOptions): TrustedKeyLookup => {
   const { keys = files.key === undefined ? [] : [files.key], rotations = files.rotations, origin } = options
