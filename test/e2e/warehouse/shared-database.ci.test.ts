@@ -49,6 +49,22 @@ withRequiredPrograms(['psql', 'initdb', 'postgres', 'pgbouncer', 'openssl'], 'sy
     expect(postgres.query('TABLE public.rooms')).toEqual(['shop'])
   })
 
+  it.each([
+    ['every table', 'events, rooms, broadcasts, ownerships, owner_changes, on_air, coverage_gaps, sync_stale_rooms, sync_state'],
+    ['only its state', 'sync_state'],
+    ['only the data', 'events, rooms, broadcasts, ownerships, owner_changes'],
+  ])('loads everything again after someone truncated %s', async (_, tables) => {
+    const { world, recordOldBroadcast } = await startRestorableWorld()
+    await recordOldBroadcast('truncated', 'ben', 'carla')
+    await using warehouse = await openWarehouse(postgres)
+    await warehouse.sync(world)
+    await warehouse.query(`TRUNCATE ${tables}`)
+
+    await warehouse.sync(world)
+
+    expect(await warehouse.readTables()).toEqual(await readExpectedTables(world))
+  })
+
   it('discards the page of a stalled copy after another copy has taken over', async () => {
     const { world, recordOldBroadcast } = await startRestorableWorld()
     await recordOldBroadcast('reused', 'ben')

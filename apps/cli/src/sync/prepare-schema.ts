@@ -7,6 +7,7 @@ import type { SyncPosition } from './position.js'
 import { SyncError } from './sync-error.js'
 
 const duplicateTable = '42P07'
+const duplicateColumn = '42701'
 /** A migration waits this long for running queries. New queries wait behind it. */
 const migrationLockTimeoutSeconds = 30
 
@@ -34,6 +35,7 @@ export const prepareSchema = (database: Database, ledgerId: string): Promise<voi
     if (format < migrations.length) {
       await migrate(database, format)
     }
+    await resetIfTruncated(database)
   })
 
 export const assertSameLedger = (position: SyncPosition | null, ledgerId: string): void => {
@@ -52,8 +54,39 @@ const assertUtf8 = async (database: Database): Promise<void> => {
 
 const readState = async (database: Database): Promise<StoredState> => {
   const tables = await database.query(`SELECT WHERE to_regclass('sync_state') IS NOT NULL`)
-  const [state] = tables.length === 0 ? [] : await database.query<StoredState>('SELECT format, position FROM sync_state')
-  return state ?? { format: 0, position: null }
+  if (tables.length === 0) {
+    return { format: 0, position: null }
+  }
+  const [state] = await database.query<StoredState>('SELECT format, position FROM sync_state')
+  return state ?? recreateState(database)
+}
+
+/** Puts back the row of a truncated `sync_state`. Everything is then loaded again. */
+const recreateState = async (database: Database): Promise<StoredState> => {
+  await database.query('LOCK TABLE sync_state')
+  let format = 1
+  while (format < migrations.length && (await isApplied(database, migrations[format]!))) {
+    format += 1
+  }
+  await database.query('INSERT INTO sync_state (format) SELECT $1 WHERE NOT EXISTS (SELECT FROM sync_state)', format)
+  return readState(database)
+}
+
+/** Every migration adds a table or a column, so it fails if it runs twice. */
+const isApplied = async (database: Database, migration: string): Promise<boolean> => {
+  await database.query('SAVEPOINT trial')
+  const errorCode = await database.query(migration).then(() => undefined, getErrorCode)
+  await database.query('ROLLBACK TO SAVEPOINT trial')
+  return errorCode === duplicateTable || errorCode === duplicateColumn
+}
+
+/** After a complete load, these tables are empty only if someone emptied them, or if the ledger has no rooms and costs nothing to load. */
+const resetIfTruncated = async (database: Database): Promise<void> => {
+  const isAnyEmpty = ['events', 'rooms', 'broadcasts'].map((table) => `NOT EXISTS (SELECT FROM ${table})`).join(' OR ')
+  await database.query(
+    `UPDATE sync_state SET position = NULL, synced_at = NULL
+     WHERE synced_at IS NOT NULL AND coalesce(lease_until < clock_timestamp(), true) AND (${isAnyEmpty})`,
+  )
 }
 
 const migrate = async (database: Database, format: number): Promise<void> => {
