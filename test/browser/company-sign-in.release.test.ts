@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Page } from 'playwright-core'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { allScopes } from '../support/keys-file.js'
 import { withRequiredPrograms } from '../support/required-programs.js'
 import { createRoomSteps } from '../support/room-steps.js'
@@ -8,6 +8,7 @@ import { expectAccessible, getSubmitButton, setUpBrowserAndService } from './con
 import { startIdentityProvider, tokenSeconds, type Employee } from './identity-provider.js'
 
 const agent: Employee = { sub: 'f3a1c9e2-7b4d', name: '<b>Maya</b>', roles: ['rooms:read', 'rooms:command'] }
+const colleague: Employee = { sub: '5c07b3d8-19ef', name: 'Lee', roles: ['rooms:read', 'rooms:command'] }
 const outsider: Employee = { sub: '90d2e6b1-55aa', name: 'Noah', roles: [] }
 
 const clickSignIn = (page: Page) => page.getByRole('link', { name: 'Sign in with your company account' }).click()
@@ -24,7 +25,7 @@ withRequiredPrograms(['chromium'], 'company sign-in', () => {
     let provider: Awaited<ReturnType<typeof startIdentityProvider>>
     const restart = (env: Record<string, string>) => setup.world.restart({ PORT: new URL(setup.world.url).port, ...provider.env, ...env })
     beforeAll(async () => {
-      provider = await startIdentityProvider(setup.world.url, [agent, outsider])
+      provider = await startIdentityProvider(setup.world.url, [agent, colleague, outsider])
       await restart({ OIDC_PERMISSIONS_CLAIM: 'roles', OIDC_SCOPE: 'profile offline_access admin' })
     })
     afterAll(() => provider.close())
@@ -72,6 +73,56 @@ withRequiredPrograms(['chromium'], 'company sign-in', () => {
       await identifyAs(signInTab, agent)
       await signInTab.close()
       await expectTransfer(page)
+    })
+
+    it('asks who is signing in after Sign out, and records the next person', async () => {
+      await createRoomSteps(setup.world).prepare('change-owner', 'shared-computer')
+      await using page = await signIn(agent, '/rooms/shared-computer')
+      await page.getByRole('button', { name: /^Signed in as/ }).click()
+      await page.getByRole('button', { name: 'Sign out' }).click()
+      await clickSignIn(page)
+      await page
+        .getByLabel('Employee')
+        .or(page.getByRole('button', { name: /^Signed in as/ }))
+        .waitFor()
+      expect(await page.getByLabel('Employee').count()).toBe(1)
+
+      await identifyAs(page, colleague)
+      await page.getByRole('button', { name: 'Change owner' }).click()
+      await page.getByLabel('New owner').fill('ben')
+      await getSubmitButton(page).click()
+      await expect
+        .poll(async () => (await createRoomSteps(setup.world).getOwners('shared-computer')).items[1]?.requestedBy)
+        .toMatchObject({ id: colleague.sub })
+    })
+
+    it('signs in from two tabs that both wait at the provider', async () => {
+      await using first = await setup.browser.open()
+      await first.context().clearCookies()
+      await using second = await first.context().newPage()
+      for (const page of [first, second]) {
+        await page.goto(`${setup.world.url}/rooms`)
+        await clickSignIn(page)
+        await page.getByLabel('Employee').waitFor()
+      }
+      await identifyAs(first, agent)
+      await identifyAs(second, agent)
+      expect([await getStatus(first, '/v1/rooms'), await getStatus(second, '/v1/rooms')]).toEqual([200, 200])
+    })
+
+    it('locks out a disabled user after five minutes, although the token lasts a day', async () => {
+      provider.accessToken.seconds = 86_400
+      const realNow = Date.now
+      onTestFinished(() => {
+        vi.restoreAllMocks()
+        provider.accessToken.seconds = tokenSeconds
+        colleague.isDisabled = false
+      })
+      await using page = await signIn(colleague, '/rooms')
+      colleague.isDisabled = true
+      expect(await getStatus(page, '/v1/rooms')).toBe(200)
+      vi.spyOn(Date, 'now').mockImplementation(() => realNow() + 5 * 60_000)
+      expect(await getStatus(page, '/v1/rooms')).toBe(401)
     })
 
     it('gives a user without a role nothing, although the token has the admin scope', async () => {

@@ -25,6 +25,7 @@ export const startIdentityProvider = async (serviceUrl: string, employees: reado
   await once(server.listen(0, '127.0.0.1'), 'listening')
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
   const findEmployee = (id: string) => employees.find(({ sub, isDisabled }) => sub === id && !isDisabled)
+  const accessToken = { seconds: tokenSeconds }
   const provider = new Provider(url, {
     clients: [
       {
@@ -36,7 +37,14 @@ export const startIdentityProvider = async (serviceUrl: string, employees: reado
     ],
     jwks: { keys: [await exportJWK((await generateKeyPair('RS256', { extractable: true })).privateKey)] },
     claims: { profile: ['name'] },
-    ttl: { AccessToken: tokenSeconds, IdToken: tokenSeconds, RefreshToken: 3_600, Grant: 3_600, Session: 3_600, Interaction: 3_600 },
+    ttl: {
+      AccessToken: () => accessToken.seconds,
+      IdToken: tokenSeconds,
+      RefreshToken: 3_600,
+      Grant: 3_600,
+      Session: 3_600,
+      Interaction: 3_600,
+    },
     rotateRefreshToken: true,
     findAccount: (_, sub) => findEmployee(sub) && { accountId: sub, claims: () => findEmployee(sub) },
     extraTokenClaims: (_, { accountId }) => ({ roles: findEmployee(accountId)!.roles }),
@@ -68,6 +76,7 @@ export const startIdentityProvider = async (serviceUrl: string, employees: reado
     return provider.interactionFinished(request, response, { login: { accountId }, consent: { grantId: await grant.save() } })
   })
   return {
+    accessToken,
     env: { OIDC_ISSUER: url, OIDC_AUDIENCE: audience, ...oidcClientEnv },
     close: async () => {
       server.closeAllConnections()

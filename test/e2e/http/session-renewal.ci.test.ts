@@ -1,9 +1,10 @@
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import request from 'supertest'
-import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { startService, type RunningService } from '../../../apps/service/src/startup/start.js'
 import { oidcClientEnv, startIssuer } from '../../../libs/platform/test/support/issuer.js'
+import { openSse } from '../../support/sse-client.js'
 import { buildTestSettings } from '../../support/test-settings.js'
 import { createWorld, type World } from '../../support/world.js'
 
@@ -41,7 +42,7 @@ describe.each(['sqlite', 'eventstoredb'] as const)('session renewal on %s', (eng
   })
 
   /** Signs in at an issuer that accepts each refresh token once, and disables the user if one is used again. */
-  const signIn = async (refreshTokenLength = 40) => {
+  const signIn = async (refreshTokenLength = 40, firstClaims = {}) => {
     const createRefreshToken = () => randomBytes(refreshTokenLength / 2).toString('hex')
     const user = { claims: {}, isDisabled: false, renewals: 0, refreshToken: createRefreshToken() }
     issuer.state.refresh = async (refreshToken) => {
@@ -52,7 +53,11 @@ describe.each(['sqlite', 'eventstoredb'] as const)('session renewal on %s', (eng
     }
     const start = await world.anonymous.get('/session/oidc')
     const extras = { refreshToken: user.refreshToken, profile: { email: 'ann@example.org' } }
-    const { pathname, search } = await issuer.signIn(start.headers['location']!, await issuer.token({ name: 'Ann' }), extras)
+    const { pathname, search } = await issuer.signIn(
+      start.headers['location']!,
+      await issuer.token({ name: 'Ann', ...firstClaims }),
+      extras,
+    )
     const finish = await world.anonymous.get(pathname + search).set('Cookie', findCookie(start, 'room-ledger-sign-in')!)
     return { user, cookie: findCookie(finish)! }
   }
@@ -95,6 +100,47 @@ describe.each(['sqlite', 'eventstoredb'] as const)('session renewal on %s', (eng
     await get(cookie).expect(401)
     await get(cookie, '/v1/rooms', second?.url).expect(401)
     expect(user.renewals).toBe(1)
+  })
+
+  it('asks the issuer every five minutes, although its tokens last a day', async () => {
+    const claims = { exp: Math.floor(Date.now() / 1000) + 86_400 }
+    const { user, cookie } = await signIn(40, claims)
+    user.claims = claims
+    skipMinutes(4)
+    await get(cookie).expect(200)
+    expect(user.renewals).toBe(0)
+    skipMinutes(1)
+    const renewedCookie = findCookie(await get(cookie).expect(200))
+    user.isDisabled = true
+    skipMinutes(5)
+    expect((await get(renewedCookie ?? cookie)).status).toBe(401)
+  })
+
+  it.each([
+    ['needs the scopes again, as Entra ID does', (scope) => scope === 'openid email offline_access', 'invalid_request'],
+    ['rejects scopes that it did not grant', (scope) => scope === null, 'invalid_scope'],
+  ])('renews at an issuer that %s', async (_, isAccepted, error) => {
+    const { cookie } = await signIn()
+    const { refresh } = issuer.state
+    issuer.state.refresh = async (token, scope) => (isAccepted(scope) ? refresh(token, scope) : { error })
+    skipMinutes(2)
+    expect((await get(cookie)).status).toBe(200)
+  })
+
+  it('ends an event stream instead of using up the refresh token', { timeout: 120_000 }, async () => {
+    const { user, cookie } = await signIn(40, { scope: 'events:read' })
+    user.claims = { scope: 'events:read' }
+    const stream = await openSse(`${world.url}/v1/events/stream?after=now`, { headers: { Cookie: cookie } })
+    onTestFinished(() => stream.disconnect())
+    skipMinutes(2)
+    let hasEnded = false
+    void stream.ended.then(() => (hasEnded = true))
+    await expect.poll(() => hasEnded || user.renewals > 0).toBe(true)
+    expect(user.renewals).toBe(0)
+
+    await world.restart()
+    const reconnection = await request(world.url).head('/v1/events/stream?after=now').set('Cookie', cookie).expect(200)
+    expect(findCookie(reconnection)).toBeDefined()
   })
 
   it('grants nothing while the issuer is down, and continues afterward', async () => {

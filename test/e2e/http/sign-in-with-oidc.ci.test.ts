@@ -1,3 +1,4 @@
+import request from 'supertest'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { oidcClientEnv, startIssuer } from '../../../libs/platform/test/support/issuer.js'
 import { createWorld, type World } from '../../support/world.js'
@@ -79,6 +80,40 @@ describe('OIDC sign-in', () => {
       await issuer.signIn(signInResponse.headers['location']!, await issuer.token()),
       toCookieHeader(signInResponse),
     ).expect(200)
+  })
+
+  it('completes the sign-ins of two tabs in either order', async () => {
+    const browser = request.agent(world.url)
+    const [first, second] = await Promise.all(['/rooms', '/audit'].map((to) => browser.get('/session/oidc').query({ to })))
+    for (const [{ headers }, to] of [
+      [second, '/audit'],
+      [first, '/rooms'],
+    ]) {
+      const { pathname, search } = await issuer.signIn(headers['location'], await issuer.token())
+      expect((await browser.get(pathname + search).expect(200)).text).toContain(`url=${world.url}${to}"`)
+    }
+  })
+
+  it('keeps the cookies of only the last few unfinished sign-ins', async () => {
+    const browser = request.agent(world.url)
+    for (let attempt = 0; attempt < 10; attempt += 1) {
+      await browser.get('/session/oidc').expect(302)
+    }
+    expect((await browser.get('/session')).req.getHeader('cookie').match(/room-ledger-sign-in[\w-]*=[\w-]/g)).toHaveLength(4)
+  })
+
+  it('makes the issuer ask who is signing in after a sign-out, until someone has signed in', async () => {
+    const browser = request.agent(world.url)
+    const begin = async () => new URL((await browser.get('/session/oidc')).headers['location']!)
+    const readPrompt = async () => (await begin()).searchParams.get('prompt')
+    expect(await readPrompt()).toBeNull()
+
+    await browser.delete('/session').expect(204)
+    expect([await readPrompt(), await readPrompt()]).toEqual(['login', 'login'])
+
+    const { pathname, search } = await issuer.signIn((await begin()).href, await issuer.token())
+    await browser.get(pathname + search).expect(200)
+    expect(await readPrompt()).toBeNull()
   })
 
   it('does not create a session for a different browser, a wrong state parameter, or a reused code', async () => {

@@ -2,7 +2,6 @@ import type { Provider } from '@nestjs/common'
 import {
   createFailedAuthLimiter,
   createCredentialResolver,
-  createSealedCookie,
   createSessionManager,
   loadAuthorizationCodeFlow,
   loadOidc,
@@ -11,10 +10,8 @@ import {
   SessionRenewer,
   type ApiKeys,
   type AuthorizationCodeFlow,
-  type AuthorizationCodeFlowSecrets,
   type CredentialResolver,
   type Logger,
-  type SealedCookie,
   type SessionManager,
   type Settings,
 } from '#platform'
@@ -22,14 +19,14 @@ import { isSharedStore, type EventStore } from '#store'
 import type { SigningKey } from '../infrastructure/signing-key.js'
 import { API_KEYS, EVENT_STORE, SETTINGS, SIGNING_KEY } from '../infrastructure/tokens.js'
 import { createSharedGrants } from './shared-grants.js'
+import { SignInCookies } from './sign-in-cookies.js'
 import { createSignOutRegistry } from './sign-out-registry.js'
 import { CREDENTIAL_RESOLVER, OIDC_SIGN_IN, SESSION_MANAGER } from './tokens.js'
 
 export interface OidcSignIn {
   readonly flow: AuthorizationCodeFlow
   readonly renewer: SessionRenewer
-  /** Stores the sign-in state while the user is at the identity provider. `to` is the path to open after signing in. */
-  readonly pendingCookie: SealedCookie<AuthorizationCodeFlowSecrets & { readonly to: string }>
+  readonly cookies: SignInCookies
 }
 
 /** Cookies are encrypted with a key derived from the signing key, because that secret is already shared by all instances. */
@@ -98,9 +95,9 @@ export const authProviders: Provider[] = [
           sharedGrants: isSharedStore(store) ? createSharedGrants(store) : undefined,
           // The error's cause can contain tokens, so only its message is logged.
           onError: ({ message }) => logger.warn({ context: 'oidc' }, `Could not renew a session: ${message}`),
+          onRefused: (reason) => logger.warn({ context: 'oidc' }, `A session ended, because its renewal was refused: ${reason}`),
         }),
-        // Use SameSite=Lax, because the browser must send this cookie when the identity provider redirects back.
-        pendingCookie: createSealedCookie({ name: 'room-ledger-sign-in', sameSite: 'Lax', secret: cookieSecret(signingKey), publicUrl }),
+        cookies: new SignInCookies(cookieSecret(signingKey), publicUrl),
       }
     },
   },

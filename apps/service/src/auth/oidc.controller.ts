@@ -18,9 +18,6 @@ import type { OidcSignIn } from './auth.providers.js'
 import { StartOidcSignInDto } from './dto/begin-oidc.dto.js'
 import { CREDENTIAL_RESOLVER, OIDC_SIGN_IN, SESSION_MANAGER } from './tokens.js'
 
-/** How long a user has to complete the sign-in at the identity provider. */
-const signInTimeoutMs = 10 * 60_000
-
 /** The OIDC authorization code flow for the console. Only browsers use these routes, so they are not in the API description. */
 @ApiExcludeController()
 @Public()
@@ -40,12 +37,12 @@ export class OidcController {
 
   @Get()
   async begin(@Query() { to = '/' }: StartOidcSignInDto, @Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    const { flow, pendingCookie } = this.requireOidc()
-    const { url: authorizationUrl, secrets } = await flow.begin(this.redirectUri).catch((error: unknown) => {
+    const { flow, cookies } = this.requireOidc()
+    const { url: authorizationUrl, secrets } = await flow.begin(this.redirectUri, cookies.hasSignedOut(request)).catch((error: unknown) => {
       this.logFailure((error as Error).message, request.ip)
       throw new Problem({ type: 'issuer-unavailable', detail: 'Could not reach the identity provider. Try again shortly.' })
     })
-    pendingCookie.write(request, reply, { ...secrets, to }, Date.now() + signInTimeoutMs)
+    cookies.addPending(request, reply, { ...secrets, to })
     await reply.redirect(authorizationUrl, 302)
   }
 
@@ -55,9 +52,8 @@ export class OidcController {
     @Req() request: FastifyRequest,
     @Res() reply: FastifyReply,
   ): Promise<void> {
-    const { pendingCookie } = this.requireOidc()
-    const pending = pendingCookie.read(request)?.value
-    pendingCookie.remove(request, reply)
+    const { cookies } = this.requireOidc()
+    const pending = cookies.takePending(request, reply, String(query['state']))
     try {
       if (!pending) {
         throw unauthorized(
@@ -71,6 +67,7 @@ export class OidcController {
       } else {
         await this.sessions.beginRenewable(request, reply, credential, refreshToken)
       }
+      cookies.forgetSignOut(request, reply)
       await sendResultPage(reply, 200, 'You are signed in.', `${this.publicUrl.value}${pending.to}`)
     } catch (error) {
       if (!(error instanceof Problem)) {
@@ -87,9 +84,9 @@ export class OidcController {
   ): Promise<SignInResult> {
     const callbackUrl = new URL(`${this.redirectUri}?${new URLSearchParams(query)}`)
     const { flow } = this.requireOidc()
-    return flow.finish(callbackUrl, secrets).catch((error: Error & { error?: string }) => {
+    return flow.finish(callbackUrl, secrets).catch((error: Error & { code?: string }) => {
       this.logFailure(error.message, clientIp)
-      throw unauthorized(`Reason: ${error.error ?? error.message}.`)
+      throw unauthorized(`Reason: ${error.code ?? error.message}.`)
     })
   }
 

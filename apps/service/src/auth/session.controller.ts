@@ -75,6 +75,7 @@ export class SessionController {
   @ApiOperation({ summary: 'Sign out' })
   async signOut(@Req() request: FastifyRequest, @Res({ passthrough: true }) reply: FastifyReply): Promise<void> {
     this.sessions.rejectCrossSite(request)
+    this.oidcSignIn?.cookies.noteSignOut(request, reply)
     await this.sessions.end(request, reply)
   }
 

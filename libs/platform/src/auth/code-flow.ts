@@ -1,6 +1,7 @@
 import { decodeJwt } from 'jose'
 import * as openid from 'openid-client'
 import { readPersonName } from './access-token.js'
+import { toIssuerError, type IssuerError } from './issuer-error.js'
 
 interface CodeFlowOptions {
   readonly issuer: string
@@ -72,25 +73,50 @@ export const createAuthorizationCodeFlow = ({ issuer, audience, client }: CodeFl
       throw error
     }))
 
-  /** Some issuers, such as Ory Hydra, advertise several methods but accept only the one registered for this client, so each is tried. */
-  const requestTokens = async <Tokens>(send: (configuration: openid.Configuration) => Promise<Tokens>): Promise<Tokens> => {
+  const scope = `openid ${client.scope}`
+
+  /**
+   * Some issuers, such as Ory Hydra, advertise several methods but accept only the one registered for this client, so each is tried.
+   * @param grant The authorization code or refresh token that `send` presents.
+   */
+  const requestTokens = async <Tokens>(
+    grant: string | null,
+    send: (configuration: openid.Configuration) => Promise<Tokens>,
+  ): Promise<Tokens> => {
     const [first, ...others] = await getConfigurations()
-    return others.reduce((attempt, next) => attempt.catch((error) => (isClientRejected(error) ? send(next) : attempt)), send(first))
+    const attempt = (configuration: openid.Configuration): Promise<Tokens> =>
+      send(configuration).catch(async (error: unknown) => Promise.reject(await toIssuerError(error, [grant, client.secret])))
+    return others.reduce(
+      (previous, next) => previous.catch((error) => (isClientRejected(error) ? attempt(next) : previous)),
+      attempt(first),
+    )
+  }
+
+  /**
+   * Entra ID needs the scopes again if one registration is both the client and the API (AADSTS90009). Other issuers reject scopes that they
+   * did not grant at first (RFC 6749, section 6).
+   */
+  const requestRenewal = (refreshToken: string) => {
+    const send = (parameters: Record<string, string>) =>
+      requestTokens(refreshToken, (configuration) => openid.refreshTokenGrant(configuration, refreshToken, parameters))
+    return send({ scope }).catch((error: IssuerError) => (error.code === 'invalid_scope' ? send({}) : Promise.reject(error)))
   }
 
   return {
     /**
      * Starts a sign-in.
+     * @param forcesLogin Makes the issuer ask who is signing in, even if it still has a session in this browser.
      * @returns the URL to redirect the browser to, and the secrets that the browser must keep until the issuer redirects it back.
      * @throws Error if the issuer is unreachable.
      */
-    begin: async (redirectUri: string): Promise<{ url: string; secrets: AuthorizationCodeFlowSecrets }> => {
+    begin: async (redirectUri: string, forcesLogin = false): Promise<{ url: string; secrets: AuthorizationCodeFlowSecrets }> => {
       const secrets = { state: openid.randomState(), nonce: openid.randomNonce(), verifier: openid.randomPKCECodeVerifier() }
       const [configuration] = await getConfigurations()
+      const prompt = [forcesLogin && 'login', needsConsentPrompt(issuer, client.scope) && 'consent'].filter(Boolean).join(' ')
       const url = openid.buildAuthorizationUrl(configuration, {
         redirect_uri: redirectUri,
-        scope: `openid ${client.scope}`,
-        ...(needsConsentPrompt(issuer, client.scope) && { prompt: 'consent' }),
+        scope,
+        ...(prompt !== '' && { prompt }),
         // Some identity providers require `audience` before they issue an access token for an API. The others ignore this parameter.
         audience,
         state: secrets.state,
@@ -107,7 +133,9 @@ export const createAuthorizationCodeFlow = ({ issuer, audience, client }: CodeFl
      */
     finish: async (callbackUrl: URL, { state, nonce, verifier }: AuthorizationCodeFlowSecrets): Promise<SignInResult> => {
       const checks = { expectedState: state, expectedNonce: nonce, pkceCodeVerifier: verifier }
-      const tokens = await requestTokens((configuration) => openid.authorizationCodeGrant(configuration, callbackUrl, checks))
+      const tokens = await requestTokens(callbackUrl.searchParams.get('code'), (configuration) =>
+        openid.authorizationCodeGrant(configuration, callbackUrl, checks),
+      )
       if (tokens.access_token.split('.').length !== 3) {
         throw new Error('The identity provider returned an access token that is not a JWT. Check that OIDC_AUDIENCE is registered there')
       }
@@ -116,16 +144,17 @@ export const createAuthorizationCodeFlow = ({ issuer, audience, client }: CodeFl
     },
     /**
      * Exchanges a refresh token for new tokens.
-     * @returns undefined if the issuer rejects the token, as it does for a disabled user.
+     * @returns the issuer's reason if it rejects the token, as it does for a disabled user.
      * @throws Error if a later attempt may succeed.
      */
-    refresh: async (refreshToken: string): Promise<IssuedTokens | undefined> => {
+    refresh: async (refreshToken: string): Promise<IssuedTokens | { readonly refused: string }> => {
       try {
-        const tokens = await requestTokens((configuration) => openid.refreshTokenGrant(configuration, refreshToken))
+        const tokens = await requestRenewal(refreshToken)
         return { accessToken: tokens.access_token, refreshToken: tokens.refresh_token ?? refreshToken }
       } catch (error) {
-        if (error instanceof openid.ResponseBodyError && error.status <= 403 && error.error !== 'invalid_client') {
-          return undefined
+        const { code, status, message } = error as IssuerError
+        if (code !== undefined && status !== undefined && status <= 403 && code !== 'invalid_client') {
+          return { refused: message }
         }
         throw error
       }
@@ -133,6 +162,6 @@ export const createAuthorizationCodeFlow = ({ issuer, audience, client }: CodeFl
   }
 }
 
-const isClientRejected = ({ status, error }: { status?: number; error?: string }): boolean => status === 401 || error === 'invalid_client'
+const isClientRejected = ({ status, code }: IssuerError): boolean => status === 401 || code === 'invalid_client'
 
 export type AuthorizationCodeFlow = ReturnType<typeof createAuthorizationCodeFlow>

@@ -55,7 +55,8 @@ export const createSealedCookie = <Value>({ name, sameSite, secret, publicUrl }:
   }
 
   return {
-    isSent: (request: FastifyRequest): boolean => getCookie(request) !== undefined,
+    /** Some clients send a removed cookie back with an empty value. */
+    isSent: (request: FastifyRequest): boolean => Boolean(getCookie(request)),
     /** Returns the cookie's value, or undefined if the cookie is missing, was tampered with, or has expired. */
     read: (request: FastifyRequest): CookieContent<Value> | undefined => {
       const content = unseal(getCookie(request) ?? '')

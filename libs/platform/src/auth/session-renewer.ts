@@ -8,13 +8,16 @@ import { createSealer } from './sealer.js'
 const maxCachedSessions = 10_000
 /** How long a session waits before it contacts the issuer again after a failure. */
 const failureCooldownMs = 2_000
+/** Some issuers' tokens last a day. A disabled user must lose access much sooner. */
+const maxGrantMs = 5 * 60_000
+const maxClockDifferenceMs = 60_000
 
 /** The issuer's latest decision about a session. */
 export interface Grant {
   /** Counts the issuer's responses, so that the newest copy of a grant can be recognized. */
   readonly generation: number
   readonly scopes: readonly Scope[]
-  /** When the access token expires, in Unix milliseconds. */
+  /** When the issuer must be asked again, in Unix milliseconds. */
   readonly expiresAt: number
   /** Undefined once the issuer has refused to renew the session. */
   readonly refreshToken: string | undefined
@@ -42,16 +45,25 @@ interface SessionRenewerOptions {
   /** Undefined if this is the only instance. */
   readonly sharedGrants: SharedGrants | undefined
   readonly onError: (error: Error) => void
+  /** Called when a renewal ends a session. */
+  readonly onRefused: (reason: string) => void
 }
 
-const isDue = ({ expiresAt, refreshToken }: Grant): boolean => refreshToken !== undefined && expiresAt <= Date.now()
+/** Returns the `expiresAt` of a grant for a new access token. */
+export const limitGrant = (tokenExpiresAt: number): number => Math.min(tokenExpiresAt, Date.now() + maxGrantMs)
+
+/** Release 0.5.0 let a grant last as long as its access token, so one that ends too far ahead counts as expired. */
+export const hasGrantExpired = (expiresAt: number): boolean =>
+  expiresAt <= Date.now() || expiresAt > Date.now() + maxGrantMs + maxClockDifferenceMs
+
+const isDue = ({ expiresAt, refreshToken }: Grant): boolean => refreshToken !== undefined && hasGrantExpired(expiresAt)
 
 /** On a tie, `other` wins, because the copy in a cookie can lack its refresh token. */
 const pickNewest = (grant: Grant, other: Grant | undefined): Grant => (other && other.generation >= grant.generation ? other : grant)
 
 /**
  * Renews OIDC sessions with their refresh tokens. Many issuers revoke a session if a refresh token is used twice. A browser sends an
- * outdated cookie in parallel requests and keeps it for an event stream, so all of these share one renewal, on every instance.
+ * outdated cookie in parallel requests, so all of these share one renewal, on every instance.
  */
 export class SessionRenewer {
   readonly #options: SessionRenewerOptions
@@ -85,7 +97,7 @@ export class SessionRenewer {
   async #findOrRequest(session: RenewableSession, expired: Grant): Promise<Grant> {
     const cached = this.#cache.get(session.sessionId)
     let grant = pickNewest(expired, cached?.grant)
-    if (Date.now() < Math.max(grant.expiresAt, cached?.retryAt ?? 0)) {
+    if (!hasGrantExpired(grant.expiresAt) || Date.now() < (cached?.retryAt ?? 0)) {
       return grant
     }
     for (let isLocked = false; !isLocked;) {
@@ -104,17 +116,27 @@ export class SessionRenewer {
 
   /** If the issuer is unavailable, the result is still due for renewal. */
   async #request(subject: string, expired: Grant): Promise<Grant> {
-    const { refresh, verify, onError } = this.#options
+    const { refresh, verify, onError, onRefused } = this.#options
     let grant = expired
+    const endSession = (reason: string): Grant => {
+      onRefused(reason)
+      return { ...expired, generation: expired.generation + 1, refreshToken: undefined }
+    }
     try {
       const tokens = await refresh(expired.refreshToken!)
-      // The old refresh token is used up, so keep the new one even if the issuer's keys cannot be fetched now.
-      grant = { ...expired, generation: expired.generation + 1, refreshToken: tokens?.refreshToken }
-      const credential = tokens && (await verify(tokens.accessToken))
-      if (!credential || 'refused' in credential || credential.id !== subject) {
-        return { ...grant, refreshToken: undefined }
+      if ('refused' in tokens) {
+        return endSession(tokens.refused)
       }
-      return { ...grant, scopes: credential.scopes, expiresAt: credential.expiresAt! }
+      // The old refresh token is used up, so keep the new one even if the issuer's keys cannot be fetched now.
+      grant = { ...expired, generation: expired.generation + 1, refreshToken: tokens.refreshToken }
+      const credential = await verify(tokens.accessToken)
+      if ('refused' in credential) {
+        return endSession(credential.refused)
+      }
+      if (credential.id !== subject) {
+        return endSession('The new token belongs to another person.')
+      }
+      return { ...grant, scopes: credential.scopes, expiresAt: limitGrant(credential.expiresAt!) }
     } catch (error) {
       onError(error as Error)
       return grant

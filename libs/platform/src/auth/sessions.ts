@@ -6,7 +6,7 @@ import type { Settings } from '../settings/load-settings.js'
 import type { ApiKeys } from './api-keys.js'
 import type { Credential, Scope } from './credential.js'
 import { createSealedCookie, type CookieContent } from './sealed-cookie.js'
-import type { Grant, RenewableSession, SessionRenewer } from './session-renewer.js'
+import { hasGrantExpired, limitGrant, type Grant, type RenewableSession, type SessionRenewer } from './session-renewer.js'
 
 const maxSessionMs = 12 * 3_600_000
 const safeMethods = ['GET', 'HEAD', 'OPTIONS']
@@ -103,6 +103,11 @@ export const createSessionManager = ({ secret, apiKeys, signOuts, renewer, oidc,
     session: Session,
     { value, until }: CookieContent<CookieValue>,
   ): Promise<Session | undefined> => {
+    // An event stream is authenticated again after its headers were sent, so it could not hand the next refresh token to the browser. It
+    // ends instead, and its next connection renews the session.
+    if (reply.raw.headersSent) {
+      return undefined
+    }
     const { secret: sessionSecret, ...tokenState } = value.renewal!
     const renewable = { sessionId: value.session, subject: session.id, secret: sessionSecret }
     const grant = await renewer?.renew(renewable, { ...tokenState, scopes: session.scopes, expiresAt: until })
@@ -110,10 +115,7 @@ export const createSessionManager = ({ secret, apiKeys, signOuts, renewer, oidc,
       return undefined
     }
     const renewed = { ...session, scopes: grant.scopes }
-    // An event stream is authenticated again after its headers were sent.
-    if (!reply.raw.headersSent) {
-      writeRenewableCookie(request, reply, renewed, renewable, grant)
-    }
+    writeRenewableCookie(request, reply, renewed, renewable, grant)
     return renewed
   }
 
@@ -128,7 +130,7 @@ export const createSessionManager = ({ secret, apiKeys, signOuts, renewer, oidc,
       return undefined
     }
     const session = credential && { ...credential, expiresAt: content.renewableUntil ?? content.until }
-    return session && content.value.renewal && content.until <= Date.now() ? renew(request, reply, session, content) : session
+    return session && content.value.renewal && hasGrantExpired(content.until) ? renew(request, reply, session, content) : session
   }
 
   const requireSession = async (request: FastifyRequest, reply: FastifyReply): Promise<Session> => {
@@ -185,7 +187,7 @@ export const createSessionManager = ({ secret, apiKeys, signOuts, renewer, oidc,
     /** Begins an OIDC session that outlasts its first access token. */
     beginRenewable: async (request: FastifyRequest, reply: FastifyReply, credential: Credential, refreshToken: string): Promise<void> => {
       const renewable = { sessionId: randomUUID(), subject: credential.id, secret: randomBytes(32).toString('base64url') }
-      const grant = { generation: 0, scopes: credential.scopes, expiresAt: credential.expiresAt!, refreshToken }
+      const grant = { generation: 0, scopes: credential.scopes, expiresAt: limitGrant(credential.expiresAt!), refreshToken }
       await renewer?.save(renewable, grant)
       writeRenewableCookie(request, reply, { ...credential, expiresAt: Date.now() + maxSessionMs }, renewable, grant)
     },

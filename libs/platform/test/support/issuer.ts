@@ -47,8 +47,8 @@ export const startIssuer = async () => {
     /** The client authentication methods that the discovery document advertises, and the one that is accepted. */
     advertisedAuthMethods: undefined as readonly string[] | undefined,
     acceptedAuthMethod: 'client_secret_basic',
-    /** Returns the token response for a refresh token, or undefined to reject it. */
-    refresh: async (_refreshToken: string): Promise<object | undefined> => undefined,
+    /** Returns the token response for a refresh token. An object with `error`, or undefined, rejects it. */
+    refresh: async (_refreshToken: string, _scope: string | null): Promise<object | undefined> => undefined,
   }
   /** For each authorization code, the request that it was issued for and the tokens that it is exchanged for. */
   const codes = new Map<string, { params: URLSearchParams; tokens: object }>()
@@ -65,12 +65,14 @@ export const startIssuer = async () => {
     if (request.url === '/token') {
       const form = new URLSearchParams(await text(request))
       if (!isClientAuthenticated(state.acceptedAuthMethod, form, request.headers.authorization)) {
-        return void response.writeHead(401, { 'WWW-Authenticate': 'Basic' }).end(JSON.stringify({ error: 'invalid_client' }))
+        return void response
+          .writeHead(401, { 'WWW-Authenticate': 'Basic' })
+          .end(JSON.stringify({ error: 'invalid_client', error_description: 'The secret has expired.' }))
       }
       if (form.has('refresh_token')) {
-        const renewed = await state.refresh(form.get('refresh_token')!)
+        const renewed = await state.refresh(form.get('refresh_token')!, form.get('scope'))
         const body = renewed ? { token_type: 'Bearer', ...renewed } : { error: 'invalid_grant' }
-        return void response.writeHead(renewed ? 200 : 400).end(JSON.stringify(body))
+        return void response.writeHead('error' in body ? 400 : 200).end(JSON.stringify(body))
       }
       const { params, tokens } = codes.get(form.get('code') ?? '') ?? {}
       codes.delete(form.get('code') ?? '')
