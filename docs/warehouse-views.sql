@@ -276,7 +276,7 @@ CREATE OR REPLACE VIEW broadcasts AS
 WITH told AS (
   SELECT room_facts.room, life, room_facts.place, fact, after_end, cause, event->>'operationid' AS operation, event->'data'->'statistics' AS statistics,
     coalesce(event->'data'->'info'->>'roomName', event->'data'->'lastInfo'->>'roomName') AS name,
-    events.occurred, CAST(event->>'revision' AS bigint) AS revision, row_number() OVER (PARTITION BY room_facts.room, life ORDER BY place) AS nth
+    events.occurred, CAST(event->>'revision' AS bigint) AS revision, row_number() OVER (PARTITION BY room_facts.room, life ORDER BY room_facts.place) AS nth
   FROM room_facts JOIN events ON events.id = room_facts.id WHERE life > 0
 ), answered AS (
   SELECT accepted.room, accepted.event->'data'->>'operationId' AS operation, accepted.event->'data'->'statistics' AS statistics,
