@@ -78,6 +78,19 @@ withRequiredPrograms(['chromium'], 'the statements of the console', () => {
       expect(text).not.toContain(agent.sub)
     })
 
+    it('finds a name in the access log, and loads new entries when the auditor asks again', async () => {
+      const { name } = toEmployee('auditor')
+      await using page = await signInAs('auditor', '/audit/access-log')
+      await page.getByLabel('Key or account').fill(name)
+      await page.getByRole('button', { name: 'Show' }).click()
+      await page.locator('main :is(table, .empty:not(:has(svg)))').waitFor()
+      await page.evaluate("fetch('/v1/audit/report?roomId=unheard-of').then(({ status }) => status)")
+
+      await page.getByRole('button', { name: 'Show' }).click()
+
+      await page.getByRole('row', { name: `${name} Opened a printable report Failed (404)` }).waitFor({ timeout: 60_000 })
+    })
+
     it('tells an auditor who acted and why, in the lookup and on the evidence page', async () => {
       const at = (await createRoomSteps(setup.world).getOwners('handed-over')).items.at(-1).since
       await using page = await signInAs('auditor', `/audit?room=handed-over&at=${at}`)

@@ -129,7 +129,7 @@ withRequiredPrograms(['chromium'], 'the Audit page', () => {
     it.each(['?kind=owner-gap', '#anomalies'])('opens the anomalies for the URL /audit%s', async (suffix) => {
       const page = await openConsoleAs('auditor', setup, '/keys')
       await page.goto(`${setup.world.url}/audit${suffix}`)
-      await page.getByText('The owner changed from anna to ben, but the vendor did not report the change.').waitFor()
+      await page.getByText('The owner changed from anna to ben, but no callback reported the change.').waitFor()
       expect(page.url()).toBe(`${setup.world.url}/audit/anomalies${suffix.replace('#anomalies', '')}`)
     })
 

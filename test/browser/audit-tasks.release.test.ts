@@ -76,7 +76,8 @@ withRequiredPrograms(['chromium', 'python3'], 'the tasks of an audit', () => {
       await page.getByLabel('Room', { exact: true }).fill(roomId)
       await page.getByLabel('Date and time').fill(at)
       await page.getByRole('button', { name: 'Find' }).click()
-      expect(await page.getByRole('heading', { name: ' owned ' }).textContent()).toContain(`${to} owned ${roomName} on`)
+      expect(await page.getByRole('heading', { name: 'The owner of room' }).textContent()).toContain(`was ${to},`)
+      await page.getByText(`Room name at that time: ${roomName}`).waitFor()
       await page.getByText('only as trustworthy as that import').waitFor()
     })
 

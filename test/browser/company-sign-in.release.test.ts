@@ -49,7 +49,10 @@ withRequiredPrograms(['chromium'], 'company sign-in', () => {
     const expectTransfer = async (page: Page) => {
       await getSubmitButton(page).click()
       const trail = page.getByRole('region', { name: 'Owner trail' })
-      await trail.getByText(`Requested by ${agent.name} (${agent.sub})`).waitFor()
+      await trail
+        .getByTitle(`${agent.name} (${agent.sub})`)
+        .filter({ hasText: `Requested by ${agent.name}` })
+        .waitFor()
       expect(await trail.textContent()).toContain('T-4711')
     }
 

@@ -1,5 +1,8 @@
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { startIssuer } from '../../../libs/platform/test/support/issuer.js'
+import { createAuditSteps } from '../../support/audit-steps.js'
 import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
@@ -81,6 +84,10 @@ describe('who acted, and why', () => {
     for (const path of ['owner-changes?roomId=shared', `activity?person=${agent.name}`]) {
       expect((await audit(`${path}&format=csv`)).text.match(/\[erased\]/g)).toHaveLength(1)
     }
+    const evidence = join(world.directory, 'evidence.zip')
+    const headers = { Authorization: `Bearer ${world.secret}` }
+    await writeFile(evidence, await (await fetch(`${world.url}/v1/audit/evidence?roomId=shared`, { headers })).bytes())
+    expect((await createAuditSteps(world).run(['verify', evidence])).stdout.match(/reason was erased/g)).toHaveLength(1)
     const destroy = (await steps.getHistory('shared')).find(({ type }) => type === 'RoomDestroyed')
     expect(destroy.erasedFields).toContain('roomName')
     expect(destroy.changes.filter(({ after }) => after === null)).toEqual([])

@@ -92,7 +92,7 @@ const AccessTable = ({ query }: { readonly query: Readonly<Record<string, string
       columns={columns}
       query={entries}
       keyOf={({ eventId }) => eventId}
-      emptyText={texts.noAccesses}
+      emptyText={query['by'] ? `${texts.noAccesses} ${texts.checkOnBehalfOf}` : texts.noAccesses}
       getSearchText={(entry) => toSearchText([entry, texts.calls[entry.call]])}
     />
   )

@@ -16,8 +16,16 @@ import { useRestores } from './restores.js'
 const pollUntilSigned = ({ state }: { readonly state: { readonly data?: IntegrityResult | undefined } }) =>
   state.data?.status === 'none' && 10_000
 
+/** Opening another audit page repeats the check if the last one is over a minute old. */
 export const useIntegrityCheck = () =>
-  useQuery({ queryKey: ['log'], queryFn: checkIntegrity, staleTime: Infinity, refetchInterval: pollUntilSigned })
+  useQuery({
+    queryKey: ['log'],
+    queryFn: checkIntegrity,
+    staleTime: 60_000,
+    refetchOnWindowFocus: false,
+    refetchOnReconnect: false,
+    refetchInterval: pollUntilSigned,
+  })
 
 /** Warns if the ledger's history has been altered since the last visit. */
 export const IntegrityAlert = () => {

@@ -232,27 +232,26 @@ interface KeyFiguresProps {
 export const KeyFigures = ({ totals, onAirNote, children }: KeyFiguresProps) => {
   const { broadcasts: texts, fields, onAir, coverage, duration } = useUiStrings()
   const isPartial = totals.withoutStatistics > 0
-  const openTime = (
+  const openTimeMarks = (
     <>
-      <Quantity value={totals.seconds} isLowerBound={totals.uncertain > 0} isDuration />
       {Boolean(totals.withGaps) && <Caveat text={coverage.withGaps} />}
       {Boolean(totals.stillOpen) && <Caveat icon={Radio} text={texts.stillOpen} />}
-    </>
-  )
-  const onAirTime = (
-    <>
-      <OnAirTime totals={totals} />
-      {Boolean(totals.withOnAirWarnings) && <Caveat text={onAir.doubtful} />}
     </>
   )
   return (
     <dl className="pairs figures">
       <DescriptionItem
         name={texts.duration}
-        value={openTime}
+        marks={openTimeMarks}
+        value={<Quantity value={totals.seconds} isLowerBound={totals.uncertain > 0} isDuration />}
         note={hasOverlap(totals) ? texts.withoutOverlaps(duration(totals.distinctSeconds!)) : undefined}
       />
-      <DescriptionItem name={onAir.time} value={hasOnAirTime(totals) && onAirTime} note={onAirNote} />
+      <DescriptionItem
+        name={onAir.time}
+        marks={Boolean(totals.withOnAirWarnings) && <Caveat text={onAir.doubtful} />}
+        value={hasOnAirTime(totals) && <OnAirTime totals={totals} />}
+        note={onAirNote}
+      />
       {children}
       <DescriptionItem name={fields.totalViewers} value={<Quantity value={totals.viewers} isLowerBound={isPartial} />} />
       <DescriptionItem name={fields.totalGiftCoins} value={<Quantity value={totals.giftCoins} isLowerBound={isPartial} />} />

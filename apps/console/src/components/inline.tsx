@@ -147,15 +147,20 @@ export const FieldValue = ({ field, value }: { readonly field?: string | undefin
 interface DescriptionItemProps {
   readonly name: string
   readonly value: ReactNode
+  /** `Caveat` icons beside the name. */
+  readonly marks?: ReactNode
   /** A short remark below the value. */
   readonly note?: string | undefined
 }
 
 /** A name and value for a `dl` element. Renders nothing if the value is empty. */
-export const DescriptionItem = ({ name, value, note }: DescriptionItemProps) =>
+export const DescriptionItem = ({ name, value, marks, note }: DescriptionItemProps) =>
   isEmptyValue(value) || value === false ? null : (
     <div>
-      <dt>{name}</dt>
+      <dt>
+        {name}
+        {marks}
+      </dt>
       <dd>{value}</dd>
       {note && <dd className="note">{note}</dd>}
     </div>

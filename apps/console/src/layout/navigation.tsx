@@ -32,7 +32,7 @@ const menuPages = [
 ] as const satisfies readonly { name: string; icon: LucideIcon; group: string }[]
 
 /** The menu item to highlight on the detail pages whose paths do not start with the name of a menu page. */
-const parentPages: Readonly<Record<string, string>> = { accounts: 'broadcasts', events: 'feed' }
+const parentPages: Readonly<Record<string, string>> = { accounts: 'broadcasts', events: 'audit' }
 
 /** Returns the user's menu. For a user who can manage legal holds but not read the audit pages, Audit leads to the holds. */
 export const useMenuPages = () => {
@@ -88,7 +88,7 @@ const AnomalyBadge = () => {
     return null
   }
   return (
-    <Link to="/audit/anomalies" className="badge warn" title={texts.routineNote} aria-label={texts.unreviewedCount(count)}>
+    <Link to="/audit/anomalies" className="badge warn" title={texts.unreviewedCount(count)} aria-label={texts.unreviewedCount(count)}>
       {count > 999 ? '999+' : count}
     </Link>
   )

@@ -68,12 +68,15 @@ export const auditTexts = {
     },
     intact: ['The ledger is intact', '账本完好无损'],
     signatureValid: ['The latest checkpoint has a valid signature', '最新检查点的签名有效'],
-    routineNote: ['Routine handovers and actions are not counted.', '不含常规转让和操作。'],
     showRoutine: ['Show routine handovers and actions', '显示常规转让和操作'],
     namedBefore: ['Previously an owner or admin', '此前已是房主或管理员'],
     viewEvent: ['View event', '查看事件'],
     earlierEvent: ['Earlier event', '之前的事件'],
     noAccesses: ['No requests match these filters.', '没有符合条件的请求。'],
+    checkOnBehalfOf: [
+      'To find a person for whom a key acted, enter the name under “On behalf of”.',
+      '如需查找由密钥代为操作的人员，请在“所代表的用户”中填写。',
+    ],
     accessLogHint: ['Select “Show” to load the log.', '点击“显示”以加载日志。'],
     dateAndTime: ['Date and time', '日期和时间'],
     find: ['Find', '查询'],
@@ -173,8 +176,8 @@ export const auditTexts = {
       `房主从 ${from} 变为 ${to}，但没有收到回调。`,
     ],
     'owner-gap': (from: string, to: string) => [
-      `The owner changed from ${from} to ${to}, but the vendor did not report the change.`,
-      `房主从 ${from} 变为 ${to}，但服务商没有上报该变更。`,
+      `The owner changed from ${from} to ${to}, but no callback reported the change.`,
+      `房主从 ${from} 变为 ${to}，但没有回调上报该变更。`,
     ],
     'late-callback': (event: string, delay: string) => [
       `The callback for “${event}” arrived ${delay} late.`,
