@@ -178,3 +178,22 @@ describe('checkpoint storage over HTTPS', () => {
     }
   })
 })
+
+it.each([false, true])('ignores a latest.txt that another instance has only partly written (with a cache: %s)', async (mayUseCache) => {
+  const directory = createTestDirectory()
+  const open = () => createListingSink(createDirectoryStorage(directory))
+  const [older, newer] = [buildNote(22), buildNote(150, 1)]
+  await open().put(22, older)
+  await open().put(150, newer)
+  const cutShort = Array.from(newer, (_, length) => newer.slice(0, length))
+  const mixed = newer.slice(0, 20) + older.slice(19)
+
+  for (const copy of [...cutShort, mixed, `${newer}\n`]) {
+    const reader = open()
+    writeFileSync(join(directory, 'latest.txt'), older)
+    await reader.latest(true)
+    writeFileSync(join(directory, 'latest.txt'), copy)
+
+    expect(await reader.latest(true, { origin: 'ledger', mayUseCache })).toBe(newer)
+  }
+})

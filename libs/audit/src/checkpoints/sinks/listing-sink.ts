@@ -62,7 +62,8 @@ export const createListingSink = (storage: SinkStorage): CheckpointSink => {
       if (mustExist) {
         await storage.assertExists?.()
       }
-      const copy = await storage.read(latestFileName)
+      const content = await storage.read(latestFileName)
+      const copy = content !== undefined && (await mayBePartlyWritten(storage, content, listedRestore)) ? undefined : content
       if (mayUseCache && cache && copy === cache.copy) {
         return cache.note
       }
@@ -73,7 +74,8 @@ export const createListingSink = (storage: SinkStorage): CheckpointSink => {
       }
       const newest = await readNewestFile(storage)
       listedRestore = newest?.restore ?? 0
-      cache = { note: newest ? selectNote(newest, copy, origin) : copy, copy }
+      // The numbered file is written first, so without one, no write of the copy can be in flight.
+      cache = newest ? { note: selectNote(newest, copy, origin), copy } : { note: content, copy: content }
       return cache.note
     },
     lastRestoreNumber: async () => (await listNewestFiles(storage))[0]?.restore ?? 0,
@@ -101,6 +103,22 @@ export const createListingSink = (storage: SinkStorage): CheckpointSink => {
 }
 
 const getSize = (note = ''): number => parseUnverifiedCheckpoint(note)?.size ?? -1
+
+/**
+ * Without atomic writes, a reader can find `latest.txt` cut short, or mixed with its previous content. Its broken signature would look like
+ * a loss of events.
+ */
+const mayBePartlyWritten = async (storage: SinkStorage, copy: string, restore: number): Promise<boolean> => {
+  if (storage.hasAtomicWrites) {
+    return false
+  }
+  if (!/\n\n(— .+\n)+$/.test(copy)) {
+    return true
+  }
+  const original = (await storage.read(getFileName(getSize(copy), restore))) ?? ''
+  const hasSameOrigin = original.startsWith(copy.slice(0, copy.indexOf('\n') + 1))
+  return hasSameOrigin && original.endsWith('\n') && original !== copy
+}
 
 const listNewestFiles = async (storage: SinkStorage, olderThan?: CheckpointFile): Promise<readonly CheckpointFile[]> => {
   let files: CheckpointFile[] = []
