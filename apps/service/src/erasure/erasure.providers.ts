@@ -13,7 +13,7 @@ import {
   type LogTaskRunner,
   type RetentionService,
 } from '#ledger'
-import { Coverage } from '#ledger/coverage'
+import { Coverage, RunTracker } from '#ledger/coverage'
 import { LOGGER, type Logger, type Settings } from '#platform'
 import { markErrorAsSensitive, type EventStore } from '#store'
 import { CallbackGateway } from '../callbacks/callback-gateway.js'
@@ -93,7 +93,7 @@ export const erasureProviders: Provider[] = [
   },
   {
     provide: RETENTION,
-    inject: [SETTINGS, EVENT_STORE, LOG_TASK_RUNNER, AUDIT_LOG, ROOM_INDEX, ErasureSync, RewriteRunner, Clock, LOGGER],
+    inject: [SETTINGS, EVENT_STORE, LOG_TASK_RUNNER, AUDIT_LOG, ROOM_INDEX, ErasureSync, RewriteRunner, Clock, LOGGER, RunTracker],
     useFactory: (
       settings: Settings,
       store: EventStore,
@@ -104,11 +104,13 @@ export const erasureProviders: Provider[] = [
       runner: RewriteRunner,
       clock: Clock,
       logger: Logger,
+      { instance }: RunTracker,
     ) =>
       createRetentionService(
         {
           store,
           stamp: { sdkAppId: settings.live.sdkAppId, now: clock.now },
+          instance,
           days: settings.retentionDays,
           scope: settings.retentionScope,
           roomIndex,

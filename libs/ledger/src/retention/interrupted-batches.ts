@@ -1,4 +1,6 @@
-import { type EventLog } from '#store'
+import { isReporting, selectLatestRuns } from '#room'
+import { isSharedStore, type EventLog } from '#store'
+import { CoverageReader } from '../coverage/coverage-log.js'
 import type { PendingBatch } from '../rewrite/journal-entries.js'
 import { callbackStreams, erasuresStream, expiredRoomStreamPrefix } from '../common/streams.js'
 import { getErasureId, getRedactedEventHashes } from '../rewrite/erasure-recorder.js'
@@ -9,6 +11,31 @@ export interface InterruptedBatch {
   readonly emptied: { readonly stream: string; readonly revision: number }[]
   /** The number of those events that have a record in the `erasures` stream. */
   recordedCount: number
+}
+
+/** Another instance's batch that has emptied nothing counts as abandoned after this long. */
+const maxIdleBatchAgeMs = 5 * 60_000
+
+/**
+ * Selects the batches that another instance may still be running, because they are recent and that instance is reporting.
+ * @param batches Batches that this process has not begun.
+ * @param ownInstance Undefined for a command, which must assume that any instance is running.
+ * @throws StoreUnavailableError
+ */
+export const selectBatchesOfOthers = async (
+  log: EventLog,
+  batches: readonly PendingBatch[],
+  now: number,
+  ownInstance: string | undefined,
+): Promise<readonly PendingBatch[]> => {
+  const recent = isSharedStore(log) ? batches.filter(({ requestedAt }) => Math.abs(now - Date.parse(requestedAt)) < maxIdleBatchAgeMs) : []
+  if (recent.length === 0 || ownInstance === undefined) {
+    return recent
+  }
+  const reader = new CoverageReader(log, Date.now)
+  await reader.refresh()
+  const others = selectLatestRuns(reader.runs).filter((run) => run.instance !== ownInstance && isReporting(run, reader.now()))
+  return recent.filter(({ instance }) => others.some((run) => instance === undefined || run.instance === instance))
 }
 
 /**

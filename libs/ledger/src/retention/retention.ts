@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto'
 import { KeyedMutex, PeriodicTask } from '#async'
 import type { RoomIndex } from '#index'
 import { livesEmptiedEventType, roomStreamPrefix } from '#room'
-import { isSharedStore, pauseFor } from '#store'
+import { pauseFor } from '#store'
 import { HoldMatcher } from '../legal-holds/hold-matcher.js'
 import { isRefusal } from '../common/refusal.js'
 import type { BatchType, PendingBatch, RoomExpiry } from '../rewrite/journal-entries.js'
@@ -22,7 +22,7 @@ import {
   withoutHeldData,
   type OldEventReader,
 } from './expired-data.js'
-import { inspectBatches } from './interrupted-batches.js'
+import { inspectBatches, selectBatchesOfOthers } from './interrupted-batches.js'
 import { createTaskRunner, type TaskRunner } from '../rewrite/task-runner.js'
 import { RetentionCutoffTracker } from './retention-cutoff.js'
 import { defaultTakeoverCheckMs, type RewriteRunner, type RewriteRunnerDeps, type RewriteWork } from '../rewrite/rewrite-runner.js'
@@ -38,6 +38,8 @@ interface RetentionDeps extends Pick<RewriteRunnerDeps, 'store' | 'stamp' | 'log
    * in `LIVE_CALLBACK_KEEP`.
    */
   readonly scope?: 'rooms' | 'all'
+  /** The ID under which this instance reports. */
+  readonly instance?: string
   /** Finds the destroyed rooms. It is not needed to finish interrupted batches. */
   readonly roomIndex?: Pick<RoomIndex, 'listRooms' | 'waitFor'>
   readonly runLogTask?: TaskRunner<{ planRoomExpiry: typeof planRoomExpiry }>
@@ -63,8 +65,6 @@ const pollIntervalMs = 200
 const recheckIntervalMs = 2_000
 const roomsPerBatch = 200
 const callbacksPerBatch = 5_000
-/** Another instance's batch that has emptied nothing counts as abandoned after this long. */
-const maxIdleBatchAgeMs = 5 * 60_000
 /** A batch that may be running on another instance is taken over only after it has emptied nothing for this long. */
 const takeoverQuietMs = 3_000
 
@@ -106,9 +106,6 @@ export const createRetentionService = (deps: RetentionDeps, runner: RewriteRunne
     },
   })
 
-  const mayRunElsewhere = ({ erasureId, requestedAt }: PendingBatch): boolean =>
-    !runner.getJob(erasureId) && isSharedStore(store) && Math.abs(Date.parse(stamp.now()) - Date.parse(requestedAt)) < maxIdleBatchAgeMs
-
   /** Waits until the batches have ended, or until no instance has rewritten events for `quietMs`. Returns those that have not ended. */
   const waitForBatches = async (batches: readonly PendingBatch[], quietMs: number): Promise<readonly PendingBatch[]> => {
     let remaining = batches
@@ -131,7 +128,9 @@ export const createRetentionService = (deps: RetentionDeps, runner: RewriteRunne
   const loadUnfinished = async (): Promise<readonly RewriteWork[]> => {
     const work: RewriteWork[] = []
     const pending = await journal.listPendingBatches()
-    const batches = pending.some(mayRunElsewhere) ? await waitForBatches(pending, Math.min(takeoverQuietMs, takeoverCheckMs)) : pending
+    const unknownBatches = pending.filter(({ erasureId }) => !runner.getJob(erasureId))
+    const ofOthers = await selectBatchesOfOthers(store, unknownBatches, Date.parse(stamp.now()), deps.instance)
+    const batches = ofOthers.length > 0 ? await waitForBatches(pending, Math.min(takeoverQuietMs, takeoverCheckMs)) : pending
     for (const { batch, emptied, recordedCount } of await inspectBatches(store, batches)) {
       const isOwnBatch = runner.getJob(batch.erasureId) !== undefined
       // Releases before 0.2.0 did not mark their batches as finished, so a batch whose events all have records is complete.
@@ -142,7 +141,7 @@ export const createRetentionService = (deps: RetentionDeps, runner: RewriteRunne
         }
         work.push(toWork(batch, step))
         interruption ??= 'waiting'
-      } else if (emptied.length > 0 || !mayRunElsewhere(batch)) {
+      } else if (emptied.length > 0 || !ofOthers.includes(batch)) {
         await journal.endBatch(batch)
         interruption ??= 'waiting'
       }
@@ -156,7 +155,7 @@ export const createRetentionService = (deps: RetentionDeps, runner: RewriteRunne
     const erasureId = randomUUID()
     const isNewCutoff = cutoffs.latest !== cutoff
     runner.register(erasureId)
-    const batch = await journal.beginBatch(erasureId, type, cutoff, longRoom)
+    const batch = await journal.beginBatch(erasureId, type, cutoff, longRoom, deps.instance)
     await cutoffs.refresh()
     if (isNewCutoff) {
       await deps.waitForOtherInstances?.()

@@ -137,10 +137,15 @@ export class ErasureJournal {
   }
 
   /** @param before The retention cutoff. */
-  async beginBatch(erasureId: string, type: BatchType, before: string, longRoom?: RoomExpiry): Promise<PendingBatch> {
+  async beginBatch(erasureId: string, type: BatchType, before: string, longRoom?: RoomExpiry, instance?: string): Promise<PendingBatch> {
     const encrypted = longRoom && (await loadJournalCipher(this.#store)).encrypt(longRoom)
-    const position = await this.#append(erasureJournalStream, type, { erasureId, before, ...(encrypted && { encrypted }) })
-    return { type, erasureId, position, requestedAt: this.#now(), longRoom }
+    const position = await this.#append(erasureJournalStream, type, {
+      erasureId,
+      before,
+      ...(instance && { instance }),
+      ...(encrypted && { encrypted }),
+    })
+    return { type, erasureId, position, requestedAt: this.#now(), longRoom, instance }
   }
 
   /** Returns the retention batches that are not marked as finished, oldest first. */
@@ -149,6 +154,7 @@ export class ErasureJournal {
     return Array.fromAsync(pending, async (event) => ({
       type: event.type as BatchType,
       ...toEntry(event),
+      instance: event.data['instance'] as string | undefined,
       longRoom: (await decrypt(this.#store, event)) as RoomExpiry | undefined,
     }))
   }

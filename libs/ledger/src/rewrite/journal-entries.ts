@@ -63,6 +63,8 @@ export type BatchType = 'RoomsEmptied' | 'EventsEmptied'
 
 export interface PendingBatch extends JournalEntry {
   readonly type: BatchType
+  /** The instance that began the batch. Releases up to 0.5.0 did not record it. */
+  readonly instance?: string | undefined
   /** Set if the batch empties a room that takes several writes. Half a room cannot be planned again, so the plan is in the journal. */
   readonly longRoom?: RoomExpiry | undefined
 }
