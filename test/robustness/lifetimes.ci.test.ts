@@ -4,7 +4,7 @@ import { runLifetime } from './lifetime.js'
 import { chooseSeeds } from './seeds.js'
 import { competeForRoom, throttledCommand } from './steps/contention.js'
 import { actAsEmployee, eraseEmployee } from './steps/names.js'
-import { backUp, restore } from './steps/operations.js'
+import { backUp, loseServer, restore } from './steps/operations.js'
 import { endWhileDown } from './steps/remembered-checks.js'
 import { retryCommands } from './steps/traffic.js'
 
@@ -19,6 +19,7 @@ const requiredDecisions = { sqlite: { erasures: 18, holds: 13, releases: 2 }, ev
 const fixedProxySeeds = { sqlite: '1-5', eventstoredb: '1' }
 const fixedCheckSeeds = { sqlite: '1-5', eventstoredb: '1' }
 const fixedCommandSeeds = { sqlite: '1-6', eventstoredb: '1-2' }
+const fixedLostServerSeeds = '1-2'
 const fixedNameSeeds = { sqlite: '1-4', eventstoredb: '1' }
 /** Each attempt is a whole lifetime, and one fault usually fails many seeds, so only a run of chosen seeds shrinks at length. */
 const maxShrinks = Number(ROBUSTNESS_SHRINKS ?? (ROBUSTNESS_SEEDS ? 60 : 5))
@@ -63,3 +64,11 @@ describe.each(['sqlite', 'eventstoredb'] as const)('a random lifetime on %s', (e
     await expect(runLifetime({ seed, engine, maxShrinks, extraSteps: { endWhileDown } })).resolves.toBeUndefined()
   })
 })
+
+it.each(chooseSeeds(fixedLostServerSeeds))(
+  'keeps its inboxes out of an empty server with seed %i',
+  { timeout: timeoutMs },
+  async (seed) => {
+    await expect(runLifetime({ seed, engine: 'eventstoredb', maxShrinks, extraSteps: { loseServer } })).resolves.toBeUndefined()
+  },
+)

@@ -60,6 +60,8 @@ export class System {
   directory = ''
   apiKey = ''
   store: TestStore | undefined
+  /** Replaces the server with an empty one at the same address. Only the double can do this. */
+  emptyServer: (() => Promise<void>) | undefined
   /** Serves the public URL, if the lifetime has one. */
   proxy: TcpProxy | undefined
   readonly #cleanup = new AsyncDisposableStack()
@@ -88,6 +90,7 @@ export class System {
     })
     if (isShared) {
       this.store = this.#cleanup.adopt(await openTestStore(this.directory, this.engine), (store) => store.close())
+      this.emptyServer = this.store.double?.backUp()
       Object.assign(this.settings, this.store.env, { EVENT_STORE_PREFIX: `t${randomBytes(6).toString('hex')}` })
     }
     for (const name of isShared ? ['a', 'b'] : ['a']) {

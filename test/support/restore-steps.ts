@@ -1,12 +1,16 @@
+import { randomBytes } from 'node:crypto'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished } from 'vitest'
 import { createAuditSteps } from './audit-steps.js'
+import { findFilesContaining } from './file-search.js'
 import { createRoomSteps } from './room-steps.js'
 import { createWorld, eventually } from './world.js'
 
 const dayMs = 86_400_000
+
+export const createPrefix = (): string => `t${randomBytes(6).toString('hex')}`
 
 /**
  * Starts a service for one test, with helpers that record history, make decisions, back up, and restore.
@@ -25,6 +29,21 @@ export const startRestorableWorld = async (engine?: 'eventstoredb', settings: Re
   let restoreCount = 0
   const sendOldCallback = (command: string, body: object) =>
     world.callback({ CallbackCommand: `Live.CallbackAfter${command}`, EventTime: (eventTime += 1_000), ...body }).expect(200)
+  const restoreFile = (args: readonly string[], moveTo: string, isLedgerLost: boolean) => {
+    if (isLedgerLost) {
+      rmSync(world.store.url.replace('sqlite:', ''))
+    }
+    return audit.run(['restore', ...args, '--move-to', moveTo])
+  }
+  const restoreToPrefix: typeof restoreFile = async (args, moveTo, isLedgerLost) => {
+    const prefix = createPrefix()
+    if (!isLedgerLost) {
+      await audit.run(['backup', moveTo])
+    }
+    const result = await audit.run(['restore', ...args, '--to-prefix', prefix], isLedgerLost ? { EVENT_STORE_PREFIX: prefix } : {})
+    settings['EVENT_STORE_PREFIX'] = prefix
+    return result
+  }
 
   return {
     ...audit,
@@ -41,6 +60,9 @@ export const startRestorableWorld = async (engine?: 'eventstoredb', settings: Re
       }
       await sendOldCallback('DestroyRoom', { RoomId, EventType: 'DestroyByUser' })
     },
+    /** Reads the events of the ledger's streams with a prefix directly from the store. */
+    readEvents: (prefix: string) =>
+      world.store.events(settings['EVENT_STORE_PREFIX'] ? `${settings['EVENT_STORE_PREFIX']}.${prefix}` : prefix),
     listRoomIds: async () => (await get('/v1/rooms?sort=roomId')).items.map(({ roomId }) => roomId),
     waitForExpiry: (roomId: string) => eventually(async () => (await world.api('get', `/v1/rooms/${roomId}`)).status === 404),
     hold: async (subject: object) =>
@@ -57,16 +79,40 @@ export const startRestorableWorld = async (engine?: 'eventstoredb', settings: Re
       return body
     },
     backUp: async (name = 'backup') => expect(await audit.run(['backup', join(backups, name)])).toMatchObject({ code: 0, stderr: '' }),
-    /** Returns the command's output. Restore N moves the existing data to the backup `replaced-N`. */
-    restore: async ({ name = 'backup', args = [] as string[], env = {}, prepare = (): unknown => undefined } = {}) => {
+    /**
+     * Returns the command's output. Restore N leaves the existing data in the backup `replaced-N`. On EventStoreDB, it changes the prefix.
+     * @param options.isLedgerLost Removes the existing ledger first.
+     */
+    restore: async ({
+      name = 'backup',
+      args = [] as string[],
+      env = {},
+      prepare = (): unknown => undefined,
+      isLedgerLost = false,
+    } = {}) => {
       const moveTo = join(backups, `replaced-${(restoreCount += 1)}`)
       let result
       await world.restart(env, async () => {
         await prepare()
-        result = await audit.run(['restore', join(backups, name), '--move-to', moveTo, ...args])
+        result = await (world.store.url.startsWith('sqlite:') ? restoreFile : restoreToPrefix)(
+          [join(backups, name), ...args],
+          moveTo,
+          isLedgerLost,
+        )
       })
       expect(result).toMatchObject({ code: 0, stderr: '' })
       return result.stdout as string
     },
   }
+}
+
+/** Checks that the export verifies, that every erasure is done, and that no file in `DATA_DIR` has the account. */
+export const expectErased = async (
+  { world, get, verify }: Awaited<ReturnType<typeof startRestorableWorld>>,
+  account: string,
+  checkpoint?,
+): Promise<void> => {
+  expect(await verify('', checkpoint)).toMatchObject({ code: 0 })
+  expect(findFilesContaining(world.directory, account)).toEqual([])
+  expect(new Set((await get('/v1/erasures')).items.map(({ status }) => status))).toEqual(new Set(['done']))
 }

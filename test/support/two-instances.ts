@@ -1,12 +1,11 @@
-import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import { startService, type RunningService } from '../../apps/service/src/startup/start.js'
 import { createValidatingClient } from './openapi-validation.js'
-import { startRestorableWorld } from './restore-steps.js'
+import { createPrefix, startRestorableWorld } from './restore-steps.js'
 import { buildTestSettings } from './test-settings.js'
 
-export const createPrefix = (): string => `t${randomBytes(6).toString('hex')}`
+export { createPrefix }
 
 /** Like `startRestorableWorld`, with a second instance, on a prefix of its own. A change to `settings` applies to the next start. */
 export const startTwoInstances = async (extraSettings: Record<string, string> = {}) => {
@@ -17,6 +16,9 @@ export const startTwoInstances = async (extraSettings: Record<string, string> = 
   let service: RunningService | undefined
   const second = {
     dataDir: join(steps.backups, 'second-instance'),
+    get url() {
+      return service!.url
+    },
     start: async (env = {}) => void (service = await startService({ ...getEnv(), DATA_DIR: second.dataDir, ...env })),
     stop: async () => {
       await service?.stop()

@@ -1,4 +1,4 @@
-import { escapeControlCharacters } from '#platform/settings'
+import { escapeControlCharacters, invalidSettingsExitCode } from '#platform/settings'
 
 /** An error that the user can fix. Its message is shown to the user and must not contain secrets. */
 export class UserError extends Error {
@@ -7,7 +7,8 @@ export class UserError extends Error {
 
 /**
  * Runs a command and sets the exit code that it returns, or 0 if it returns none.
- * @param userErrorExitCode the exit code for a `UserError`. Any other error exits with code 1.
+ * @param userErrorExitCode the exit code for a `UserError`. A ledger that a restore has marked exits with code 78, and any
+ * other error with code 1.
  */
 export const runCommand = async (command: () => unknown, userErrorExitCode = 1): Promise<void> => {
   try {
@@ -16,9 +17,14 @@ export const runCommand = async (command: () => unknown, userErrorExitCode = 1):
       process.exitCode = exitCode
     }
   } catch (error) {
-    reportFailure(error, error instanceof UserError ? userErrorExitCode : 1)
+    const exitCode = error instanceof UserError ? userErrorExitCode : 1
+    reportFailure(error, isCausedByRestoreMark(error) ? invalidSettingsExitCode : exitCode)
   }
 }
+
+/** Recognizes `RestoreMarkError` by its property, because most commands do not load the ledger's code. */
+const isCausedByRestoreMark = (error: unknown): boolean =>
+  error instanceof Error && ('isRestoreMark' in error || isCausedByRestoreMark(error.cause))
 
 /** Prints an error's message without a stack trace, and sets the exit code. */
 export const reportFailure = (error: unknown, exitCode: number): void => {

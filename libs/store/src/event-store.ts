@@ -265,6 +265,14 @@ interface LogWriter extends HistoryEditing, Partial<ExclusiveAccess> {
   readonly alwaysDeduplicates: boolean
 
   /**
+   * Makes the server hide the stream's events at the given age, and remove them in its next scavenge. It does nothing if the stream
+   * already has settings. Only a shared store has this method.
+   *
+   * @throws StoreUnavailableError
+   */
+  readonly expireStream?: (stream: string, maxAgeMs: number) => Promise<void>
+
+  /**
    * Appends all events or none. The events are durable when the promise resolves.
    *
    * A retry with the same IDs and the same expected revision writes nothing, and returns the revision and position of the first append.

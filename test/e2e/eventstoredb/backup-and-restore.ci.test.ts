@@ -97,7 +97,7 @@ it('carries holds, erasures, webhook changes, and used keys over to both instanc
   expect(await steps.verify('', keptCheckpoint)).toMatchObject({ code: 0 })
   expect(await steps.verify('', lostCheckpoint)).toMatchObject({ code: 1, stdout: expect.stringContaining('Drill') })
   await second.stop()
-  await expect(second.start({ EVENT_STORE_PREFIX: replacedPrefix })).rejects.toThrow(/outdated or different ledger/)
+  await expect(second.start({ EVENT_STORE_PREFIX: replacedPrefix })).rejects.toThrow(/A restore has replaced this ledger/)
 })
 
 it('records the whole lost period, and which instances have stopped, before any instance starts', async () => {
@@ -200,7 +200,7 @@ it('neither serves nor backs up a restore that was killed halfway, and resumes i
     program.kill('SIGKILL')
     await program.ended
     await expect(second.start({ ...target, DATA_DIR: join(backups, 'new') })).rejects.toThrow(/restore was interrupted/)
-    expect(await run(['backup', join(backups, 'half')], target)).toMatchObject(failure('restore was interrupted'))
+    expect(await run(['backup', join(backups, 'half')], target)).toMatchObject({ ...failure('restore was interrupted'), code: 78 })
   })
   expect(existsSync(getRestoreDirectory(world.directory))).toBe(false)
   await restartBoth(() => restoreTo(target.EVENT_STORE_PREFIX))

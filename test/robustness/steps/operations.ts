@@ -2,12 +2,14 @@ import { randomBytes, randomUUID } from 'node:crypto'
 import { globSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import fc from 'fast-check'
+import { checkSettled } from '../checks.js'
 import { ensure } from '../model/invariants.js'
 import { dayMs } from '../model/model.js'
 import { clock } from '../simulation/clock.js'
 import type { Instance } from '../simulation/instance.js'
 import type { System } from '../system.js'
-import { defineStep, rarely } from './step.js'
+import { anyRoom, defineStep, rarely } from './step.js'
+import { changeRoom } from './traffic.js'
 
 /** The number of further steps for which a fault lasts. */
 const anyDuration = fc.nat(3)
@@ -167,5 +169,45 @@ export const restore = defineStep({
     if (isLedgerLost) {
       await repeatLostDecisions(system, instance)
     }
+  },
+})
+
+/** The backup is new, because the model does not follow the undoing of an erasure or of an earlier restore. */
+export const loseServer = defineStep({
+  weight: 2,
+  isBlocking: true,
+  args: { room: anyRoom, stopsForRestore: fc.boolean() },
+  run: async (system, instance, { room, stopsForRestore }) => {
+    if (!system.emptyServer) {
+      return
+    }
+    for (const faulty of system.faults.keys()) {
+      await system.endFault(faulty)
+    }
+    await checkSettled(system, instance)
+    await backUp.run(system, instance, {})
+    system.noteFault()
+    await system.emptyServer()
+
+    for (const receiver of system.instances) {
+      system.faults.set(receiver, 0)
+      for (const callback of changeRoom(system, system.toRoomId(room), 'reopen', system.people.ben)) {
+        await system.deliver(callback!, receiver)
+        system.inInbox.add(callback!)
+      }
+    }
+    await clock.sleep(5_000)
+    const written = system.store!.double!.log.records.filter(({ stream }) => stream.startsWith(system.settings['EVENT_STORE_PREFIX']!))
+    ensure('finishes', written.length === 0, `An instance wrote to ${written[0]?.stream} on the empty server`)
+
+    for (const running of stopsForRestore ? system.instances : []) {
+      await running.stop()
+    }
+    const { directory, snapshot, checkpoint } = system.backup!
+    const { code, stderr } = await instance.runCommand('restore', directory, '--reason', 'drill')
+    ensure('finishes', code === 0, `The restore failed: ${stderr}`)
+    system.model.restore(snapshot, system.inInbox)
+    system.checkpoint = checkpoint
+    await repeatLostDecisions(system, instance)
   },
 })

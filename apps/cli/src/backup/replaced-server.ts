@@ -1,5 +1,5 @@
 import { readLedgerIdentity } from '#ledger'
-import { isBackedUpStream } from '#ledger/open'
+import { isBackedUpStream, markLedgerReplaced, readReplacement, RestoreMarkError, type Replacement } from '#ledger/open'
 import { findRunningInstances, readLatestRuns } from '#ledger/restore'
 import type { Settings } from '#platform/settings'
 import type { EventStore } from '#store'
@@ -14,13 +14,17 @@ export interface ReplacedState {
   readonly runIds: readonly string[]
 }
 
+/** An interrupted restore may have marked the ledger already. */
+const openReplacedServer = ({ eventStore }: Settings): Promise<EventStore> =>
+  openStoreForCopy('EVENT_STORE_URL', eventStore, { allowedMark: 'replaced' })
+
 /**
  * Copies the configured ledger to a SQLite file, from which its decisions are carried over.
  * @returns undefined, without a file, if the ledger cannot be opened or does not exist
  * @throws UserError
  */
 export const downloadReplacedLedger = async (settings: Settings, path: string): Promise<ReplacedState | undefined> => {
-  const server = await openStoreForCopy('EVENT_STORE_URL', settings.eventStore).catch((error: Error) => {
+  const server = await openReplacedServer(settings).catch((error: Error) => {
     printError(`Warning: no decisions can be carried over from ${error.message}`)
     return undefined
   })
@@ -28,6 +32,12 @@ export const downloadReplacedLedger = async (settings: Settings, path: string): 
     return undefined
   }
   await using _connection = { [Symbol.asyncDispose]: () => server.close() }
+  const replacement = await readReplacement(server)
+  // Its decisions are outdated, and the ledger that has replaced it would stay in use.
+  if (replacement?.isFinal) {
+    const cause = new RestoreMarkError(replacement)
+    throw new UserError(`Nothing was restored. ${cause.message}.`, { cause })
+  }
   await assertNotInUse(server)
   try {
     if (!(await readLedgerIdentity(server))) {
@@ -57,8 +67,8 @@ const assertNotInUse = async (server: EventStore): Promise<void> => {
  * The server has no lock, so an instance or a command may have made a decision since the ledger was read.
  * @throws UserError
  */
-export const assertReplacedLedgerUnchanged = async ({ eventStore }: Settings, { position }: ReplacedState): Promise<void> => {
-  const server = await openStoreForCopy('EVENT_STORE_URL', eventStore)
+export const assertReplacedLedgerUnchanged = async (settings: Settings, { position }: ReplacedState): Promise<void> => {
+  const server = await openReplacedServer(settings)
   await using _connection = { [Symbol.asyncDispose]: () => server.close() }
   for await (const { stream } of server.readAll({ after: position })) {
     if (isBackedUpStream(stream)) {
@@ -66,5 +76,17 @@ export const assertReplacedLedgerUnchanged = async ({ eventStore }: Settings, { 
         'The restore was not finished, because the configured ledger was in use meanwhile. Stop every instance, and restore to another empty prefix or server.',
       )
     }
+  }
+}
+
+/** Returns false, with a warning, if the server does not take the mark. A server that accepts no writes is one reason for a restore. */
+export const markReplacedLedger = async (settings: Settings, replacement: Replacement): Promise<boolean> => {
+  try {
+    const server = await openReplacedServer(settings)
+    await markLedgerReplaced(server, replacement).finally(() => server.close())
+    return true
+  } catch (error) {
+    printError(`Warning: the configured ledger could not be marked as replaced: ${(error as Error).message}`)
+    return false
   }
 }

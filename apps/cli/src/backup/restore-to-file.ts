@@ -1,6 +1,7 @@
 import { existsSync, realpathSync, renameSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import type { RestoreRecord } from '#audit'
+import { forgetOwnLedger } from '#ledger/open'
 import type { Settings } from '#platform/settings'
 import { getStagedRestorePath, removeStagedRestore, syncDirectory } from '#store/sqlite'
 import { formatCount, print } from '../run-command.js'
@@ -40,6 +41,7 @@ export const restoreToFile = async (
       `Moved the existing data to ${movedTo}\nFuture erasures will not remove data from that directory. Delete it when you no longer need it.\n`,
     )
   }
+  forgetOwnLedger(settings.dataDir)
   renameSync(stagedFile, ledgerFile)
   syncDirectory(dirname(ledgerFile))
   if (isKeyReplaced) {

@@ -22,7 +22,7 @@ import { createPrivateDirectory, getBackupFiles, transferDirectoryOwnership } fr
 import { findCheckpointConflict } from './check-backup.js'
 import { chooseOldDataDestination } from './move-aside.js'
 import { prepareRestoredLedger } from './prepare-restored-ledger.js'
-import { assertReplacedLedgerUnchanged, downloadReplacedLedger } from './replaced-server.js'
+import { assertReplacedLedgerUnchanged, downloadReplacedLedger, markReplacedLedger } from './replaced-server.js'
 import { copySigningKey } from './signing-key.js'
 import { lockForRestore, prepareDataDirectory, stageBackup, type RestoreRequest } from './stage-backup.js'
 
@@ -71,9 +71,12 @@ export const restoreToServer = async (
   })
 
   // 3. Finish.
+  const newSettings = listNewSettings(settings.eventStore as ServerSettings, target)
   if (replaced) {
     await assertReplacedLedgerUnchanged(settings, replaced)
   }
+  // The mark comes first, so that an interruption never leaves two ledgers that can both be used.
+  const isMarked = replaced !== undefined && (await markReplacedLedger(settings, { settings: newSettings, isFinal: false }))
   print(`${description}\n`)
   if (oldKeyDirectory !== undefined) {
     createPrivateDirectory(oldKeyDirectory)
@@ -85,18 +88,25 @@ export const restoreToServer = async (
     print(`Restored the signing key to ${keyFile}. Every instance needs this key.\n`)
   }
   await withTarget(target, (server) => markRestoreFinished(server, replaced?.runIds ?? []))
-  print(
-    `Restored ${formatCount(eventCount, 'event')} to ${describeEventStore(target)}\n${describeNewSettings(settings.eventStore as ServerSettings, target)}\n`,
-  )
+  if (isMarked) {
+    await markReplacedLedger(settings, { settings: newSettings, isFinal: true })
+  }
+  print(`Restored ${formatCount(eventCount, 'event')} to ${describeEventStore(target)}\n${describeNewSettings(newSettings)}\n`)
+  print('Programs that subscribe to EventStoreDB directly must delete their copy and start again, because every position has changed.\n')
   if (replaced) {
     print(`The replaced ledger stays at ${describeEventStore(settings.eventStore)}. Future erasures will not remove data from it.\n`)
+  }
+  if (isMarked) {
+    print('It is marked as replaced, so the service and its commands refuse to use it. Releases up to 0.5.0 ignore that mark.\n')
+  } else if (newSettings.length > 0) {
+    print('The configured ledger is not marked as replaced. If it comes back, an instance with the old settings would continue it.\n')
   }
   return restore
 }
 
 /** Each step connects again, because the client library is unreliable with several clients in one process. */
 const withTarget = async (target: ServerSettings, step: (server: EventStore) => Promise<void>): Promise<void> => {
-  const server = await openStoreForCopy('The target', target, { isRestoreTarget: true })
+  const server = await openStoreForCopy('The target', target, { allowedMark: 'unfinished' })
   await step(server).finally(() => server.close())
 }
 
@@ -133,18 +143,21 @@ const upload = async (path: string, server: EventStore): Promise<void> => {
   }
 }
 
-const describeNewSettings = (configured: ServerSettings, { kind, connectionString, prefix }: ServerSettings): string => {
+const listNewSettings = (configured: ServerSettings, { kind, connectionString, prefix }: ServerSettings): readonly string[] => {
   const changes: string[] = []
   if (connectionString !== configured.connectionString) {
     // Credentials and most options can be secret.
     const isPublic = /^[^@?]*(\?tls=(true|false))?$/.test(connectionString)
     const url = isPublic ? connectionString : `${describeEventStore({ kind, connectionString })} (with the credentials and options of --to)`
-    changes.push(`  EVENT_STORE_URL=${url}`)
+    changes.push(`EVENT_STORE_URL=${url}`)
   }
   if (prefix !== configured.prefix) {
-    changes.push(`  EVENT_STORE_PREFIX=${prefix}`)
+    changes.push(`EVENT_STORE_PREFIX=${prefix}`)
   }
-  return changes.length === 0
-    ? 'The settings already select this ledger.'
-    : ['Change these settings for every instance and for the scheduled backup, and then start the instances:', ...changes].join('\n')
+  return changes
 }
+
+const describeNewSettings = (changes: readonly string[]): string =>
+  changes.length === 0
+    ? 'The settings already select this ledger.'
+    : ['Change these settings for every instance and for the scheduled backup, and then start the instances:', ...changes].join('\n  ')

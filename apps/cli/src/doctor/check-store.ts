@@ -4,7 +4,7 @@ import { UnusableStoreFileError, type StoreFileErrorReason } from '#store/sqlite
 import { readLedgerIdentity } from '#ledger'
 import { getLocalUrl, findVendorAppMismatch, checkFileAccess, checkDirectoryWritable, type Settings } from '#platform/settings'
 import { findFaultedOutputStream, type Projections, type ProjectionStatus } from '#store/projections'
-import { detectMisplacedLedger, detectWrongPrefix, openStore } from '#ledger/open'
+import { detectMisplacedLedger, detectOtherLedger, detectWrongPrefix, openStore } from '#ledger/open'
 import { readLedgerFile } from '../stores.js'
 import { checkCheckpoints, checkSigning, checkSinkOfNewLedger } from './check-signing.js'
 import { checkErasedDataOnDisk } from './check-erased-data.js'
@@ -46,9 +46,11 @@ export const checkEventStore = async (settings: StoreCheckSettings): Promise<rea
       const head = await store.head()
       const identity = await readLedgerIdentity(store)
       const isNewOnServer = !identity && eventStore.kind === 'eventstoredb'
-      const problem = isNewOnServer
+      const otherLedger = await detectOtherLedger(settings, store)
+      const settingProblem = isNewOnServer
         ? await detectMisplacedLedger(settings)
         : ((await detectWrongPrefix(settings, store)) ?? (identity && findVendorAppMismatch(identity, settings)))
+      const problem = settingProblem ?? otherLedger
       return [
         createOkFinding(
           'store',
@@ -96,7 +98,7 @@ const checkLockHolder = async (path: string, { host, port }: StoreCheckSettings)
     ? createOkFinding('store', `${path} is in use by the service at ${url}; see ${url}/health/ready for its status`)
     : createErrorFinding(
         'store',
-        `EVENT_STORE_URL: ${path} is in use by another process, and no service responds at ${url}: find and stop that process`,
+        `EVENT_STORE_URL: ${path} is in use by another process, and no service responds at ${url}: find and stop that process. If the service runs in another container, run doctor there with docker compose exec`,
       )
 }
 

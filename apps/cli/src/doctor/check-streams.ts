@@ -1,6 +1,6 @@
 import { describeStreamProblem, type StreamProblemKind } from '#index'
 import { projectionStreamPrefixes } from '#ledger'
-import { isLedgerStream, ledgerStreams, stateStreams } from '#ledger/open'
+import { isExpiringStream, isLedgerStream, ledgerStreams, stateStreams } from '#ledger/open'
 import { currentSchemaVersion, onAirStreamPrefix, roomStreamPrefix } from '#room'
 import type { EventStore } from '#store'
 import { createErrorFinding, createNoteFinding, type DoctorFinding } from './finding.js'
@@ -17,7 +17,9 @@ const permanentProblems: readonly StreamProblemKind[] = ['foreign-events', 'hard
 /** Finds the ledger's streams and projection output streams that another program has modified. */
 export const checkStreams = async (store: EventStore): Promise<readonly DoctorFinding[]> => {
   const { findings, deletedStreams, isComplete } = await scanEvents(store)
-  const configuredStreams = ((await store.listConfiguredStreams?.(ledgerStreams)) ?? []).filter(isLedgerStream)
+  const configuredStreams = ((await store.listConfiguredStreams?.(ledgerStreams)) ?? []).filter(
+    (stream) => isLedgerStream(stream) && !isExpiringStream(stream),
+  )
   for (const stream of new Set([...deletedStreams, ...configuredStreams])) {
     const restriction = (await store.inspectStream?.(stream))?.restriction
     if (restriction) {

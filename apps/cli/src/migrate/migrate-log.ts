@@ -9,7 +9,7 @@ import {
 } from '#audit'
 import { listUnfinishedRewrites, merkleTreeStreams } from '#ledger'
 import { isCoverageStream } from '#ledger/coverage'
-import { restoreProgressStream } from '#ledger/open'
+import { isExpiringStream, restoreProgressStream } from '#ledger/open'
 import { getStreamPrefix, type AppendResult, type EventStore, type EventToAppend, type RecordedEvent } from '#store'
 import { groupIntoBatches } from '../batches.js'
 import type { ProgressCallback, ProgressRunner } from '../progress.js'
@@ -36,7 +36,8 @@ export const migrateLog = async (
   // A running service may keep writing to the source, so every pass stops at the same position.
   const end = await source.head()
   await source.syncRewrites?.()
-  const isCopied: StreamSelector = (stream) => isSelected(stream) && !isProjectionOutput(stream) && stream !== restoreProgressStream
+  const isCopied: StreamSelector = (stream) =>
+    isSelected(stream) && !isProjectionOutput(stream) && !isExpiringStream(stream) && stream !== restoreProgressStream
   const sourceLog = (after = -1n) => selectEvents(source.raw.readAll({ after }), isCopied, end)
   const { count, prefixes, gaps } = await runWithProgress('Counting', undefined, (advance) =>
     scanSource(sourceLog(), target.engine, advance),

@@ -117,7 +117,7 @@ export const withStores = async <Result>(
   if (problem !== undefined) {
     throw new UserError(`--from ${problem}`)
   }
-  const source = await openStoreForCopy('--from', from)
+  const source = await openStoreForCopy('--from', from, { allowedMark: 'replaced' })
   try {
     const target = await openStoreForCopy('--to', to)
     return await work(source, target).finally(() => target.close())

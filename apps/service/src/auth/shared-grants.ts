@@ -10,6 +10,8 @@ const pollIntervalMs = 100
 const lockTimeoutMs = 20_000
 /** Enough to reach the last grant behind the locks of crashed instances. */
 const tailLength = 5
+/** Twice as long as a session can last, so that a wrong clock does not expire a grant that is in use. */
+const maxGrantAgeMs = 24 * 3_600_000
 
 /** Operators need the console to diagnose a store outage, so an outage must not end every session. */
 const tryStore = <Result>(task: () => Promise<Result>): Promise<Result | undefined> =>
@@ -39,6 +41,11 @@ export const createSharedGrants = (store: EventStore): SharedGrants => ({
   },
   save: async (sessionId, sealed) => {
     const event = createNonRoomEvent('GrantSaved', { sealed }, new Date().toISOString())
-    await tryStore(() => store.append(sessionGrantStreamPrefix + sessionId, [event], 'any'))
+    const stream = sessionGrantStreamPrefix + sessionId
+    // Every save tries to set the expiry, because an earlier attempt may have failed.
+    await Promise.all([
+      tryStore(() => store.append(stream, [event], 'any')),
+      tryStore(async () => store.expireStream?.(stream, maxGrantAgeMs)),
+    ])
   },
 })

@@ -175,7 +175,7 @@ export class ErasureSync {
       this.handledRestoreCount = count
       this.logger.error(
         { context: 'erasure' },
-        'EventStoreDB has lost events, probably in a restore. Repeat the holds and erasures since its backup. See docs/how-to/back-up-and-restore.md',
+        'EventStoreDB has lost events, probably in a restore. Repeat the holds and erasures since its backup. See docs/how-to/restore-a-ledger.md',
       )
     }
   }

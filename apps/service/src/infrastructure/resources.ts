@@ -2,7 +2,14 @@ import type { AuditLog } from '#audit'
 import type { RoomIndex } from '#index'
 import { getReadModelFilePath, moveLegacyReadModelFiles, removeReadModelFile } from '#index/derived'
 import type { LogTaskRunner } from '#ledger'
-import { addSettingNameToStoreError, openLedger, pauseRetentionIfRestored, removeRestoreDirectory, saveLastUsedPrefix } from '#ledger/open'
+import {
+  addSettingNameToStoreError,
+  openLedger,
+  pauseRetentionIfRestored,
+  removeRestoreDirectory,
+  saveLastUsedPrefix,
+  saveOwnLedger,
+} from '#ledger/open'
 import type { Logger } from '#platform/logging'
 import type { Settings } from '#platform/settings'
 import { type EventStore } from '#store'
@@ -59,6 +66,8 @@ export const openResources = async (
       whileWaiting(),
     ])
     saveLastUsedPrefix(settings)
+    // The service can do without this file, for example on a full disk.
+    await saveOwnLedger(settings, store).catch((err: unknown) => logger.warn({ err }, 'Could not record which ledger DATA_DIR belongs to'))
     const { roomIndex, auditLog, runLogTask } = readSide
     const projections = openProjections(logger.child({ context: 'projections' }))
     const close = async (): Promise<void> => {

@@ -48,7 +48,7 @@ const findCopy = async (log: EventLog, { stream, revision, id }: EventReference)
 const findLaterEvent = async (previous: EventStoreSettings, lastSeen: EventReference | undefined): Promise<EventReference | undefined> => {
   try {
     await using cleanup = new AsyncDisposableStack()
-    const { store, maskedEvents } = await openStore(previous)
+    const { store, maskedEvents } = await openStore(previous, { allowedMark: 'replaced' })
     cleanup.defer(() => store.close())
     // If the server has changed too, the previous prefix may belong to an unrelated ledger.
     if (lastSeen && !maskedEvents?.has(lastSeen.position) && (await findCopy(store, lastSeen))?.position !== lastSeen.position) {

@@ -6,6 +6,16 @@ export { pauseRetentionIfRestored } from './last-seen-event.js'
 export { saveLastUsedPrefix } from './last-used-prefix.js'
 export { addSettingNameToStoreError, assertNoOtherLedger, openLedger } from './open-ledger.js'
 export { openEventLog, openLedgerFile, openStore, type OpenedStore, type OpenStoreOptions } from './open-store.js'
-export { hasUnfinishedRestore, markRestoreBegun, markRestoreFinished, restoreProgressStream } from './restore-progress.js'
+export { detectOtherLedger, forgetOwnLedger, saveOwnLedger } from './own-ledger.js'
+export {
+  hasUnfinishedRestore,
+  markLedgerReplaced,
+  markRestoreBegun,
+  markRestoreFinished,
+  readReplacement,
+  RestoreMarkError,
+  restoreProgressStream,
+  type Replacement,
+} from './restore-progress.js'
 export { getRestoreDirectory, removeRestoreDirectory } from './restore-directory.js'
-export { isBackedUpStream, isLedgerStream, ledgerStreams, nonRoomStreams, stateStreams } from './stream-formats.js'
+export { isBackedUpStream, isExpiringStream, isLedgerStream, ledgerStreams, nonRoomStreams, stateStreams } from './stream-formats.js'

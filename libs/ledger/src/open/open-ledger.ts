@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs'
+import { setTimeout as delay } from 'node:timers/promises'
 import type { Logger } from 'pino'
 import { loadCursorCipher, StoreUnavailableError, UnreadableLedgerError } from '#store'
 import { UnusableStoreFileError } from '#store/sqlite'
@@ -8,18 +9,40 @@ import { detectWrongPrefix } from './changed-prefix.js'
 import { detectMisplacedLedger } from './find-other-ledger.js'
 import { isInvalidStoreUrl } from './invalid-store-url.js'
 import { openStore, type OpenedStore, type OpenStoreOptions } from './open-store.js'
+import { detectOtherLedger, LedgerMissingError } from './own-ledger.js'
+import { RestoreMarkError } from './restore-progress.js'
+
+type OpenLedgerOptions = Pick<OpenStoreOptions, 'onWaiting' | 'waitsForHost' | 'overlayPath'>
+
+const retryIntervalMs = 1_000
+const attemptsPerReport = 60
 
 /**
- * Opens the configured ledger, and initializes it if it is new.
+ * Opens the configured ledger, and initializes it if it is new. With `onWaiting`, it also waits for a server that has lost the ledger to
+ * get it back.
  * @throws SettingsError if the settings may have been meant for another ledger, or if the ledger belongs to a different application. With
  *   the wrong application, reconciliation would mark every room as destroyed.
  * @throws Error with the setting's name if the store cannot be opened
  */
-export const openLedger = async (
-  settings: Settings,
-  logger: Logger,
-  options: Pick<OpenStoreOptions, 'onWaiting' | 'waitsForHost' | 'overlayPath'> = {},
-): Promise<OpenedStore> => {
+export const openLedger = async (settings: Settings, logger: Logger, options: OpenLedgerOptions = {}): Promise<OpenedStore> => {
+  for (let attempt = 0; ; attempt += 1) {
+    try {
+      return await tryOpenLedger(settings, logger, options)
+    } catch (error) {
+      const { cause } = error as Error
+      const isBeingRestored = attempt > 0 && cause instanceof RestoreMarkError && !cause.replacement
+      if (!options.onWaiting || !(cause instanceof LedgerMissingError || isBeingRestored)) {
+        throw error
+      }
+      if (attempt % attemptsPerReport === 0) {
+        options.onWaiting(cause.message)
+      }
+    }
+    await delay(retryIntervalMs)
+  }
+}
+
+const tryOpenLedger = async (settings: Settings, logger: Logger, options: OpenLedgerOptions): Promise<OpenedStore> => {
   const { eventStore } = settings
   // Opening the store creates the database file if it is missing, so look for another ledger first. If the database is gone but its
   // `-head` file remains, the store reports the data loss itself.
@@ -28,13 +51,14 @@ export const openLedger = async (
   }
   const opened = await openStore(eventStore, { logger, ...options }).catch(async (error: Error) => {
     if (error instanceof UnreadableLedgerError || (error instanceof UnusableStoreFileError && error.reason === 'newerFormat')) {
-      throw new SettingsError([{ variable: 'EVENT_STORE_URL', message: `names a ledger that cannot be read. ${error.message}` }])
+      throw toUnusableLedgerError(error)
     }
     throw (await isInvalidStoreUrl(settings.eventStore, error))
       ? new SettingsError([{ variable: 'EVENT_STORE_URL', message: error.message }])
       : prefixWithSetting(error)
   })
   try {
+    const otherLedger = await detectOtherLedger(settings, opened.store)
     if (eventStore.kind === 'eventstoredb' && !(await readLedgerIdentity(opened.store))) {
       await assertNoOtherLedger(settings)
       logger.info(`Starting a new ledger at ${describeEventStore(eventStore)}`)
@@ -42,16 +66,23 @@ export const openLedger = async (
     const identity = { sdkAppId: settings.live.sdkAppId, isSandbox: settings.sandbox }
     const problem =
       (await detectWrongPrefix(settings, opened.store)) ??
+      otherLedger ??
       findVendorAppMismatch(await initializeLedger(opened.store, identity, () => new Date().toISOString()), settings)
     if (problem) {
       throw new SettingsError([problem])
     }
+    await opened.bindToLedger?.()
     await loadCursorCipher(opened.store)
     return opened
   } catch (error) {
     await opened.store.close()
-    throw addSettingNameToStoreError(error)
+    throw error instanceof RestoreMarkError ? toUnusableLedgerError(error) : addSettingNameToStoreError(error)
   }
+}
+
+const toUnusableLedgerError = (error: Error): SettingsError => {
+  const problem = error instanceof RestoreMarkError && error.replacement ? 'is no longer in use' : 'cannot be read'
+  return new SettingsError([{ variable: 'EVENT_STORE_URL', message: `names a ledger that ${problem}. ${error.message}` }], { cause: error })
 }
 
 export const assertNoOtherLedger = async (settings: Settings): Promise<void> => {

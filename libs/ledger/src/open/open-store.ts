@@ -11,7 +11,8 @@ import {
 } from '#store/projections'
 import { isFact } from '#room'
 import { findEventDefect } from './find-defect.js'
-import { assertRestoreFinished } from './restore-progress.js'
+import { assertServerHasLedger, LedgerMissingError, readLedgerReference } from './own-ledger.js'
+import { assertNoRestoreMark, RestoreMarkError, type RestoreMark } from './restore-progress.js'
 import { stateStreams } from './stream-formats.js'
 
 export interface OpenedStore {
@@ -23,6 +24,11 @@ export interface OpenedStore {
    * the store.
    */
   readonly projections: (logger?: Logger) => Projections
+  /**
+   * From now on, the store is unavailable whenever the server does not have the ledger that it has now, or a restore has marked that
+   * ledger. Absent with SQLite, whose file is locked.
+   */
+  readonly bindToLedger?: () => Promise<void>
 }
 
 export interface OpenStoreOptions {
@@ -39,8 +45,8 @@ export interface OpenStoreOptions {
   readonly onWaiting?: ((message: string) => void) | undefined
   /** With `onWaiting`, also waits if the host name does not resolve, which otherwise counts as a wrong setting. */
   readonly waitsForHost?: boolean | undefined
-  /** Also opens a ledger that a restore has only partly written. */
-  readonly isRestoreTarget?: boolean
+  /** Also opens a ledger that a restore has only partly written, or has replaced. */
+  readonly allowedMark?: RestoreMark
 }
 
 /**
@@ -54,8 +60,8 @@ export const openStore = async (settings: EventStoreSettings, options: OpenStore
   const opened = await openAdapter(settings, options)
   try {
     await assertReleaseCanRead(opened.store)
-    if (settings.kind === 'eventstoredb' && !options.isRestoreTarget) {
-      await assertRestoreFinished(opened.store)
+    if (settings.kind === 'eventstoredb') {
+      await assertNoRestoreMark(opened.store, options.allowedMark)
     }
     return opened
   } catch (error) {
@@ -79,11 +85,19 @@ const openAdapter = async (
     store: serverStore,
     projections,
     rewritten,
+    guardServer,
   } = await openEventStoreDb({ ...settings, stateStreams, logger, retryForMs, onWaiting, waitsForHost, overlayPath })
   const store = withMinimumReleaseChecks(filterForeignEvents(serverStore, findEventDefect))
   return {
     store,
     maskedEvents: { isEmpty: () => rewritten.upTo() < 0n, has: rewritten.isAt },
+    bindToLedger: async () => {
+      const ledger = await readLedgerReference(store)
+      const report = createRejectionReporter(logger)
+      if (ledger) {
+        guardServer((log) => assertServerHasLedger(filterForeignEvents(log, findEventDefect), ledger).catch(report))
+      }
+    },
     projections: (projectionsLogger) => {
       const serverProjections = projections(projectionDefinitions, { check: validateProjection, logger: projectionsLogger })
       const embedded = createEmbeddedProjections(store, projectionDefinitions)
@@ -94,9 +108,32 @@ const openAdapter = async (
   }
 }
 
+const reportIntervalMs = 60_000
+
+/** Returns an error handler that logs why the server is rejected, because such a server looks healthy from outside. It rethrows the error. */
+const createRejectionReporter = (logger: Logger | undefined) => {
+  let reportedAt = -Infinity
+  return (error: unknown): never => {
+    if ((error instanceof LedgerMissingError || error instanceof RestoreMarkError) && performance.now() - reportedAt > reportIntervalMs) {
+      reportedAt = performance.now()
+      logger?.error(error.message)
+    }
+    throw error
+  }
+}
+
 /** Opens the event log for reading, while another thread or process has the store open. Throws the same errors as `openStore`. */
-export const openEventLog = async (settings: EventStoreSettings, logger: Logger, overlayPath?: string): Promise<EventLog> =>
-  settings.kind === 'sqlite' ? openLedgerFile(settings.path) : (await openStore(settings, { logger, overlayPath })).store
+export const openEventLog = async (settings: EventStoreSettings, logger: Logger, overlayPath?: string): Promise<EventLog> => {
+  if (settings.kind === 'sqlite') {
+    return openLedgerFile(settings.path)
+  }
+  const { store, bindToLedger } = await openStore(settings, { logger, overlayPath })
+  await bindToLedger?.().catch(async (error: unknown) => {
+    await store.close()
+    throw error
+  })
+  return store
+}
 
 /** Opens a SQLite ledger without locking or changing it. */
 export const openLedgerFile = (path: string): EventLog => filterForeignEvents(openSqliteEventLog(path), findEventDefect)

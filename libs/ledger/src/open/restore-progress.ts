@@ -1,4 +1,5 @@
-// A restore writes to EventStoreDB event by event, between two marks. Every function can throw StoreUnavailableError.
+// A restore writes to EventStoreDB event by event, between two marks, and marks the ledger that it replaces. Every function can throw
+// StoreUnavailableError.
 import {
   createNonRoomEvent,
   readLastOwnEvent,
@@ -31,14 +32,54 @@ export const markRestoreFinished = async (store: EventStore, replacedRuns: reado
   await store.append(restoreProgressStream, [createNonRoomEvent('LedgerCopyFinished', { replacedRuns }, new Date().toISOString())], 'any')
 }
 
+/** What replaces a ledger. */
+export type Replacement = {
+  /** The settings that select the restored ledger, such as `EVENT_STORE_PREFIX=restored1`. They contain no credentials. */
+  readonly settings: readonly string[]
+  /** False until the restored ledger is complete, so that an interrupted restore can be repeated. */
+  readonly isFinal: boolean
+}
+
+export const markLedgerReplaced = async (store: EventStore, replacement: Replacement): Promise<void> => {
+  await store.append(restoreProgressStream, [createNonRoomEvent('LedgerReplaced', replacement, new Date().toISOString())], 'any')
+}
+
+export const readReplacement = async (log: EventLog): Promise<Replacement | undefined> => toReplacement(await readLastMark(log))
+
+const toReplacement = (mark: RecordedEvent | undefined): Replacement | undefined =>
+  mark?.type === 'LedgerReplaced'
+    ? { settings: [mark.data['settings']].flat().map(String), isFinal: mark.data['isFinal'] === true }
+    : undefined
+
+/** A restore has replaced the ledger, or has not finished writing it. Commands exit with code 78. */
+export class RestoreMarkError extends UnreadableLedgerError {
+  readonly isRestoreMark = true
+  constructor(readonly replacement?: Replacement) {
+    super(replacement ? describeReplacement(replacement) : unfinishedRestoreMessage)
+  }
+}
+
+const unfinishedRestoreMessage =
+  'The ledger is incomplete, because a restore was interrupted or is still running. Run room-ledger restore again'
+
+const describeReplacement = ({ settings, isFinal }: Replacement): string =>
+  [
+    isFinal ? 'A restore has replaced this ledger.' : 'A restore is replacing this ledger. If it was interrupted, run it again.',
+    `Set ${settings.join(' and ')} for every instance and for the scheduled backup.`,
+    'To go back to this ledger instead, copy it to an empty prefix with room-ledger migrate, and use that prefix',
+  ].join(' ')
+
 export const hasUnfinishedRestore = async (log: EventLog): Promise<boolean> => (await readLastMark(log))?.type === 'LedgerCopyBegun'
 
-/** @throws UnreadableLedgerError */
-export const assertRestoreFinished = async (log: EventLog): Promise<void> => {
-  if (await hasUnfinishedRestore(log)) {
-    throw new UnreadableLedgerError(
-      'The ledger is incomplete, because a restore was interrupted or is still running. Run room-ledger restore again',
-    )
+/** A mark that keeps a ledger from being opened. */
+export type RestoreMark = 'unfinished' | 'replaced'
+
+/** @throws RestoreMarkError */
+export const assertNoRestoreMark = async (log: EventLog, allowedMark?: RestoreMark): Promise<void> => {
+  const mark = await readLastMark(log)
+  const replacement = toReplacement(mark)
+  if (replacement ? allowedMark !== 'replaced' : mark?.type === 'LedgerCopyBegun' && allowedMark !== 'unfinished') {
+    throw new RestoreMarkError(replacement)
   }
 }
 

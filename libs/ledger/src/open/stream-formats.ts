@@ -198,6 +198,9 @@ export const ledgerStreams: readonly string[] = [...perRoomStreamPrefixes, ...no
 
 export const isLedgerStream = (stream: string): boolean => ledgerStreams.includes(getStreamPrefix(stream))
 
+/** The service makes the server expire these streams. Nothing reports their missing events, and no copy of the ledger has them. */
+export const isExpiringStream = (stream: string): boolean => stream.startsWith(sessionGrantStreamPrefix)
+
 /** A backup of a server leaves out other applications, and the streams that are true only of that server. */
 export const isBackedUpStream = (stream: string): boolean =>
-  isLedgerStream(stream) && stream !== 'projectionDeployments' && stream !== backupsStream
+  isLedgerStream(stream) && stream !== 'projectionDeployments' && stream !== backupsStream && !isExpiringStream(stream)

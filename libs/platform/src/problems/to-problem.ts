@@ -15,7 +15,7 @@ const typesByStatus: Readonly<Record<number, ProblemType>> = {
 }
 
 /** The errors that mean the store is unavailable. A write that fails with one of them may still have taken effect. */
-const storeErrorNames: readonly unknown[] = ['StoreUnavailableError', 'ConcurrencyExhaustedError']
+const storeErrorNames: readonly unknown[] = ['StoreUnavailableError', 'UnreadableLedgerError', 'ConcurrencyExhaustedError']
 
 /**
  * Converts any error to a problem. The message of an unexpected error is never exposed. A framework message is dropped if it might repeat

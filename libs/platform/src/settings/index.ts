@@ -21,7 +21,14 @@ export { loadSettings, readSettings, type Settings } from './load-settings.js'
 export { buildProductionChecklist, type ChecklistItem } from './production-checklist.js'
 export { applyProxySettings, isProxyVariable, readProxySettings } from './proxy-settings.js'
 export { isHashOfWeakSecret, findSecretWeakness } from './published-secrets.js'
-export { assertFreePort, getStartupExitCode, SettingsError, probeListenAddress, type SettingProblem } from './settings-error.js'
+export {
+  assertFreePort,
+  getStartupExitCode,
+  invalidSettingsExitCode,
+  SettingsError,
+  probeListenAddress,
+  type SettingProblem,
+} from './settings-error.js'
 export { createSettingsReader } from './settings-reader.js'
 export { findVendorAppMismatch } from './validate-ledger-app.js'
 /** Loaded on demand, because few deployments use OIDC and its dependencies are slow to load. */

@@ -11,14 +11,17 @@ export interface SettingProblem {
 export class SettingsError extends Error {
   override readonly name = 'SettingsError'
 
-  constructor(readonly problems: readonly SettingProblem[]) {
+  constructor(
+    readonly problems: readonly SettingProblem[],
+    options?: ErrorOptions,
+  ) {
     const lines = problems.map(({ variable, message }) => `  ${variable} ${message}\n`)
-    super(`Invalid settings:\n${lines.join('')}See docs/reference/settings.md.`)
+    super(`Invalid settings:\n${lines.join('')}See docs/reference/settings.md.`, options)
   }
 }
 
 /** EX_CONFIG from sysexits.h. */
-const invalidSettingsExitCode = 78
+export const invalidSettingsExitCode = 78
 
 /** Returns 78 only if a restart cannot help, because the systemd unit does not restart the service after that code. */
 export const getStartupExitCode = (error: unknown): number =>

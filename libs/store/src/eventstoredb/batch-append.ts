@@ -83,6 +83,9 @@ export const createBatchAppender = (connection: EsdbConnection) => {
   const createCall = (grpc: StreamsClient, ...options: Parameters<StreamsClient['batchAppend']>): BatchCall => {
     const call = grpc.batchAppend(...options)
     pendingByCall.set(call, handleResponses(call))
+    // A call stays with one server, so a check after its start covers all of its appends.
+    connection.guard.invalidate()
+    call.on('error', () => connection.guard.invalidate())
     return call
   }
   // The call must go to the cluster leader. Without this requirement, a follower node would forward the appends, and the client would never
@@ -90,7 +93,9 @@ export const createBatchAppender = (connection: EsdbConnection) => {
   const getCall = (): Promise<BatchCall> => prepareStreamingCall(connection.client, 'append', createCall, openCalls)()
 
   return async (stream: string, events: readonly EventToAppend[], expected: ExpectedRevision): Promise<AppendAcknowledgment> => {
+    await connection.guard.verify()
     const call = await getCall()
+    await connection.guard.verify()
     const pending = pendingByCall.get(call)!
     const correlationId = randomUUID()
     const response = Promise.withResolvers<AppendAcknowledgment>()

@@ -2,6 +2,7 @@ import { EventStoreDBClient } from '@eventstore/db-client'
 import type { Logger } from 'pino'
 import { withTimeout } from '#async'
 import { disableGrpcSniForIpAddresses } from './server-name.js'
+import { ServerGuard } from './server-guard.js'
 import { withUtf8CertificateFiles } from './certificate-files.js'
 
 /** The connection string is unusable. The message explains why, and never contains the password. */
@@ -21,6 +22,8 @@ export interface EsdbConnection {
   readonly client: EventStoreDBClient
   /** Aborts when the connection is closed. */
   readonly closing: AbortSignal
+  /** Await its `verify` before each attempt to read or append. */
+  readonly guard: ServerGuard
   /** Replaces the client with a new one. Call this after an error that the client cannot recover from. */
   readonly renew: () => void
   readonly close: () => Promise<void>
@@ -41,6 +44,7 @@ export const openEsdbConnection = (connectionString: string, logger?: Logger): E
       return client
     },
     closing: closing.signal,
+    guard: new ServerGuard(),
     renew: () => {
       if (closing.signal.aborted || performance.now() - clientCreatedAt < minRenewalIntervalMs) {
         return
@@ -55,6 +59,15 @@ export const openEsdbConnection = (connectionString: string, logger?: Logger): E
     },
   }
 }
+
+/** Returns a view of the connection for the guard's own check. */
+export const withoutGuard = (connection: EsdbConnection): EsdbConnection => ({
+  ...connection,
+  get client() {
+    return connection.client
+  },
+  guard: new ServerGuard(),
+})
 
 /**
  * Runs `work` and redirects its console warnings to the log. Lines that quote the connection string are removed, because the client warns

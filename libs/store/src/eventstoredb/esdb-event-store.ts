@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto'
 import {
   assertAppendable,
   readMatchingFromLog,
@@ -11,6 +12,7 @@ import { createRetryingAppender } from './append.js'
 import type { EsdbConnection } from './connection.js'
 import { createStreamInspector } from './inspect-stream.js'
 import type { EsdbReader } from './read.js'
+import { toMetadataStream } from './recorded-event.js'
 import { createStoreClosedError } from './retry.js'
 import { readLastScavenge } from './scavenges.js'
 import { createLogFollower, type LogFollowerOptions } from './log-follower.js'
@@ -53,7 +55,7 @@ export const createEsdbEventStore = (deps: EsdbEventStoreDeps): ServerStore => {
   const appendToServer = createRetryingAppender(connection, reader, retryForMs)
   const inspector = createStreamInspector({ connection, reader, append: appendToServer, retryForMs })
   const invalidation = new CacheInvalidation()
-  const logReplacements = new LogReplacementDetector(reader, inspector.inspectStream, invalidation)
+  const logReplacements = new LogReplacementDetector(reader, inspector.inspectStream, invalidation, connection.guard)
   const { follow, wake } = createLogFollower(connection, reader, logReplacements, { signalStream })
   const appendsInFlight = new Set<Promise<unknown>>()
   let lastWriteAt = -Infinity
@@ -90,6 +92,10 @@ export const createEsdbEventStore = (deps: EsdbEventStoreDeps): ServerStore => {
       return result.finally(() => appendsInFlight.delete(result))
     },
     appendAfterGap: createRevisionGapAppender(connection, append, retryForMs),
+    expireStream: async (stream, maxAgeMs) => {
+      const settings = { id: randomUUID(), type: '$metadata', data: { $maxAge: Math.ceil(maxAgeMs / 1_000) }, metadata: {} }
+      await appendToServer(toMetadataStream(stream), [settings], 'noStream')
+    },
     readStream: (stream, options = {}) => reader.stream(stream, options),
     readAll: async function* (options = {}) {
       const endPosition = await reader.head()

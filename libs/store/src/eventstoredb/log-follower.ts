@@ -112,6 +112,7 @@ export const createLogFollower = (
           growth.notify()
         }
       } catch (error) {
+        connection.guard.invalidate()
         if (classifyClientError(error) === 'stuck') {
           connection.renew()
         }

@@ -1,5 +1,6 @@
 import { StreamAccessDeniedError, type CacheInvalidation, type LogReplacements, type RecordedEvent, type StreamRestrictions } from '#store'
 import type { EsdbReader } from './read.js'
+import type { ServerGuard } from './server-guard.js'
 
 /** Detects that the server was restored from an older backup: an event that this connection has read is gone. */
 export class LogReplacementDetector implements LogReplacements {
@@ -12,6 +13,7 @@ export class LogReplacementDetector implements LogReplacements {
     private readonly reader: EsdbReader,
     private readonly inspectStream: StreamRestrictions['inspectStream'],
     private readonly invalidation: CacheInvalidation,
+    private readonly guard: ServerGuard,
   ) {}
 
   check(): Promise<void> {
@@ -24,6 +26,10 @@ export class LogReplacementDetector implements LogReplacements {
     const head = await this.reader.headEvent()
     for (const event of new Set(knownEvents)) {
       if (event && !isSameEvent(head, event) && (await this.isLost(event, head))) {
+        // A server that has lost the whole ledger is unavailable, and must not empty the caches and read models. The read
+        // makes the guard check that.
+        this.guard.invalidate()
+        await this.reader.head()
         this.reader.forgetNewestRead()
         this.count += 1
         this.invalidation.invalidate('all')

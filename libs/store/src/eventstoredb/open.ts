@@ -1,11 +1,11 @@
 import type { Logger } from 'pino'
-import { StoreUnavailableError, type RawEventStore } from '#store'
+import { StoreUnavailableError, type RawEventLog, type RawEventStore } from '#store'
 import type { ProjectionDefinition, ServerProjections } from '#store/projections'
 import { diagnoseCertificates } from './certificate.js'
-import { hasCredentialsWithoutTls, openEsdbConnection } from './connection.js'
+import { hasCredentialsWithoutTls, openEsdbConnection, withoutGuard, type EsdbConnection } from './connection.js'
 import { createEsdbEventStore } from './esdb-event-store.js'
 import { createEsdbProjections, type EsdbProjectionsOptions } from './projections/esdb-projections.js'
-import { isHostUnresolved, isServerStarting } from './client-errors.js'
+import { isHostUnresolved, isServerStarting, isTransient } from './client-errors.js'
 import { withStreamPrefix } from './prefixed-store.js'
 import { withReadAfterConflict } from './read-after-conflict.js'
 import { createEsdbReader } from './read.js'
@@ -98,6 +98,11 @@ export const openEventStoreDb = async (options: EsdbEventStoreOptions) => {
     /** Identifies the streams with rewritten events. The server's projections still reflect the original events of those streams. */
     rewritten,
     /**
+     * Makes the store unavailable whenever `check` throws `StoreUnavailableError`. See `ServerGuard` for when it runs. The log that it
+     * receives does not apply rewrites.
+     */
+    guardServer: (check: (log: RawEventLog) => Promise<void>): void => enableGuard(connection, namePrefix, check),
+    /**
      * Creates the manager for the server's projections. It shares the store's connection, so it stops working when the store is closed.
      *
      * @throws the error from `check` if a projection's source is invalid
@@ -105,6 +110,18 @@ export const openEventStoreDb = async (options: EsdbEventStoreOptions) => {
     projections: (definitions: readonly ProjectionDefinition[], projectionOptions: EsdbProjectionsOptions): ServerProjections =>
       createEsdbProjections(connection, store, definitions, { ...projectionOptions, namePrefix }),
   }
+}
+
+const enableGuard = (connection: EsdbConnection, namePrefix: string, check: (log: RawEventLog) => Promise<void>): void => {
+  const unguarded = withoutGuard(connection)
+  const reader = createEsdbReader(unguarded, 0)
+  const log = withStreamPrefix(createEsdbEventStore({ connection: unguarded, reader, retryForMs: 0, head: -1n }), namePrefix)
+  connection.guard.enable(() =>
+    check(log).catch((error: unknown) => {
+      // The check does not retry. With the client's own error, the call that waits for it retries within its own time limit.
+      throw error instanceof StoreUnavailableError && isTransient(error.cause) ? error.cause : error
+    }),
+  )
 }
 
 /** Opens only the event store. Throws the same errors as `openEventStoreDb`. */

@@ -51,6 +51,7 @@ export const withStreamPrefix = (store: ServerStore, namePrefix: string): Server
     // An empty name must stay invalid.
     append: (stream, events, expected) => store.append(stream && addPrefix(stream), events, expected).catch(rethrow),
     appendAfterGap: (stream, ...args) => store.appendAfterGap(addPrefix(stream), ...args).catch(rethrow),
+    expireStream: (stream, maxAgeMs) => store.expireStream!(addPrefix(stream), maxAgeMs).catch(rethrow),
     readStream: (stream, options) => toLedgerEvents(store.readStream(addPrefix(stream), options)),
     readAll: (options = {}) => toLedgerEvents(store.readAll({ ...options, prefixes: toServerFilter(options.prefixes) })),
     follow,

@@ -60,6 +60,7 @@ export const createEsdbReader = (connection: EsdbConnection, retryForMs: number)
     const scan = stream === undefined ? createScanTimeout(connection, idleTimeoutMs) : undefined
     while (!isDone()) {
       try {
+        await connection.guard.verify()
         for await (const resolved of scan?.iterate(startCall) ?? iterateStreamingCall<ResolvedEvent>(startCall, closing, idleTimeoutMs)) {
           const event = toRecordedEvent(resolved)
           const change = event ? undefined : toStreamChange(resolved)

@@ -36,7 +36,11 @@ interface RetryPolicy {
  * @param retryForMs How long to keep retrying without progress.
  * @throws StoreUnavailableError if the store is closed
  */
-export const createRetryPolicy = ({ closing, renew }: EsdbConnection, retryForMs: number, isRetryable = isTransient): RetryPolicy => {
+export const createRetryPolicy = (
+  { closing, renew, guard }: EsdbConnection,
+  retryForMs: number,
+  isRetryable = isTransient,
+): RetryPolicy => {
   const assertOpen = (): void => {
     if (closing.aborted) {
       throw createStoreClosedError()
@@ -48,6 +52,9 @@ export const createRetryPolicy = ({ closing, renew }: EsdbConnection, retryForMs
   return {
     waitOrThrow: async (error, stream) => {
       assertOpen()
+      if (isTransient(error)) {
+        guard.invalidate()
+      }
       if (classifyClientError(error) === 'stuck') {
         renew()
       }
@@ -78,6 +85,7 @@ export const withRetry = async <T>(
   const retryPolicy = createRetryPolicy(connection, retryForMs, isRetryable)
   for (;;) {
     try {
+      await connection.guard.verify()
       return await operation()
     } catch (error) {
       await retryPolicy.waitOrThrow(error)

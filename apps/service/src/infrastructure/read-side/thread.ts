@@ -5,7 +5,7 @@ import { isRoomNotFound } from '#live-engine'
 import { createLogger, type Logger } from '#platform/logging'
 import type { Settings } from '#platform/settings'
 import { getReadModelFilePath, serveProjectors, type ProjectorHostFactory } from '#index/derived'
-import { nonRoomStreams, openEventLog } from '#ledger/open'
+import { isExpiringStream, nonRoomStreams, openEventLog } from '#ledger/open'
 import { openAuditLogWriter } from '#audit'
 import type { RawEventLog } from '#store'
 
@@ -35,7 +35,7 @@ export const createProjectorFactory =
     const indexOptions = {
       ...getOptions('directory'),
       isRoomNotFound,
-      monitoredPrefixes: nonRoomStreams,
+      monitoredPrefixes: nonRoomStreams.filter((prefix) => !isExpiringStream(prefix)),
       rewriteRecordStream: erasuresStream,
     }
     const roomIndex = cleanup.adopt(await openIndexWriter(indexOptions), (resource) => resource.stop())

@@ -1,0 +1,103 @@
+import { join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { startService } from '../../../apps/service/src/startup/start.js'
+import { buildCreateCallback } from '../../support/on-air-steps.js'
+import { serve } from '../../support/program.js'
+import { startRestorableServer } from '../../support/restorable-server.js'
+import { buildSignedQuery } from '../../support/signed-query.js'
+import { readServerEvents } from '../../support/test-store.js'
+import { startTwoInstances } from '../../support/two-instances.js'
+
+const slowly = { interval: 250 }
+
+const start = async () => {
+  const server = await startRestorableServer()
+  const replaceWithEmptyServer = await server.backUp()
+  const steps = await startTwoInstances({ EVENT_STORE_URL: server.url })
+  await steps.recordOldBroadcast('kept', 'benjamin')
+  await steps.backUp()
+  return {
+    ...steps,
+    replaceWithEmptyServer,
+    readServer: (prefix = '') => readServerEvents(server.url, `${steps.settings['EVENT_STORE_PREFIX']}.${prefix}`),
+    restoreBackup: async () =>
+      expect(await steps.run(['restore', join(steps.backups, 'backup'), '--reason', 'Server lost'])).toMatchObject({ code: 0, stderr: '' }),
+  }
+}
+
+const createRoom = async (url: string, roomId: string): Promise<void> => {
+  const body = buildCreateCallback(roomId, 'benjamin', Date.now())
+  const query = buildSignedQuery({ CallbackCommand: body.CallbackCommand })
+  expect((await fetch(`${url}/callbacks/live?${query}`, { method: 'POST', body: JSON.stringify(body) })).status).toBe(200)
+}
+
+it.each(['running', 'stopped'])('keeps both inboxes out of an empty server, until a restore while the instances are %s', async (state) => {
+  const { world, second, get, readServer, restoreBackup, restartBoth, listRoomIds, verify, ...steps } = await start()
+
+  await steps.replaceWithEmptyServer()
+  await createRoom(world.url, 'first')
+  await createRoom(second.url, 'second')
+
+  // An erasure first tries to drain the inbox.
+  for (const instance of [world, second]) {
+    await instance.api('post', '/v1/erasures').send({ account: 'annabelle', reason: 'Requested' }).expect(503)
+    expect((await instance.api('get', '/v1/callbacks')).body.inbox.waiting).toBe(1)
+    await instance.api('get', '/health/ready').expect(503)
+    await instance.api('get', '/v1/rooms/kept').expect(503)
+  }
+  await (state === 'running' ? restoreBackup() : restartBoth(restoreBackup))
+
+  await expect.poll(listRoomIds, slowly).toEqual(['first', 'kept', 'second'])
+  expect((await readServer('room-')).filter(({ type }) => type === 'RoomCreated')).toHaveLength(3)
+  expect((await get('/v1/status')).checkpoint.refused).toBeNull()
+  expect(await verify()).toMatchObject({ code: 0 })
+})
+
+it('accepts callbacks after a restart beside the empty server, and becomes ready after the restore', async () => {
+  const { world, second, getEnv, run, readServer, restoreBackup, replaceWithEmptyServer } = await start()
+  await second.stop()
+  await replaceWithEmptyServer()
+
+  const program = serve(world.directory, { ...getEnv(), DATA_DIR: second.dataDir, LOG_LEVEL: 'info' })
+  onTestFinished(() => program.kill('SIGKILL'))
+  const [, url] = await program.waitForOutput(/accepting callbacks at (http\S+)/)
+  await createRoom(url!, 'waiting')
+
+  await expect.poll(program.stderr).toContain("does not have this instance's ledger")
+  expect((await run(['doctor'])).stdout).toContain('run room-ledger restore')
+  expect(await readServer()).toEqual([])
+  await restoreBackup()
+  await expect.poll(() => readServer('room-waiting'), slowly).not.toEqual([])
+})
+
+it('does not join the ledger that a new instance has begun on the empty server', async () => {
+  const { world, second, backups, getEnv, run, get, readServer, replaceWithEmptyServer } = await start()
+  await second.stop()
+  await replaceWithEmptyServer()
+  const newInstance = await startService({ ...getEnv(), DATA_DIR: join(backups, 'new') })
+  onTestFinished(() => newInstance.stop())
+
+  await createRoom(world.url, 'first')
+
+  await world.api('post', '/v1/erasures').send({ account: 'annabelle', reason: 'Requested' }).expect(503)
+  expect((await get('/v1/callbacks')).inbox.waiting).toBe(1)
+  expect(await run(['erase', 'annabelle', '--reason', 'Requested'], { DATA_DIR: second.dataDir })).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining("does not have this instance's ledger"),
+  })
+  expect(await readServer('room-')).toEqual([])
+})
+
+it('refuses to drain a backlog into a ledger at another address', async () => {
+  const { world, second, backups, getEnv } = await start()
+  const otherLedger = { EVENT_STORE_URL: `sqlite:${join(backups, 'other', 'ledger.db')}`, EVENT_STORE_PREFIX: '' }
+  await (await startService({ ...getEnv(), ...otherLedger, DATA_DIR: join(backups, 'other') })).stop()
+  await second.stop()
+  const inboxOnly = await startService({ ...getEnv(), DATA_DIR: second.dataDir }, { inboxOnly: true })
+  await createRoom(inboxOnly.url, 'waiting').finally(() => inboxOnly.stop())
+
+  await expect(second.start(otherLedger)).rejects.toThrow(/the callbacks in the inbox belong to/)
+
+  await second.start()
+  await expect.poll(async () => (await world.api('get', '/v1/rooms/waiting')).status, slowly).toBe(200)
+})
