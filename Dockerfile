@@ -24,6 +24,9 @@ COPY --from=build /app/dist dist
 COPY deploy/make-audit-key.mjs deploy/
 COPY docs docs
 COPY package.json LICENSE README.md CHANGELOG.md ./
+# COPY keeps the modes of the checkout, whose umask may hide the files from the service's user.
+RUN chmod -R a+rX dist docs deploy package.json LICENSE README.md CHANGELOG.md \
+  && chmod a+x dist/apps/cli/src/main.js && ln -s /app/dist/apps/cli/src/main.js /usr/local/bin/room-ledger
 # This is the image's `node` user. The ID is numeric so that Kubernetes can verify that it is not root.
 USER 1000:1000
 EXPOSE 3000

@@ -1,8 +1,9 @@
 # Runs Room Ledger on EventStoreDB, for evaluation or as the starting point of your own deployment.
 #
-#   docker compose up --wait                          one service, one EventStoreDB node, and the vendor sandbox
+#   docker compose up --wait                          one service, one EventStoreDB node, and the vendor sandbox with demo rooms
 #   docker compose --profile cluster up --wait proxy  three EventStoreDB nodes with TLS, and two services behind a proxy
 #   docker compose --profile monitoring up --wait     the first setup, plus Prometheus and Grafana
+#   docker compose logs service                       says why a service is unhealthy
 #
 # The default server image, KurrentDB 26, is built for AMD64. To use EventStoreDB 24.10, see docker-compose.eventstoredb-24.yml.
 #
@@ -33,7 +34,7 @@ x-service: &service
   # The service exits within 10 s of SIGTERM.
   stop_grace_period: 15s
   secrets: [{ source: api-keys, target: /run/secrets/api-keys.json }]
-  healthcheck:
+  healthcheck: &service-healthcheck
     test:
       [CMD, node, -e, "fetch('http://127.0.0.1:3000/health/callbacks').then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))"]
     interval: 5s
@@ -53,6 +54,8 @@ x-service-environment: &service-environment
   LIVE_CALLBACK_TOKEN: &trying-token trying-only-callback-token
   API_KEYS_FILE: /run/secrets/api-keys.json
   AUDIT_SIGNING_KEY_FILE: /keys/audit-key.pem
+  # `restore --to-prefix` asks you to set this, in .env or in the shell.
+  EVENT_STORE_PREFIX: '${EVENT_STORE_PREFIX:-}'
 
 x-sandbox: &sandbox
   <<: *room-ledger
@@ -174,6 +177,20 @@ services:
       <<: *service-environment
       EVENT_STORE_URL: esdb://eventstoredb:2113?tls=false
       LIVE_BASE_URL: http://sandbox:3001
+      # With this public key, the service creates the demo rooms in an empty ledger, unless you have your own keys file.
+      DEMO_API_KEY: trying-only-never-in-production
+      ROOM_LEDGER_API_KEYS: '${ROOM_LEDGER_API_KEYS:-}'
+    healthcheck:
+      <<: *service-healthcheck
+      # `up --wait` returns when the API responds, and the demo rooms are in place.
+      test:
+        - CMD
+        - node
+        - -e
+        - |
+          const hasDemo = !fs.existsSync(path.join(os.tmpdir(), 'room-ledger-demo-pending'))
+          fetch('http://127.0.0.1:3000/health/ready').then(({ ok }) => process.exit(ok && hasDemo ? 0 : 1), () => process.exit(1))
+      start_period: 180s
     ports: ['127.0.0.1:${SERVICE_PORT:-3000}:3000']
     volumes: ['service-data:/data', 'audit-key:/keys:ro']
 

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
-import { loadSettings } from '#platform'
+import { buildProductionChecklist, loadSettings } from '#platform/settings'
 import { composeCommand, resolveCompose, resolveWithCompose, resolveWithoutDocker } from './support/compose.js'
 
 const file = 'docker-compose.production.yml'
@@ -31,8 +31,8 @@ describe('the production Compose file', () => {
     expect(settings).toMatchObject({ host: '0.0.0.0', port: 3000, live: { baseUrl: documentedEnv.LIVE_BASE_URL } })
     const writableMounts = service.mounts.filter(({ readOnly }) => !readOnly).map(({ source, target }) => [source, target])
     expect(writableMounts).toEqual([
-      ['data', settings.dataDir],
       ['/mnt/checkpoints', settings.audit.checkpointSink],
+      ['data', settings.dataDir],
     ])
     expect(service.mounts.find(({ target }) => target === settings.apiKeysFile)?.source).toMatch(/\/keys\.json$/)
   })
@@ -53,6 +53,24 @@ describe('the production Compose file', () => {
 
     expect(environment['AUDIT_CHECKPOINT_SINK']).toBe(variables.CONTAINER_SINK)
     expect(mounts).toContainEqual(expect.objectContaining({ source: variables.CONTAINER_SINK_VOLUME, target: '/checkpoints' }))
+  })
+
+  it.each([
+    [{}, false],
+    [{ CONTAINER_SINK_VOLUME: 'checkpoints' }, false],
+    [{ CONTAINER_SINK: '/checkpoints/ledger' }, false],
+    [{ AUDIT_CHECKPOINT_SINK: '/checkpoints', CONTAINER_SINK_VOLUME: 'checkpoints' }, false],
+    [{ AUDIT_CHECKPOINT_SINK: '/mnt/checkpoints' }, true],
+    [{ CHECKPOINT_DIR: '/mnt/checkpoints' }, true],
+    [{ CONTAINER_SINK_VOLUME: '/mnt/shared' }, true],
+    [{ AUDIT_CHECKPOINT_SINK: 'https://sink.example.org/ledger', CONTAINER_SINK_VOLUME: 'checkpoints' }, true],
+  ])('counts the sink of %o as external checkpoint storage: %s', (variables, ok) => {
+    const env = { ...documentedEnv, AUDIT_CHECKPOINT_SINK: '', ...variables }
+    const { environment } = resolveCompose([], file, env).services['service']!
+
+    expect(buildProductionChecklist(loadSettings({ ...env, ...environment }))).toContainEqual(
+      expect.objectContaining({ id: 'checkpoint-sink', ok }),
+    )
   })
 
   it('gives Prometheus the API key in PROMETHEUS_KEY_FILE', () => {

@@ -26,6 +26,8 @@ export const createProgram = (): Command => {
   const program = new Command('room-ledger').description('Event-sourced record of live-streaming rooms.').version(version)
 
   program.hook('preAction', async (_program, command) => {
+    const { guardHostCommand } = await import('./init/host-commands.js')
+    guardHostCommand(command, program.args)
     // `doctor` reports these warnings among its findings.
     if (command.name() !== 'doctor') {
       const [{ readEnvWarnings }, { printError }] = await Promise.all([import('./settings.js'), import('./run-command.js')])
@@ -135,7 +137,7 @@ export const createProgram = (): Command => {
   program
     .command('restore')
     .description(
-      'Restore a backup while the service is stopped or runs with --inbox-only. No ledger is overwritten. See docs/how-to/back-up-and-restore.md',
+      'Restore a backup while the service is stopped or runs with --inbox-only. No ledger is overwritten. See docs/how-to/restore-a-ledger.md',
     )
     .argument('<directory>', 'a directory that "backup" wrote')
     .option('--reason <text>', 'record the restore in the audit log with this reason, so that signing continues (stored permanently)')

@@ -43,6 +43,7 @@ export interface ComposeModel {
 }
 
 interface RawService {
+  extends?: { file: string; service: string }
   image?: string
   build?: unknown
   pull_policy?: string

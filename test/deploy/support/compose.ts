@@ -52,7 +52,7 @@ export const resolveWithCompose = (
   return toModel(JSON.parse(run(installedCommand, [...args, '--format', 'json'], variables)) as RawCompose)
 }
 
-/** Resolves the file without Docker. Supports YAML anchors, variables with defaults, included files, and profiles. */
+/** Resolves the file without Docker. Supports YAML anchors, variables with defaults, included and extended files, and profiles. */
 export const resolveWithoutDocker = (
   profiles: readonly string[],
   file = 'docker-compose.yml',
@@ -77,7 +77,8 @@ const readComposeFile = (file: string, variables: ComposeVariables): RawCompose 
   }
   const { include = [], ...raw } = parse(substitute(text), { merge: true }) as RawCompose & { include?: string[] }
   const directory = join(root, dirname(file))
-  const mainFile = { ...raw, configs: mapFiles(raw.configs, (path) => resolvePath(directory, path)) }
+  const services = Object.fromEntries(Object.entries(raw.services).map(([name, service]) => [name, withBaseService(service, variables)]))
+  const mainFile = { ...raw, services, configs: mapFiles(raw.configs, (path) => resolvePath(directory, path)) }
   return include
     .map((includedPath) => readComposeFile(join(dirname(file), includedPath), variables))
     .reduce(
@@ -89,6 +90,16 @@ const readComposeFile = (file: string, variables: ComposeVariables): RawCompose 
       }),
       mainFile,
     )
+}
+
+/** Both services must have their variables in a list. */
+const withBaseService = (service: RawCompose['services'][string], variables: ComposeVariables): RawCompose['services'][string] => {
+  if (!service.extends) {
+    return service
+  }
+  const base = readComposeFile(service.extends.file, variables).services[service.extends.service]!
+  const environment = [base.environment, service.environment].flat() as string[]
+  return { ...base, ...service, environment, volumes: [...base.volumes!, ...service.volumes!] }
 }
 
 const mapFiles = (files: RawCompose['configs'] = {}, resolveFile: (path: string) => string): RawCompose['configs'] =>

@@ -14,6 +14,7 @@ import {
 import { withPreservedFileOwnership } from '../file-ownership.js'
 import { print, printError, UserError } from '../run-command.js'
 import { giveSecretsToContainer, readCertificateFiles, secretsDirectory, useCertificateCopies } from './container-secrets.js'
+import { envFileHeading, volumeMarker } from './host-commands.js'
 import { readAnswers, type AnswerOptions } from './read-answers.js'
 
 interface InitOptions extends AnswerOptions {
@@ -102,11 +103,14 @@ const buildVariables = (answers: Environment, { compose }: InitOptions): Environ
     return { ...variables, AUDIT_SIGNING_KEY_FILE: signingKeyFile }
   }
   // On SQLite, the container creates the signing key on its volume.
-  const sharedKey = answers['EVENT_STORE_URL'] !== undefined && {
-    CONTAINER_SECRETS_DIR: resolve(secretsDirectory),
-    AUDIT_SIGNING_KEY_FILE: resolve(secretsDirectory, signingKeyFile),
-  }
-  return { ...variables, ...buildContainerSinkVariables(answers), ...sharedKey }
+  const storeVariables =
+    answers['EVENT_STORE_URL'] === undefined
+      ? { [volumeMarker]: 'true' }
+      : {
+          CONTAINER_SECRETS_DIR: resolve(secretsDirectory),
+          AUDIT_SIGNING_KEY_FILE: resolve(secretsDirectory, signingKeyFile),
+        }
+  return { ...variables, ...buildContainerSinkVariables(answers), ...storeVariables }
 }
 
 const buildContainerSinkVariables = (answers: Environment): Environment => {
@@ -123,7 +127,7 @@ const buildContainerSinkVariables = (answers: Environment): Environment => {
 /** Node, Docker Compose, and a shell all read a value in single quotes literally. */
 const formatEnvFile = (variables: Environment): string => {
   const lines = Object.entries(variables).map(([name, value = '']) => `${name}=${/^[\w./:@+-]*$/.test(value) ? value : `'${value}'`}\n`)
-  return `# See docs/reference/settings.md. LEDGER_ORIGIN and LIVE_SDK_APP_ID cannot change after the first startup.\n${lines.join('')}`
+  return `${envFileHeading}\n${lines.join('')}`
 }
 
 /**
@@ -173,5 +177,8 @@ const describeNextSteps = ({ publicUrl }: Settings, { sandbox, compose }: InitOp
   const start = compose
     ? ':\n  docker compose -f docker-compose.production.yml up --wait'
     : ' with systemd (see docs/how-to/go-to-production.md), or in the foreground:\n  npx room-ledger serve'
-  return `Next, start the service${start}\nWhen your TLS proxy forwards to it, connect the vendor:\n${connect}`
+  const check = compose
+    ? '\nCheck it from inside its container:\n  docker compose -f docker-compose.production.yml exec service room-ledger doctor'
+    : ''
+  return `Next, start the service${start}${check}\nWhen your TLS proxy forwards to it, connect the vendor:\n${connect}`
 }

@@ -102,6 +102,13 @@ export const enterSandboxMode = async (env: Environment, check: SettingsValidato
 
 const scopes = ['rooms:read', 'rooms:command', 'events:read', 'audit:read', 'admin']
 
+export const createDemoKeyEntry = (id: string, secret: string) => ({
+  id,
+  sha256: createHash('sha256').update(secret).digest('hex'),
+  scopes,
+  mayActFor: true,
+})
+
 /**
  * Creates an API key for sandbox mode on the first start and reuses it afterward. The secret is stored in the data directory and is
  * readable only by the current user. The API keys file contains only a hash of the secret, and keeps any keys that the user added.
@@ -121,8 +128,7 @@ export const createTrialKey = async (dataDir: string): Promise<{ file: string; s
   await updateKeyEntries(file, (entries) => {
     // A directory from 0.3.0 or earlier keeps its key's ID, because webhooks and idempotency keys belong to that ID.
     const id = entries[0]?.id === 'try' ? 'try' : 'demo-key'
-    const trialKey = { id, sha256: createHash('sha256').update(secret).digest('hex'), scopes, mayActFor: true }
-    return [trialKey, ...entries.filter((entry) => entry.id !== id)]
+    return [createDemoKeyEntry(id, secret), ...entries.filter((entry) => entry.id !== id)]
   })
   return { file, secret }
 }

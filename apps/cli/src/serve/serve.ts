@@ -2,6 +2,7 @@ import { setImmediate } from 'node:timers/promises'
 import { makeOutputNonBlocking, isVendorConfigured, getStartupExitCode, type Environment } from '#platform/settings'
 import { snapshotFileOwnership } from '../file-ownership.js'
 import { readEnv } from '../settings.js'
+import { prepareComposeDemo } from './compose-demo.js'
 import { seedDemo } from './demo.js'
 import { exitWhenNpmExits } from './exit-with-npm.js'
 import { enterSandboxMode, type SettingsValidator } from './sandbox-mode.js'
@@ -63,9 +64,14 @@ const start = async (options: ServeOptions, onServiceStart: () => void): Promise
   const env = readEnv()
   const { run, loadAndVerifySettings } = (await import(serviceEntry)) as ServiceProgram
   const sandbox = isVendorConfigured(env) ? undefined : await enterSandboxMode(env, loadAndVerifySettings)
+  const composeDemo = sandbox || options.inboxOnly ? undefined : prepareComposeDemo(env)
   onServiceStart()
-  const [{ url }] = await Promise.all([run(sandbox?.env ?? env, { ...options, hasBuiltInSandbox: sandbox !== undefined }), sandbox?.ready])
+  const [{ url }] = await Promise.all([
+    run((sandbox ?? composeDemo)?.env ?? env, { ...options, hasBuiltInSandbox: sandbox !== undefined }),
+    sandbox?.ready,
+  ])
   if (!sandbox) {
+    await composeDemo?.seed(url)
     return
   }
   await sandbox.setServiceUrl(url)

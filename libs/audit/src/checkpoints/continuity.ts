@@ -36,7 +36,7 @@ export class UnacknowledgedLossError extends CheckpointRefusedError {
 }
 
 export const acknowledgeRestoreHint =
-  'If the loss is expected, an administrator must acknowledge it with POST /v1/audit/restores {"reason": "…"}. See docs/how-to/back-up-and-restore.md'
+  'If the loss is expected, an administrator must acknowledge it with POST /v1/audit/restores {"reason": "…"}. See docs/how-to/restore-a-ledger.md'
 
 const otherRemedies: Readonly<Record<SigningRefusalReason, string>> = {
   inconsistent: 'Give each ledger its own AUDIT_CHECKPOINT_SINK, and check who else writes to it',

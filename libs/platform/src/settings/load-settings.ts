@@ -76,6 +76,7 @@ export const readSettings = (env: Environment) => {
   const isSandbox = sandboxMode !== undefined
   const proxy = readProxySettings(reader)
   const live = { ...readLiveSettings(reader, isSandbox), proxy }
+  const [demoApiKey, ownKeysFile] = [string('DEMO_API_KEY'), string('ROOM_LEDGER_API_KEYS')]
   const settings = {
     host: string('HOST') ?? '127.0.0.1',
     port: integer('PORT', 3000, 0, 65535),
@@ -85,6 +86,8 @@ export const readSettings = (env: Environment) => {
     dataDir,
     /** Whether the vendor is simulated. If so, the rooms are not real, and the example secrets from the documentation are allowed. */
     sandbox: isSandbox,
+    /** The public key with which `serve` creates the demo rooms in docker-compose.yml. Your own keys file does not have it. */
+    demoApiKey: isSandbox && ownKeysFile === undefined ? demoApiKey : undefined,
     live,
     /** The proxy for outbound HTTP requests. */
     proxy,

@@ -22,6 +22,17 @@ const isInside = (directory: string, path: string): boolean => {
   return !/^\.\.($|[/\\])/.test(relativePath) && !isAbsolute(relativePath)
 }
 
+/** Completes the phrase "AUDIT_CHECKPOINT_SINK is", unless the sink is apart from the ledger. */
+const findSinkWeakness = ({ audit: { checkpointSink, isSinkInLocalVolume }, dataDir }: Settings): string | undefined => {
+  if (checkpointSink === undefined) {
+    return 'not set'
+  }
+  if (isSinkInLocalVolume) {
+    return 'a Docker volume beside the ledger'
+  }
+  return !/^(https|s3):/i.test(checkpointSink) && isInside(dataDir, checkpointSink) ? 'inside DATA_DIR' : undefined
+}
+
 /**
  * Checks the settings against the recommendations in docs/how-to/go-to-production.md. A failed item never prevents startup, because an
  * operator may have a good reason to skip it. An item is omitted if it does not apply, or if it cannot be checked from the settings.
@@ -35,8 +46,7 @@ export const buildProductionChecklist = (settings: Settings): readonly Checklist
   const hasStoreTls = !/[?&]tls=false\b/i.test(connectionString)
   const hasStorePassword = /^[^:]+:\/\/[^/?]*@/.test(connectionString)
   const hasDefaultPassword = connectionString.includes(':changeit@')
-  const isSinkInDataDir =
-    audit.checkpointSink !== undefined && !/^(https|s3):/i.test(audit.checkpointSink) && isInside(dataDir, audit.checkpointSink)
+  const sinkWeakness = findSinkWeakness(settings)
   const allowsAnySender = live.callbackAllowedIps?.check(documentationAddress) ?? true
   /** Whether each checklist item applies to this deployment. Items that are not listed here always apply. */
   const appliesById: Readonly<Record<string, boolean>> = {
@@ -62,8 +72,8 @@ export const buildProductionChecklist = (settings: Settings): readonly Checklist
       'LEDGER_ORIGIN still has its default value, so checkpoints do not uniquely identify this ledger. Set it before you start the service for the first time, because it cannot be changed later',
     ],
     'checkpoint-sink': [
-      audit.checkpointSink !== undefined && !isSinkInDataDir,
-      `AUDIT_CHECKPOINT_SINK is ${isSinkInDataDir ? 'inside DATA_DIR' : 'not set'}, so anyone who can restore or alter the store can alter its checkpoints too. Set it to a location that those users cannot write to`,
+      sinkWeakness === undefined,
+      `AUDIT_CHECKPOINT_SINK is ${sinkWeakness}, so anyone who can restore or alter the store can alter its checkpoints too. Set it to a location that those users cannot write to`,
     ],
     'signing-key-apart': [
       !isInside(dataDir, audit.signingKeyFile),

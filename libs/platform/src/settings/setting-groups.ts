@@ -65,7 +65,7 @@ export const readAccessSettings = ({ string, path, secret, url, choice, ipRanges
 
 /** Reads the `AUDIT_*` variables, which configure signed checkpoints. */
 export const readAuditSettings = (reader: SettingsReader, defaultKeyFile: string) => {
-  const { path, resolvePath, secret, integer, report } = reader
+  const { path, resolvePath, secret, string, integer, report } = reader
   const sink = secret('AUDIT_CHECKPOINT_SINK')
   const isUrl = sink !== undefined && /^[a-z][a-z\d+.-]*:\/\//i.test(sink)
   const isS3 = isUrl && /^s3:\/\/[a-z\d][a-z\d.-]*(\/[^?#]*)?$/i.test(sink)
@@ -76,6 +76,8 @@ export const readAuditSettings = (reader: SettingsReader, defaultKeyFile: string
     signingKeyFile: path('AUDIT_SIGNING_KEY_FILE') ?? defaultKeyFile,
     /** Where signed checkpoints are published: a directory, an HTTPS URL, or an S3 bucket. */
     checkpointSink: sink === undefined || isUrl ? sink : resolvePath('AUDIT_CHECKPOINT_SINK', sink),
+    /** True if the sink is the volume that docker-compose.production.yml falls back to, which is beside the ledger. */
+    isSinkInLocalVolume: string('CONTAINER_SINK_SOURCE') === 'checkpoints' && sink !== undefined && !isUrl,
     s3: readS3Settings(reader, isS3),
     checkpointIntervalMs: integer('AUDIT_CHECKPOINT_INTERVAL_MS', 60_000, 100, 86_400_000),
   }
