@@ -49,7 +49,10 @@ const projects = [
     exclude: [mainFlowTest, ...notOnRealServer],
     ...eventStoreDb,
   },
-].map((test) => ({ extends: true as const, test: { ...test, globalSetup: 'test/browser/build-console.ts' } }))
+].map((test) => ({
+  extends: true as const,
+  test: { ...test, exclude: [...test.exclude, 'test/containers/**'], globalSetup: 'test/browser/build-console.ts' },
+}))
 
 /** Test files that start services, programs, or servers. */
 const slow = /^(test|apps\/cli|libs\/store\/test\/eventstoredb)\//

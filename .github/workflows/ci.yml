@@ -55,3 +55,17 @@ jobs:
       - run: npm run test:eventstoredb
         env:
           TEST_EVENTSTORE_URL: esdb://127.0.0.1:2113?tls=false
+
+  containers:
+    # Builds the image, and runs the Compose files with the official images.
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+      - run: npm ci
+      - run: npx vitest run --config test/containers/vitest.config.ts
