@@ -12,6 +12,7 @@ import { createApiCaller, sdkAppId, secretKey, token } from '../../support/test-
 import { buildLoadCallback, createCallbackClient } from '../../support/vendor-load.js'
 
 const backupGuide = 'docs/how-to/back-up-and-restore.md'
+const restoreGuide = 'docs/how-to/restore-a-ledger.md'
 
 /** These tests follow the guides from an empty directory. Each test continues where the previous one ended. */
 withRequiredPrograms(['curl'], 'the production and backup guides', () => {
@@ -156,7 +157,7 @@ withRequiredPrograms(['curl'], 'the production and backup guides', () => {
   }
 
   it('after the restore is acknowledged, a new export verifies against a checkpoint from before the backup', async () => {
-    expect(await run(await readCodeBlock(backupGuide, '/v1/audit/restores'))).toContain('"number":1')
+    expect(await run(await readCodeBlock(restoreGuide, '/v1/audit/restores'))).toContain('"number":1')
 
     await expectExportToVerify('first.ndjson', 'acknowledged by operator')
   })
@@ -164,7 +165,7 @@ withRequiredPrograms(['curl'], 'the production and backup guides', () => {
   it('a restore needs no separate acknowledgment if the command is run with a reason', async () => {
     await stop('SIGTERM')
 
-    const output = await run(`from=${await getBackupPath()}\n${await readCodeBlock(backupGuide, 'restore "$from"')}`)
+    const output = await run(`from=${await getBackupPath()}\n${await readCodeBlock(restoreGuide, 'restore "$from"')}`)
     await start()
 
     expect(output).toContain('Recorded restore 2')
@@ -178,7 +179,7 @@ withRequiredPrograms(['curl'], 'the production and backup guides', () => {
     await run(`npx room-ledger migrate --from sqlite:data/room-ledger.db --to '${server.url}'`)
 
     expect(await run(`${onServer}\n${await readCodeBlock(backupGuide, 'room-ledger backup /var')}`)).toContain('Backed up and verified')
-    expect(await run(`${onServer}\n${await readCodeBlock(backupGuide, '--to-prefix')}`)).toMatch(
+    expect(await run(`${onServer}\n${await readCodeBlock(restoreGuide, 'restore --to-prefix')}`)).toMatch(
       /EVENT_STORE_PREFIX=restored1[^]*Recorded restore 3/,
     )
     await server.close()

@@ -1,0 +1,72 @@
+import { AccessDeniedError, EventStoreDBClient, jsonEvent, START, streamNameFilter } from '@eventstore/db-client'
+import { expect, it, onTestFinished } from 'vitest'
+import { startDouble } from '../../double/index.js'
+import { readCodeBlock, startExternalProgram } from '../../support/documented-programs.js'
+import { startTwoInstances } from '../../support/two-instances.js'
+
+/** The admin URL of a real, empty server with TLS. */
+const realAdminUrl = process.env['TEST_SECURE_EVENTSTORE_URL']
+
+const connect = (url: string): EventStoreDBClient => {
+  const client = EventStoreDBClient.connectionString(url)
+  onTestFinished(() => client.dispose())
+  return client
+}
+
+/** Runs the manual's commands on a real server. The double has no HTTP API, so it gets their JSON arguments. @returns the admin URL */
+const startSecuredServer = async (): Promise<string> => {
+  const commands = await readCodeBlock('docs/how-to/run-on-eventstoredb.md', '$userStreamAcl')
+  if (realAdminUrl) {
+    const { host, password, searchParams } = new URL(realAdminUrl)
+    const script = commands.replace('admin:PASSWORD', `admin:${password}`).replace('HOST:2113', host)
+    const shell = startExternalProgram('sh', ['-euc', script], { env: { CURL_CA_BUNDLE: searchParams.get('tlsCAFile')! } })
+    expect([await shell.ended, shell.output()]).toEqual([[0, null], expect.any(String)])
+    return realAdminUrl
+  }
+  const [ledger, analytics, settings, metadata] = Array.from(commands.matchAll(/'(\{[^']+\})'/g), ([, json]) => JSON.parse(json!))
+  const double = await startDouble({ tls: true, users: { admin: { password: 'changeit', groups: ['$admins'] }, ledger, analytics } })
+  onTestFinished(() => double.close())
+  const admin = connect(double.urlAs('admin', 'changeit'))
+  await admin.appendToStream('$settings', jsonEvent({ type: 'update-default-acl', data: settings }))
+  await admin.appendToStream('$$$all', jsonEvent({ type: '$metadata', data: metadata }))
+  return double.urlAs('admin', 'changeit')
+}
+
+it("lets a subscriber only read under the manual's ACLs, while two instances record, erase, back up, and restore", async () => {
+  const adminUrl = await startSecuredServer()
+  const toUrl = (login: string) => adminUrl.replace(/\/\/.*@/, `//${login}@`)
+  const { world, second, backups, settings, run, get, ...steps } = await startTwoInstances({
+    EVENT_STORE_URL: toUrl('ledger:LEDGER-PASSWORD'),
+  })
+  const subscriber = connect(toUrl('analytics:ANALYTICS-PASSWORD'))
+  const stream = `${settings['EVENT_STORE_PREFIX']}.room-held`
+  const event = jsonEvent({ type: 'Forged', data: {} })
+  await steps.recordOldBroadcast('held', 'benjamin', 'carla')
+  await steps.recordOldBroadcast('stage', 'annabelle')
+  await steps.hold({ roomId: 'held' })
+
+  for (const change of [
+    () => subscriber.appendToStream(stream, event),
+    () => subscriber.appendToStream(`${stream}-new`, event),
+    () => subscriber.setStreamMetadata(stream, { maxCount: 1 }),
+    () => subscriber.deleteStream(stream),
+    () => subscriber.tombstoneStream(stream),
+    () => subscriber.appendToStream('$settings', event),
+  ]) {
+    await expect(change()).rejects.toThrow(AccessDeniedError)
+  }
+
+  const subscription = subscriber.subscribeToAll({ fromPosition: START, filter: streamNameFilter({ prefixes: [stream] }) })
+  expect((await subscription[Symbol.asyncIterator]().next()).value.event).toMatchObject({ streamId: stream, type: 'RoomCreated' })
+  await subscription.unsubscribe()
+  await expect.poll(async () => (await get('/v1/projections')).items.map(({ status }) => status)).toEqual(['Running', 'Running'])
+  await steps.backUp()
+  await steps.erase('annabelle')
+  await steps.restartBoth(async () => {
+    const prefix = `${settings['EVENT_STORE_PREFIX']}b`
+    expect(await run(['restore', `${backups}/backup`, '--to-prefix', prefix, '--reason', 'Drill'])).toMatchObject({ code: 0, stderr: '' })
+    settings['EVENT_STORE_PREFIX'] = prefix
+  })
+  expect((await second.api('get', '/v1/rooms/held/owners').expect(200)).body.items).toHaveLength(2)
+  await world.api('get', '/v1/rooms/stage').expect(200, /erased:1/)
+})
