@@ -1,9 +1,20 @@
+import { retryRequest } from '../retry.js'
 import { sendJsonRequest } from '../service-client.js'
 import { createDemoCallbacks } from './demo-broadcasts.js'
 import { createDemoMonth } from './demo-month.js'
 
 /** The most lines that one import request accepts. */
 const importBatchSize = 500
+
+const maxAttempts = 6
+
+/** A server that has just started may be unavailable for a moment. Each request of the demo is safe to repeat after a 503. */
+const send: typeof sendJsonRequest = (...request) =>
+  retryRequest(
+    () => sendJsonRequest(...request),
+    ({ status }) => (status === 503 ? 0 : undefined),
+    maxAttempts,
+  )
 
 const exampleRoomId = 'morning-show'
 const rooms = [
@@ -23,13 +34,13 @@ export const seedDemo = async (serviceUrl: string, sandboxUrl: string, apiKey: s
     return exampleRoomId
   }
   // Read the feed, because the list of rooms is also empty while the index is being rebuilt.
-  const firstPage = (await (await sendJsonRequest(`${serviceUrl}/v1/events?limit=1`, apiKey)).json()) as { events?: unknown[] }
+  const firstPage = (await (await send(`${serviceUrl}/v1/events?limit=1`, apiKey)).json()) as { events?: unknown[] }
   if (firstPage.events?.length !== 0) {
     return exampleRoomId
   }
 
   const sendAndDrain = async (url: string, secret: string | undefined, method: string, body: object): Promise<void> => {
-    await (await sendJsonRequest(url, secret, { method, body: JSON.stringify(body), headers: { Prefer: 'wait=3' } })).text()
+    await (await send(url, secret, { method, body: JSON.stringify(body), headers: { Prefer: 'wait=10' } })).text()
   }
   const sendCommand = (method: string, path: string, body: object) => sendAndDrain(`${serviceUrl}/v1/rooms${path}`, apiKey, method, body)
   const simulateClient = (action: object) => sendAndDrain(`${sandboxUrl}/_sandbox/act`, undefined, 'POST', action)

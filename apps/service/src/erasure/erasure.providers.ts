@@ -14,7 +14,9 @@ import {
   type RetentionService,
 } from '#ledger'
 import { Coverage, RunTracker } from '#ledger/coverage'
+import { readLatestRuns } from '#ledger/restore'
 import { LOGGER, type Logger, type Settings } from '#platform'
+import { isReporting } from '#room'
 import { markErrorAsSensitive, type EventStore } from '#store'
 import { CallbackGateway } from '../callbacks/callback-gateway.js'
 import { CALLBACK_RECEIVER } from '../callbacks/tokens.js'
@@ -110,7 +112,11 @@ export const erasureProviders: Provider[] = [
         {
           store,
           stamp: { sdkAppId: settings.live.sdkAppId, now: clock.now },
-          instance,
+          instances: {
+            ownId: instance,
+            listReporting: async () =>
+              (await readLatestRuns(store)).filter((run) => isReporting(run, Date.now())).map((run) => run.instance),
+          },
           days: settings.retentionDays,
           scope: settings.retentionScope,
           roomIndex,

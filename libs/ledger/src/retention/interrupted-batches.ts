@@ -1,6 +1,4 @@
-import { isReporting, selectLatestRuns } from '#room'
 import { isSharedStore, type EventLog } from '#store'
-import { CoverageReader } from '../coverage/coverage-log.js'
 import type { PendingBatch } from '../rewrite/journal-entries.js'
 import { callbackStreams, erasuresStream, expiredRoomStreamPrefix } from '../common/streams.js'
 import { getErasureId, getRedactedEventHashes } from '../rewrite/erasure-recorder.js'
@@ -13,29 +11,33 @@ export interface InterruptedBatch {
   recordedCount: number
 }
 
+export interface Instances {
+  readonly ownId: string
+  /** Returns the IDs of the instances whose last report is recent. */
+  readonly listReporting: () => Promise<readonly string[]>
+}
+
 /** Another instance's batch that has emptied nothing counts as abandoned after this long. */
 const maxIdleBatchAgeMs = 5 * 60_000
 
 /**
  * Selects the batches that another instance may still be running, because they are recent and that instance is reporting.
  * @param batches Batches that this process has not begun.
- * @param ownInstance Undefined for a command, which must assume that any instance is running.
+ * @param instances Undefined for a command, which must assume that any instance is running.
  * @throws StoreUnavailableError
  */
 export const selectBatchesOfOthers = async (
   log: EventLog,
   batches: readonly PendingBatch[],
   now: number,
-  ownInstance: string | undefined,
+  instances: Instances | undefined,
 ): Promise<readonly PendingBatch[]> => {
   const recent = isSharedStore(log) ? batches.filter(({ requestedAt }) => Math.abs(now - Date.parse(requestedAt)) < maxIdleBatchAgeMs) : []
-  if (recent.length === 0 || ownInstance === undefined) {
+  if (recent.length === 0 || !instances) {
     return recent
   }
-  const reader = new CoverageReader(log, Date.now)
-  await reader.refresh()
-  const others = selectLatestRuns(reader.runs).filter((run) => run.instance !== ownInstance && isReporting(run, reader.now()))
-  return recent.filter(({ instance }) => others.some((run) => instance === undefined || run.instance === instance))
+  const others = (await instances.listReporting()).filter((id) => id !== instances.ownId)
+  return recent.filter(({ instance }) => (instance === undefined ? others.length > 0 : others.includes(instance)))
 }
 
 /**

@@ -22,7 +22,7 @@ import {
   withoutHeldData,
   type OldEventReader,
 } from './expired-data.js'
-import { inspectBatches, selectBatchesOfOthers } from './interrupted-batches.js'
+import { inspectBatches, selectBatchesOfOthers, type Instances } from './interrupted-batches.js'
 import { createTaskRunner, type TaskRunner } from '../rewrite/task-runner.js'
 import { RetentionCutoffTracker } from './retention-cutoff.js'
 import { defaultTakeoverCheckMs, type RewriteRunner, type RewriteRunnerDeps, type RewriteWork } from '../rewrite/rewrite-runner.js'
@@ -38,8 +38,7 @@ interface RetentionDeps extends Pick<RewriteRunnerDeps, 'store' | 'stamp' | 'log
    * in `LIVE_CALLBACK_KEEP`.
    */
   readonly scope?: 'rooms' | 'all'
-  /** The ID under which this instance reports. */
-  readonly instance?: string
+  readonly instances?: Instances
   /** Finds the destroyed rooms. It is not needed to finish interrupted batches. */
   readonly roomIndex?: Pick<RoomIndex, 'listRooms' | 'waitFor'>
   readonly runLogTask?: TaskRunner<{ planRoomExpiry: typeof planRoomExpiry }>
@@ -129,7 +128,7 @@ export const createRetentionService = (deps: RetentionDeps, runner: RewriteRunne
     const work: RewriteWork[] = []
     const pending = await journal.listPendingBatches()
     const unknownBatches = pending.filter(({ erasureId }) => !runner.getJob(erasureId))
-    const ofOthers = await selectBatchesOfOthers(store, unknownBatches, Date.parse(stamp.now()), deps.instance)
+    const ofOthers = await selectBatchesOfOthers(store, unknownBatches, Date.parse(stamp.now()), deps.instances)
     const batches = ofOthers.length > 0 ? await waitForBatches(pending, Math.min(takeoverQuietMs, takeoverCheckMs)) : pending
     for (const { batch, emptied, recordedCount } of await inspectBatches(store, batches)) {
       const isOwnBatch = runner.getJob(batch.erasureId) !== undefined
@@ -155,7 +154,7 @@ export const createRetentionService = (deps: RetentionDeps, runner: RewriteRunne
     const erasureId = randomUUID()
     const isNewCutoff = cutoffs.latest !== cutoff
     runner.register(erasureId)
-    const batch = await journal.beginBatch(erasureId, type, cutoff, longRoom, deps.instance)
+    const batch = await journal.beginBatch(erasureId, type, cutoff, longRoom, deps.instances?.ownId)
     await cutoffs.refresh()
     if (isNewCutoff) {
       await deps.waitForOtherInstances?.()
