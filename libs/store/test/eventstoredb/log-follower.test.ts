@@ -6,6 +6,7 @@ import type { LogBatch, RecordedEvent } from '#store'
 import { subscribeToLogGrowth } from '../../src/eventstoredb/filtered-read.js'
 import { maxEventsPerBatch } from '../../src/eventstoredb/shared-reads.js'
 import { createLogFollower } from '../../src/eventstoredb/log-follower.js'
+import { ServerGuard } from '../../src/eventstoredb/server-guard.js'
 import { useEsdbDoubles } from './support.js'
 
 const doubles = useEsdbDoubles()
@@ -39,7 +40,7 @@ const followLog = async (canWait = false) => {
   let endPause: (() => void) | undefined
   const pause = (ms: number) => new Promise<void>((resolve) => void (pauses.push(ms), (endPause = resolve)))
   const { follow, wake } = createLogFollower(
-    { client: {}, closing: closing.signal } as never,
+    { client: {}, closing: closing.signal, guard: new ServerGuard() } as never,
     reader as never,
     { count: 0, check: async () => undefined },
     { subscribe: () => subscription as never, pause, signalStream: 'room-signal' },

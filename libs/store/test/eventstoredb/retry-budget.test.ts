@@ -2,6 +2,7 @@ import { Readable } from 'node:stream'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import type { EsdbConnection } from '../../src/eventstoredb/connection.js'
 import { createEsdbReader } from '../../src/eventstoredb/read.js'
+import { ServerGuard } from '../../src/eventstoredb/server-guard.js'
 
 it('keeps retrying an interrupted read after the retry timeout has passed, as long as every attempt makes progress', async () => {
   const revisions: number[] = []
@@ -11,7 +12,11 @@ it('keeps retrying an interrupted read after the retry timeout has passed, as lo
     call.push({ event: { streamId: 'room-1', revision: BigInt(revisions.length) } })
     return Object.assign(call, { cancel: async () => undefined })
   }
-  const connection = { client: { readStream }, closing: new AbortController().signal } as unknown as EsdbConnection
+  const connection = {
+    client: { readStream },
+    closing: new AbortController().signal,
+    guard: new ServerGuard(),
+  } as unknown as EsdbConnection
   const clock = vi.spyOn(performance, 'now').mockImplementation(() => revisions.length * 6_000)
   onTestFinished(() => clock.mockRestore())
 

@@ -4,6 +4,7 @@ import { setImmediate } from 'node:timers/promises'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { toReadEvent } from '../../../../test/double/wire/to-wire.js'
 import { createEsdbReader, type EsdbReader } from '../../src/eventstoredb/read.js'
+import { ServerGuard } from '../../src/eventstoredb/server-guard.js'
 
 const hourMs = 3_600_000
 
@@ -29,7 +30,7 @@ describe.each([
   ])('$when', async ({ scanMs, probeMs, byMs, outcome }) => {
     const client = { GRPCStreamCreator: () => async () => startSilentCall(scanMs), readAll: () => startSilentCall(probeMs) }
     let result = 'running'
-    scan(createEsdbReader({ client, closing: new AbortController().signal } as never, 1_000)).then(
+    scan(createEsdbReader({ client, closing: new AbortController().signal, guard: new ServerGuard() } as never, 1_000)).then(
       () => (result = 'finished'),
       (error: Error) => (result = error.message),
     )
@@ -46,7 +47,7 @@ it('returns the head of the log without waiting for the server to find one more 
   call.write(toReadEvent({ event: { ...record, data: new Uint8Array(), metadata: new Uint8Array() } }))
   const client = { GRPCStreamCreator: () => async () => call }
 
-  const head = createEsdbReader({ client, closing: new AbortController().signal } as never, 1_000).head()
+  const head = createEsdbReader({ client, closing: new AbortController().signal, guard: new ServerGuard() } as never, 1_000).head()
   await setImmediate()
   await vi.advanceTimersByTimeAsync(100)
 

@@ -8,6 +8,7 @@ import type { EsdbConnection } from '../../../src/eventstoredb/connection.js'
 import { ProjectionRequestRejectedError } from '../../../src/eventstoredb/projections/errors.js'
 import type { ProjectionAdminClient } from '../../../src/eventstoredb/projections/admin-client.js'
 import { ensureCategoryProjectionRunning } from '../../../src/eventstoredb/projections/system-projections.js'
+import { ServerGuard } from '../../../src/eventstoredb/server-guard.js'
 import { createCountingProjection } from './workbench.js'
 
 const openOnDouble = async (
@@ -37,7 +38,7 @@ describe('starting projections on a server that is not ready for them', () => {
       status: async () => ({ status: states.shift() ?? (await Promise.reject(new ProjectionRequestRejectedError('NotFound'))) }),
       enable: async (name: string) => void enabledNames.push(name),
     } as unknown as ProjectionAdminClient
-    await ensureCategoryProjectionRunning(server, { closing: new AbortController().signal } as EsdbConnection)
+    await ensureCategoryProjectionRunning(server, { closing: new AbortController().signal, guard: new ServerGuard() } as EsdbConnection)
     expect(enabledNames).toEqual(['$by_category'])
   })
 
