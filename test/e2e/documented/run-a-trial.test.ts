@@ -2,9 +2,11 @@ import { randomBytes } from 'node:crypto'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { Client } from 'undici'
 import { expect, it, onTestFinished } from 'vitest'
 import { createLiveEngine } from '#live-engine'
+import { signCallback } from '#live-engine/wire'
 import { loadSettings } from '#platform/settings'
 import { createSandbox } from '../../../apps/sandbox/src/index.js'
 import { createCertificate } from '../../double/certificate.js'
@@ -15,6 +17,7 @@ import { findFreePort } from '../../support/free-port.js'
 import { runNginx, startNginx } from '../../support/nginx.js'
 import { buildCreateCallback } from '../../support/on-air-steps.js'
 import { serve, waitForUrl } from '../../support/program.js'
+import { scaleCaseCount } from '../../support/random-cases.js'
 import { startReceiver } from '../../support/receiver.js'
 import { withRequiredPrograms } from '../../support/required-programs.js'
 import { buildSignedQuery } from '../../support/signed-query.js'
@@ -24,15 +27,24 @@ const page = 'docs/how-to/run-a-trial.md'
 const pathSecret = randomBytes(16).toString('hex')
 const backendResponse = { status: 200, body: '{"ActionStatus":"OK","ErrorInfo":"from the backend","ErrorCode":0}' }
 
+const proxiedSite = 'location /hook { proxy_pass http://backend; }'
+const phpLocation = 'location ~ \\.php$ { proxy_pass http://backend; }'
+const phpSites = {
+  try_files: `location / { try_files $uri /index.php?$query_string; } ${phpLocation}`,
+  'try_files without the query': `location / { try_files $uri /index.php; } ${phpLocation}`,
+  'a rewrite in a location': `location / { rewrite ^ /index.php last; } ${phpLocation}`,
+  'a rewrite in the server block': `if (!-e $request_filename) { rewrite ^ /index.php last; } ${phpLocation}`,
+}
+
 /** Starts a backend behind an nginx that has the guide's configuration. */
-const startMirror = async (ledgerPort: number, adapt = (relay: string) => relay) => {
+const startMirror = async (ledgerPort: number, { adapt = (relay: string) => relay, locations = proxiedSite } = {}) => {
   const backend = await startReceiver(() => backendResponse)
   onTestFinished(() => backend.close())
   const [port, relayPort] = [await findFreePort(), await findFreePort()]
   const site = `
     ${adapt(await readCodeBlock(page, 'upstream room_ledger'))}
     upstream backend { server ${new URL(backend.url).host}; }
-    server { listen 127.0.0.1:${port}; ${await readCodeBlock(page, 'location /hook')} }`
+    server { listen 127.0.0.1:${port}; ${await readCodeBlock(page, 'mirror /room-ledger-mirror')} ${locations} }`
     .replaceAll(/:3000\b/g, `:${ledgerPort}`)
     .replaceAll(/:3080\b/g, `:${relayPort}`)
     .replace('YOUR-PATH-SECRET', pathSecret)
@@ -52,7 +64,7 @@ const startMirror = async (ledgerPort: number, adapt = (relay: string) => relay)
   return { backend, nginx, url: `${origin}/hook`, send, countConnections: () => connectionCount }
 }
 
-const startTrial = async () => {
+const startTrial = async ({ isSigned = true } = {}) => {
   const directory = await mkdtemp(join(tmpdir(), 'room-ledger-trial-'))
   onTestFinished(() => rm(directory, { recursive: true }))
   const port = await findFreePort()
@@ -60,7 +72,7 @@ const startTrial = async () => {
   const sandbox = createSandbox({ sdkAppId, secretKey, adminAccounts: [adminAccount] })
   await sandbox.listen(0)
   onTestFinished(() => sandbox.close())
-  sandbox.setCallback(mirror.url, token)
+  sandbox.setCallback(mirror.url, isSigned ? token : undefined)
   const { secret } = await writeKey(directory)
   const url = `http://127.0.0.1:${port}`
   const env = {
@@ -69,11 +81,13 @@ const startTrial = async () => {
     PUBLIC_URL: url,
     LIVE_CALLBACK_PATH_SECRET: pathSecret,
     LIVE_CALLBACK_PROBE: 'true',
+    LIVE_CALLBACK_FORWARD_URL: mirror.url,
     REQUIRE_REASON: 'true',
+    ...(!isSigned && { LIVE_CALLBACK_TOKEN: '', LIVE_CALLBACK_UNSIGNED: 'allow' }),
   }
   const call = (path: string) => createApiCaller(secret)(url + path, 'GET')
-  const startLedger = async () => {
-    const ledger = serve(directory, env)
+  const startLedger = async (settings = env) => {
+    const ledger = serve(directory, settings)
     const stop = (signal: NodeJS.Signals) => {
       ledger.kill(signal)
       return ledger.ended
@@ -83,7 +97,7 @@ const startTrial = async () => {
     await eventually(async () => (await call('/health/ready')).status === 200)
     return { ...ledger, stop }
   }
-  return { mirror, env, url, secret, call, startLedger, runDoctor: () => callProgram(['doctor'], env, directory) }
+  return { mirror, directory, env, url, secret, call, startLedger, runDoctor: () => callProgram(['doctor'], env, directory) }
 }
 
 withRequiredPrograms(['nginx', 'curl'], 'the trial guide', () => {
@@ -93,6 +107,8 @@ withRequiredPrograms(['nginx', 'curl'], 'the trial guide', () => {
     onTestFinished(() => vendor.close())
     const { config } = await vendor.getCallbackConfig()
     const ledger = await startLedger()
+    expect((await runDoctor()).stdout).toMatch(/^fix +connection .*In a trial/m)
+    expect((await runDoctor()).stdout).not.toContain('room-ledger connect')
 
     const commands = startExternalProgram('sh', ['-ec', await readCodeBlock(page, 'send POST')], {
       env: { LEDGER_URL: url, API_KEY: secret, OWNER: 'anna', NEW_OWNER: 'ben' },
@@ -121,6 +137,76 @@ withRequiredPrograms(['nginx', 'curl'], 'the trial guide', () => {
     expect((await vendor.getCallbackConfig()).config).toEqual(config)
   }, 180_000)
 
+  it('switches over under traffic without a gap, and the ledger and the backend get each callback once', async () => {
+    const { mirror, directory, env, url, call, startLedger } = await startTrial({ isSigned: false })
+    const vendor = createLiveEngine(loadSettings(env).live)
+    onTestFinished(() => vendor.close())
+    const ledger = await startLedger()
+    const sentRoomIds: string[] = []
+    const sendCallbacks = async (target: string, count: number, pauseMs = 0) => {
+      const { token: vendorToken } = (await vendor.getCallbackConfig()).config
+      for (let index = 0; index < count; index += 1) {
+        const callback = buildCreateCallback(`room-${sentRoomIds.length}`, 'anna', Date.now())
+        const RequestTime = String(Math.floor(Date.now() / 1000))
+        const signature = vendorToken && { RequestTime, Sign: signCallback(vendorToken, RequestTime) }
+        const query = new URLSearchParams({ SdkAppid: String(sdkAppId), CallbackCommand: callback.CallbackCommand, ...signature })
+        const response = await fetch(`${target}?${query}`, { method: 'POST', body: JSON.stringify(callback) })
+        expect([response.status, await response.json()]).toMatchObject([200, { ErrorCode: 0 }])
+        sentRoomIds.push(`room-${sentRoomIds.length}`)
+        await sleep(pauseMs)
+      }
+    }
+    const connect = async (settings) => {
+      const { code, stdout } = await callProgram(['connect', '--url', url, '--yes', '--wait', '0'], settings, directory)
+      expect([code, stdout]).toEqual([0, expect.stringContaining('Updated the vendor configuration')])
+    }
+    const listBackendRoomIds = () => mirror.backend.deliveries.map(({ body }) => JSON.parse(body).RoomInfo.RoomId).toSorted()
+    const expectEverythingOnce = async () => {
+      await expect.poll(listBackendRoomIds, { timeout: 30_000 }).toEqual(sentRoomIds.toSorted())
+      for (const roomId of sentRoomIds) {
+        await expect.poll(async () => (await call(`/v1/rooms/${roomId}`)).body.revision).toBe(0)
+      }
+      expect((await call('/v1/callbacks')).body).toMatchObject({ refusals: [], outage: null })
+      await expect.poll(async () => (await call('/v1/coverage')).body.items.filter(({ cause }) => cause !== 'not-running')).toEqual([])
+    }
+    const newUrl = `${url}/callbacks/live/${pathSecret}`
+
+    await sendCallbacks(mirror.url, 5)
+    await expectEverythingOnce()
+    await connect(env)
+    // The vendor keeps calling the backend: for two minutes in a full run.
+    await sendCallbacks(mirror.url, scaleCaseCount(120), 1_000)
+    await sendCallbacks(newUrl, 5)
+    await expectEverythingOnce()
+
+    const finalEnv = { ...env, LIVE_CALLBACK_TOKEN: token, LIVE_CALLBACK_UNSIGNED: '', LIVE_RECORD_ON_AIR: 'true' }
+    await connect(finalEnv)
+    await sendCallbacks(newUrl, 5)
+    await expectEverythingOnce()
+    await ledger.stop('SIGTERM')
+    await startLedger(finalEnv)
+    await sendCallbacks(newUrl, 5)
+    await expectEverythingOnce()
+    expect((await call('/health/ready')).body.callbacks).toBe('connected')
+  }, 400_000)
+
+  it.each(Object.entries(phpSites))("copies only Live's callbacks from a PHP site with %s", async (_, locations) => {
+    const ledger = await startReceiver()
+    onTestFinished(() => ledger.close())
+    const mirror = await startMirror(Number(new URL(ledger.url).port), { locations })
+    const callback = buildCreateCallback('hall', 'anna', Date.now())
+
+    await (await fetch(mirror.url.replace('/hook', '/login'), { method: 'POST', body: 'password=secret' })).text()
+    await mirror.send({ CallbackCommand: 'C2C.CallbackAfterSendMsg' })
+    await mirror.send({ CallbackCommand: 'Live.CallbackBeforeSendGift' })
+    expect(await mirror.send(callback)).toEqual(backendResponse)
+
+    await expect
+      .poll(() => ledger.deliveries)
+      .toMatchObject([{ url: expect.stringMatching(/CallbackCommand=Live\.CallbackAfterCreateRoom/), body: JSON.stringify(callback) }])
+    expect(mirror.backend.deliveries).toHaveLength(4)
+  })
+
   it("neither changes nor delays the backend's responses on a reused connection while the ledger is frozen or stopped", async () => {
     const { mirror, call, startLedger } = await startTrial()
     const ledger = await startLedger()
@@ -148,9 +234,9 @@ withRequiredPrograms(['nginx', 'curl'], 'the trial guide', () => {
     const [port, certificate] = [await findFreePort(), await createCertificate()]
     await startNginx(Number(new URL(ledger.url).port), { port, certificate })
     const tlsLines = (await readCodeBlock(page, 'proxy_ssl_name')).replace(/\S+\.crt/, certificate.caFile)
-    const mirror = await startMirror(port, (relay) =>
-      relay.replace('proxy_pass http:', `${tlsLines} proxy_pass https:`).replaceAll('ledger.example.org', 'localhost'),
-    )
+    const mirror = await startMirror(port, {
+      adapt: (relay) => relay.replace('proxy_pass http:', `${tlsLines} proxy_pass https:`).replaceAll('ledger.example.org', 'localhost'),
+    })
     const callback = { ...buildCreateCallback('hall', 'anna', Date.now()), Padding: '好'.repeat(60_000) }
 
     await mirror.send({ CallbackCommand: 'Live.CallbackBeforeSendGift' })
@@ -160,6 +246,6 @@ withRequiredPrograms(['nginx', 'curl'], 'the trial guide', () => {
     const url = mirror.backend.deliveries[2]!.url.replace('/hook', `/callbacks/live/${pathSecret}`)
     await expect
       .poll(() => ledger.deliveries)
-      .toMatchObject([{ url, body: JSON.stringify(callback), headers: { 'room-ledger-mirror': '1' } }])
+      .toMatchObject([{ url, body: JSON.stringify(callback), headers: { 'room-ledger-mirror': 'no-forward' } }])
   })
 })

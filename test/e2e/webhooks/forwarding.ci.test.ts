@@ -53,6 +53,19 @@ describe('callback forwarding', () => {
     expect(delivery!.headers).toMatchObject({ 'content-type': 'text/plain; charset=x', 'x-trace': 'abc' })
   })
 
+  it("records a mirror's copy with no-forward without forwarding it, and forwards one with another value", async () => {
+    const hook = { CallbackCommand: 'Live.CallbackBeforeSendGift', RoomId: 'mirrored' }
+    for (const callback of [hook, buildMemberCallback('mirrored'), buildRenameCallback('mirrored', 1)]) {
+      await world.callback(callback).set('Room-Ledger-Mirror', 'no-forward').expect(200)
+    }
+    expect((await world.api('get', '/v1/rooms/mirrored')).body.info.roomName).toBe('name 1')
+
+    await world.callback(buildRenameCallback('mirrored', 2)).set('Room-Ledger-Mirror', '1').expect(200)
+
+    await waitForDeliveries(backend, '"mirrored","RoomName":"name 2"')
+    expect(backend.deliveries.filter(({ body }) => body.includes('"mirrored"'))).toHaveLength(1)
+  })
+
   it.each(['Live.CallbackAfterDestroyRoom', 'Live.CallbackAfterMemberStateChanged'])(
     'forwards a compressed %s callback without decompressing it',
     async (command) => {

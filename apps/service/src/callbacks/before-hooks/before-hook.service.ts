@@ -9,6 +9,7 @@ import { markErrorAsSensitive } from '#store'
 import type { IncomingCallback } from '../callback-auth.js'
 import { acknowledgment, invalidCallbackProblem } from '../callback-responses.js'
 import { decompressBody } from '../decompress-body.js'
+import { isMirrorCopy } from '../forwarding/original-request.js'
 
 /** How long shutdown waits for pending writes. They take longer only if the store hangs and the inbox cannot help. */
 const closeTimeoutMs = 2_000
@@ -81,8 +82,10 @@ export class BeforeHookService {
       throw invalidCallbackProblem(hook.why)
     }
 
+    // The backend has answered the original of a mirror's copy, and nobody reads the response to the copy.
+    const forward = async () => (isMirrorCopy(original) ? undefined : this.relay.send(original))
     // The vendor has blocked the action if it stopped waiting, so the backend must not charge for it.
-    const relayed = (await hasSenderLeft(isDisconnected)) ? 'disconnected' : ((await this.relay.send(original)) ?? approval)
+    const relayed = (await hasSenderLeft(isDisconnected)) ? 'disconnected' : ((await forward()) ?? approval)
     const response = typeof relayed === 'string' ? toResponse(new Problem(relayProblems[relayed]), requestId) : relayed
     if (hook.kind !== 'kept' && hook.kind !== 'unrecognised') {
       return { result: 'ignored', response }

@@ -1,6 +1,7 @@
 import type { InboxForwarder } from '#feed/deliveries'
 import type { CallbackIntake } from '#ledger/inbox'
 import type { IncomingCallback } from '../callback-auth.js'
+import { isMirrorCopy } from './original-request.js'
 
 /** Passes callbacks to the ledger, and makes sure that each one also reaches the targets in `LIVE_CALLBACK_FORWARD_URL`. */
 export class ForwardingIntake {
@@ -17,10 +18,11 @@ export class ForwardingIntake {
   async accept(callback: IncomingCallback, body: Buffer): ReturnType<CallbackIntake['accept']> {
     const { sender, clientIp, rawBody } = callback
     // The query string and headers are stored with the event only if they are needed to forward the callback later.
-    const original = this.forwarders.length > 0 ? callback.readQueryAndHeaders() : undefined
+    const received = this.forwarders.length > 0 ? callback.readQueryAndHeaders() : undefined
+    const original = received && isMirrorCopy(received) ? undefined : received
     const request = original && body !== rawBody ? { ...original, packed: rawBody.toString('base64') } : original
     const forwardImmediately = (): void => {
-      for (const forwarder of this.forwarders) {
+      for (const forwarder of original ? this.forwarders : []) {
         forwarder.forwardUnrecorded({ ...original!, body: rawBody })
       }
     }

@@ -10,6 +10,10 @@ export interface QueryAndHeaders {
 /** Headers that are not forwarded: hop-by-hop headers, cookies, and headers that the outgoing request sets itself. */
 const unforwardedHeader = /^(host|connection|keep-alive|proxy-.*|te|trailer|transfer-encoding|upgrade|expect|content-length|cookie)$/i
 
+/** Returns true for a copy from a trial's mirror. The backend already has the original, so the copy is never forwarded. */
+export const isMirrorCopy = ({ headers }: QueryAndHeaders): boolean =>
+  Object.entries(headers).some(([name, value]) => name.toLowerCase() === 'room-ledger-mirror' && value === 'no-forward')
+
 /** Returns the query string and the headers as the vendor sent them, preserving their case. */
 export const readQueryAndHeaders = ({ url = '', rawHeaders }: IncomingMessage): QueryAndHeaders => {
   const headers = new Map<string, string>()
