@@ -43,6 +43,21 @@ tests:
               summary: An instance may hold callbacks that the ledger lacks. See silentInstances in GET /v1/status
               runbook: docs/reference/coverage.md
 
+  - name: only warns of a missing command, and ignores a callback configuration that cannot be read
+    interval: 1m
+    input_series:
+      - { series: 'room_ledger_callback_commands_missing{job="room-ledger", instance="a"}', values: '1x9' }
+      - { series: 'room_ledger_vendor_calls_total{instance="a", api="get_callback_token", outcome="configuration"}', values: '0+1x9' }
+    alert_rule_test:
+      - { eval_time: 7m, alertname: RoomLedgerVendorConfiguration }
+      - eval_time: 7m
+        alertname: RoomLedgerCallbackCommandsMissing
+        exp_alerts:
+          - exp_labels: { severity: warning, job: room-ledger }
+            exp_annotations:
+              summary: The vendor does not send some callback commands. See missingCommands in GET /v1/callbacks
+              runbook: docs/how-to/find-a-missing-callback.md
+
   - name: alerts when a nightly backup is missed
     interval: 1m
     input_series:

@@ -80,6 +80,13 @@ groups:
         annotations:
           summary: Callbacks are not arriving. Run room-ledger doctor --callback
           runbook: docs/how-to/find-a-missing-callback.md
+      - alert: RoomLedgerCallbackCommandsMissing
+        expr: max by (job) (room_ledger_callback_commands_missing) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The vendor does not send some callback commands. See missingCommands in GET /v1/callbacks
+          runbook: docs/how-to/find-a-missing-callback.md
       - alert: RoomLedgerInstanceSilent
         expr: max by (job) (room_ledger_silent_instances) > 0
         for: 5m
@@ -129,9 +136,9 @@ groups:
       # The vendor
       - alert: RoomLedgerVendorConfiguration
         expr: >-
-          increase(room_ledger_vendor_calls_total{outcome="configuration"}[10m]) > 0
-          or room_ledger_vendor_calls_total{outcome="configuration"} > 0
-          unless last_over_time(room_ledger_vendor_calls_total{outcome="configuration"}[1h] offset 10m)
+          increase(room_ledger_vendor_calls_total{outcome="configuration", api!~"get_callback.*"}[10m]) > 0
+          or room_ledger_vendor_calls_total{outcome="configuration", api!~"get_callback.*"} > 0
+          unless last_over_time(room_ledger_vendor_calls_total{outcome="configuration", api!~"get_callback.*"}[1h] offset 10m)
         labels: { severity: critical }
         annotations:
           summary: 'The vendor is rejecting {{ $labels.api }} because the application or its keys are misconfigured. Run room-ledger doctor'

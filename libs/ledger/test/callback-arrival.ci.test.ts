@@ -1,85 +1,14 @@
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { callbackCommands, type CallbackConfig } from '#live-engine'
-import { silentLogger as logger } from '../../../test/support/test-logger.js'
-import { createMemoryStore } from '../../store/test/memory-store.js'
-import { CallbackArrival, Coverage, findConfigFaults, RunTracker } from '../src/coverage/index.js'
+import { hash } from 'node:crypto'
+import { describe, expect, it, vi } from 'vitest'
+import { callbackCommands } from '#live-engine'
+import { createNonRoomEvent } from '#store'
+import { findConfigFaults, isKnownToWork } from '../src/coverage/index.js'
+import { commands, correctConfig, mirrorConfig, pass, requirements, simulate } from './arrival-simulator.js'
 
-const publicUrl = 'https://ledger.test'
-const requirements = { publicUrl, callbackPathSecret: undefined, callbackTokens: ['token'], callbackKeep: ['Live.NeverEnabled'] }
-const commands = Object.values(callbackCommands)
-const correctConfig: CallbackConfig = { url: `${publicUrl}/callbacks/live`, commands, token: 'token' }
-const mirrorConfig = { ...correctConfig, url: 'https://backend.test/hook' }
 const hour = 3_600
+const withoutCommand = (name: string) => ({ ...correctConfig, commands: commands.filter((command) => command !== name) })
 
 const between = (min: number, max: number) => expect.toSatisfy((value) => min <= value && value <= max, `between ${min} and ${max}`)
-
-/** Runs instances on a simulated clock, without a network. All times are in seconds, starting at 0. */
-const simulate = ({ config = correctConfig, isShared = false } = {}) => {
-  vi.useFakeTimers({ toFake: ['Date', 'setTimeout', 'clearTimeout'] })
-  // Writing the instance file takes real time, so a restarted instance relies on the store alone.
-  vi.spyOn(RunTracker.prototype, 'save').mockResolvedValue()
-  const dataDir = mkdtempSync(join(tmpdir(), 'arrival-'))
-  onTestFinished(() => {
-    vi.useRealTimers()
-    vi.restoreAllMocks()
-    rmSync(dataDir, { recursive: true })
-  })
-  const store = { ...createMemoryStore(), ...(isShared && { syncRewrites: async () => -1n }) }
-  const epoch = Date.now()
-  const now = () => Date.now()
-  const outside = { config, isProxyUp: true, probes: 0, clockLeadMs: 0, lastLossAt: -Infinity, requestMs: 0, responseMs: 0 }
-  const send = async () => {
-    outside.probes += 1
-    await travel(outside.requestMs)
-    const { isProxyUp } = outside
-    await travel(outside.responseMs)
-    return isProxyUp ? undefined : 'ECONNREFUSED'
-  }
-  const losses = { findOutages: async () => [], summarize: () => ({ lastLossAt: outside.lastLossAt, lastRecordedAt: -Infinity }) }
-
-  const start = async () => {
-    const tracker = new RunTracker({ dataDir, inbox: { backlog: { waiting: 0, oldestReceivedAt: null } }, now, steadyNow: now, logger })
-    const coverage = new Coverage({ store, tracker, now, logger })
-    const sources = {
-      losses,
-      probe: { publicUrl, send },
-      readConfig: async () => outside.config,
-      getClockLeadMs: () => outside.clockLeadMs,
-    }
-    const arrival = new CallbackArrival({ coverage, tracker, requirements, now, logger, ...sources })
-    await tracker.open()
-    await coverage.start()
-    arrival.start()
-    const receive = (command = commands[0]) => tracker.arrival.noteCallback(command, now())
-    return {
-      tracker,
-      arrival,
-      receive,
-      receiveFor: async (seconds: number) => {
-        for (let passed = 0; passed < seconds; passed += 10) {
-          await pass(10)
-          receive()
-        }
-      },
-      stop: async () => {
-        arrival.stop()
-        await tracker.close()
-        await coverage.stop()
-      },
-      listGaps: () =>
-        coverage
-          .findGaps({ from: -Infinity, to: Infinity })
-          .map(({ cause, from, to }) => [cause, (from - epoch) / 1000, (to - epoch) / 1000]),
-    }
-  }
-  return { start, outside, store }
-}
-
-const pass = (seconds: number) => vi.advanceTimersByTimeAsync(seconds * 1000)
-const travel = async (ms: number) => ms > 0 && new Promise((resolve) => setTimeout(resolve, ms))
 
 it('records no gap in a healthy week with quiet nights and single failed probes', async () => {
   const { start, outside } = simulate()
@@ -164,6 +93,39 @@ describe('the probe', () => {
     expect(instance.listGaps()).toEqual([])
   })
 
+  it('leaves no gap if a filter blocks only the probe, and counts again after its next success', async () => {
+    const { start, outside } = simulate()
+    const instance = await start()
+    await pass(90)
+    outside.isProxyUp = false
+    await pass(200)
+    expect(instance.arrival.verdict.state).toBe('unreachable')
+    instance.receive()
+    await pass(hour)
+    expect(instance.listGaps()).toEqual([])
+
+    outside.isProxyUp = true
+    await pass(70)
+    outside.isProxyUp = false
+    await pass(100)
+    expect(instance.arrival.verdict.state).toBe('unreachable')
+  })
+
+  it.each([
+    ['the probe works again', { isProxyUp: true }],
+    ['reconciliation found a loss', { hasLoss: true }],
+  ])('keeps a gap that a callback ends if %s', async (_, change) => {
+    const { start, outside } = simulate()
+    const instance = await start()
+    await pass(90)
+    outside.isProxyUp = false
+    await pass(200)
+    Object.assign(outside, change)
+    instance.receive()
+    await pass(600)
+    expect(instance.listGaps()).toEqual([['not-arriving', 60, 290]])
+  })
+
   it('causes no gap while another instance receives callbacks', async () => {
     const { start, outside } = simulate({ isShared: true })
     const [idle, busy] = [await start(), await start()]
@@ -185,7 +147,7 @@ describe("the vendor's configuration", () => {
       await pass(600)
       outside.config = correctConfig
       await pass(600)
-      expect(instance.listGaps()).toEqual([['not-arriving', between(585, 600), between(1320, 1336)]])
+      expect(instance.listGaps()).toEqual([['not-arriving', between(530, 600), between(1320, 1392)]])
     },
   )
 
@@ -193,12 +155,46 @@ describe("the vendor's configuration", () => {
     const { start, outside } = simulate()
     const instance = await start()
     await instance.receiveFor(600)
-    outside.config = { ...correctConfig, commands: commands.slice(0, -1) }
+    outside.config = withoutCommand(callbackCommands.destroyed)
     await instance.receiveFor(600)
     outside.config = correctConfig
     await instance.receiveFor(30)
-    instance.receive(commands.at(-1))
-    expect(instance.listGaps()).toEqual([['not-arriving', between(585, 600), 1230]])
+    instance.receive(callbackCommands.destroyed)
+    expect(instance.listGaps()).toEqual([['not-arriving', between(530, 600), 1230]])
+  })
+
+  it('is only a warning for a command that is not essential, even if it was enabled before', async () => {
+    const { start, outside } = simulate()
+    const instance = await start()
+    await instance.receiveFor(300)
+    outside.config = withoutCommand(callbackCommands.metadataDeleted)
+    await instance.receiveFor(300)
+    expect(instance.listGaps()).toEqual([])
+    expect(instance.arrival.verdict).toEqual({
+      state: 'commands-missing',
+      missingCommands: [callbackCommands.metadataDeleted, 'Live.NeverEnabled'],
+    })
+  })
+
+  it('reports only the URL if another backend has other commands and another token too', async () => {
+    const { start, outside, store } = simulate()
+    const instance = await start()
+    await instance.receiveFor(300)
+    outside.config = { ...mirrorConfig, commands: [], token: 'other' }
+    await pass(100)
+    const records = (await Array.fromAsync(store.readStream('coverage'))).filter(({ type }) => type === 'GapObserved')
+    expect(new Set(records.map(({ data }) => data.outage.part))).toEqual(new Set(['url']))
+  })
+
+  it('finds a wrong URL although the token cannot be read', async () => {
+    const { start, outside } = simulate()
+    const instance = await start()
+    outside.config = { ...correctConfig, token: undefined, unreadable: ['token'] }
+    await pass(600)
+    expect(instance.listGaps()).toEqual([])
+    outside.config = { ...outside.config, url: mirrorConfig.url }
+    await pass(75)
+    expect(instance.arrival.verdict.state).toBe('other-address')
   })
 
   it('is a gap for a wrong token, although callbacks arrived while the vendor applied it', async () => {
@@ -207,11 +203,11 @@ describe("the vendor's configuration", () => {
     await instance.receiveFor(600)
     outside.config = { ...correctConfig, token: 'other' }
     await instance.receiveFor(120)
-    await pass(60)
-    expect(instance.listGaps()).toEqual([['not-arriving', between(600, 720), Infinity]])
+    await pass(600)
+    expect(instance.listGaps()).toEqual([['not-arriving', between(600, 670), Infinity]])
   })
 
-  it('saves the proof of a mirror at once, because doctor reads it from the instance file', async () => {
+  it('saves at once that a mirror works, because doctor reads it from the instance file', async () => {
     const { tracker, receive } = await simulate({ config: mirrorConfig }).start()
     const savedProofs = []
     vi.mocked(tracker.save).mockImplementation(async () => void savedProofs.push(tracker.arrival.state.proofs))
@@ -219,7 +215,7 @@ describe("the vendor's configuration", () => {
     receive()
     await pass(2)
 
-    expect(savedProofs).toEqual([expect.arrayContaining([findConfigFaults(mirrorConfig, requirements)[0].id])])
+    expect(isKnownToWork(findConfigFaults(mirrorConfig, requirements)[0], savedProofs.at(-1))).toBe(true)
   })
 
   it('is no gap for a mirror, even after quiet periods and restarts, until the URL changes again', async () => {
@@ -234,36 +230,48 @@ describe("the vendor's configuration", () => {
     expect([second.listGaps(), second.arrival.verdict.outage]).toEqual([[], undefined])
 
     outside.config = { ...mirrorConfig, url: 'https://elsewhere.test' }
-    await pass(20)
-    expect(second.listGaps()).toEqual([['not-arriving', between(3 * hour - 5, 3 * hour + 10), Infinity]])
+    await pass(75)
+    expect(second.listGaps()).toEqual([['not-arriving', between(3 * hour - 60, 3 * hour + 10), Infinity]])
   })
 
-  it('is a gap for a wrong URL, although steady callbacks continued while the vendor applied it', async () => {
+  it('is a gap for a mirror that replaces the correct URL, until a callback arrives three minutes later', async () => {
     const { start, outside } = simulate()
     const instance = await start()
-    await instance.receiveFor(900)
+    await instance.receiveFor(690)
     outside.config = mirrorConfig
-    await instance.receiveFor(140)
-    await pass(80)
-    expect([instance.listGaps().at(-1), instance.arrival.verdict.state]).toEqual([['not-arriving', 1040, Infinity], 'other-address'])
+    await instance.receiveFor(180)
+    expect(instance.arrival.verdict.outage?.problem).toBe('other-address')
+    await instance.receiveFor(90)
+    await pass(hour)
+    expect(instance.listGaps()).toEqual([['not-arriving', between(690, 760), between(871, 950)]])
   })
 
-  it.each([
-    ['steady callbacks that outlast the delay', 900, 200],
-    ['one callback on a quiet service', 10, 10],
-  ])('is no gap for a mirror that replaces the correct URL, after %s', async (_, secondsBefore, secondsAfter) => {
+  it("is no gap for a switch-over on two instances, but is one if the mirror's URL returns", async () => {
+    const { start, outside } = simulate({ config: { ...mirrorConfig, token: '****' }, isShared: true })
+    const busy = await start()
+    await busy.receiveFor(30)
+    const idle = await start()
+    await busy.receiveFor(300)
+    outside.config = { ...correctConfig, token: '****' }
+    await busy.receiveFor(300)
+    expect(idle.listGaps()).toEqual([])
+
+    outside.config = { ...mirrorConfig, token: '****' }
+    await busy.receiveFor(120)
+    await pass(hour)
+    expect(idle.listGaps()).toEqual([['not-arriving', between(630, 700), Infinity]])
+  })
+
+  it('does not end a gap at a callback that arrived while the vendor applied the wrong URL', async () => {
     const { start, outside } = simulate()
     const instance = await start()
-    await pass(900 - secondsBefore)
-    await instance.receiveFor(secondsBefore)
+    await instance.receiveFor(600)
     outside.config = mirrorConfig
-    await pass(20)
-    await instance.receiveFor(10)
-    await pass(5)
-    expect(instance.arrival.verdict.outage).toBeUndefined()
-    await instance.receiveFor(secondsAfter - 10)
+    await instance.receiveFor(120)
     await pass(600)
-    expect(instance.listGaps()).toEqual([])
+    outside.config = correctConfig
+    await pass(300)
+    expect(instance.listGaps()).toEqual([['not-arriving', between(600, 670), between(1440, 1512)]])
   })
 
   it('is no gap if a new installation is connected right after its start', async () => {
@@ -279,7 +287,7 @@ describe("the vendor's configuration", () => {
     const { start, outside } = simulate({ config: mirrorConfig })
     const instance = await start()
     await pass(60)
-    outside.lastLossAt = Date.now()
+    outside.hasLoss = true
     await instance.receiveFor(10)
     await pass(30)
     expect(instance.listGaps()).toEqual([['not-arriving', 0, 70]])
@@ -291,7 +299,7 @@ describe("the vendor's configuration", () => {
     await instance.receiveFor(20)
     await pass(5)
     outside.config = { ...mirrorConfig, token: 'other' }
-    await pass(30)
+    await pass(75)
     expect(instance.listGaps()).toEqual([['not-arriving', 20, Infinity]])
   })
 
@@ -304,6 +312,36 @@ describe("the vendor's configuration", () => {
     await instance.receiveFor(10)
     await pass(600)
     expect(instance.listGaps()).toEqual([['not-arriving', 600, 1210]])
+  })
+})
+
+describe('after an upgrade from release 0.5.0', () => {
+  const toProof = (...subject) => hash('sha256', JSON.stringify(subject), 'base64url').slice(0, 12)
+  const record = (store, type, data) => store.append('coverage', [createNonRoomEvent(type, data, new Date().toISOString())], 'any')
+  const recordRun = (store, proofs) => {
+    const [startedAt, until] = [Date.now() - hour * 1000, Date.now()]
+    return record(store, 'RunReported', { id: 'old', instance: 'old', host: 'old', startedAt, until, cleanStop: true, seen: -1, proofs })
+  }
+
+  it('ends the outage of a command that is not essential, so that its gap can be resolved', async () => {
+    const { start, store } = simulate({ config: withoutCommand(callbackCommands.metadataDeleted) })
+    const [from, to] = [Date.now() - 600_000, Date.now() - 1_000]
+    const outage = { part: `command:${callbackCommands.metadataDeleted}`, problem: 'commands-missing', detectedAt: from, status: 'open' }
+    await record(store, 'GapObserved', { from, to, cause: 'rejecting', actualCause: 'not-arriving', outage })
+    const instance = await start()
+    await pass(2)
+    expect(instance.listGaps()).toEqual([['not-arriving', -600, 0]])
+  })
+
+  it.each([
+    ['keeps trusting a mirror', [], undefined],
+    ["does not trust a trial's mirror after the switch-over", [toProof('url')], 'other-address'],
+  ])('%s', async (_, otherProofs, problem) => {
+    const { start, store } = simulate({ config: mirrorConfig })
+    await recordRun(store, [toProof('other-address', mirrorConfig.url, true), ...otherProofs])
+    const instance = await start()
+    await pass(60)
+    expect(instance.arrival.verdict.outage?.problem).toBe(problem)
   })
 })
 

@@ -71,6 +71,17 @@ describe('the scan of the public rooms', () => {
     expect(getRoomList).toHaveBeenCalledTimes(10)
   })
 
+  it('stops at an empty page, even if the cursor never ends', async () => {
+    const { getRoomList, listAdoptedAfter } = startScan({})
+    getRoomList.mockImplementation(async ({ next }) => ({
+      outcome: 'ok',
+      rooms: [],
+      next: Number(next) < 99 ? String(Number(next) + 1) : '',
+    }))
+    await listAdoptedAfter(5)
+    expect(getRoomList).toHaveBeenCalledTimes(1)
+  })
+
   it.each([{ rate: 0 }, { isReady: async () => false }])('does not call the vendor with %o', async (overrides) => {
     const { getRoomList, listAdoptedAfter } = startScan({ new: now() }, overrides)
     await listAdoptedAfter(100)

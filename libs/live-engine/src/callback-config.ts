@@ -15,6 +15,13 @@ export interface CallbackConfig {
   readonly token?: string | undefined
 }
 
+export type CallbackConfigPart = 'url' | 'commands' | 'token'
+
+/** As much of the configuration as the vendor revealed. The value of an unreadable part is empty, and means nothing. */
+export interface CallbackConfigReading extends CallbackConfig {
+  readonly unreadable: readonly CallbackConfigPart[]
+}
+
 /** The ledger settings that the vendor's callback configuration must match. */
 export interface CallbackRequirements {
   /** The service's public URL, without a trailing slash. Undefined if it is not configured. */
@@ -47,6 +54,14 @@ export const listRequiredCommands = ({ callbackKeep, recordOnAir }: CommandRequi
   return [...new Set([...Object.values(callbackCommands), ...onAirCommands, ...keptCommands])]
 }
 
+/** Lists the callback types whose loss can hide who owned a room, when it was open, or who was on air. */
+export const listEssentialCommands = ({ recordOnAir }: Pick<CallbackRequirements, 'recordOnAir'>): readonly string[] => [
+  callbackCommands.created,
+  callbackCommands.ownerChanged,
+  callbackCommands.destroyed,
+  ...(recordOnAir ? [seatsChangedCallbackType, memberStateCallbackType] : []),
+]
+
 /** Lists the required callback types that are not enabled at the vendor. A type also counts as enabled if its alias is enabled. */
 export const findMissingCommands = (configured: readonly string[], requirements: CommandRequirements): readonly string[] => {
   const subscribed = new Set(configured.map(toCanonicalCommand))
@@ -59,28 +74,43 @@ export const findMissingCommands = (configured: readonly string[], requirements:
  */
 export type CallbackConfigProblem = 'off' | 'other-address' | 'other-path-secret' | 'commands-missing' | 'unsigned' | 'other-token'
 
-/** Finds problems in the vendor's configuration that prevent this service from receiving or accepting callbacks. */
-export const findCallbackConfigProblems = (
-  { url, commands, token }: CallbackConfig,
-  requirements: CallbackRequirements,
-): readonly CallbackConfigProblem[] => {
+export const findUrlProblem = (url: string | undefined, requirements: CallbackRequirements): CallbackConfigProblem | undefined => {
   if (url === undefined) {
-    return ['off']
+    return 'off'
   }
   // Normalize the URL, which may have been typed into the vendor's console: `HTTPS://Host:443` equals `https://host`.
   const normalizedUrl = URL.parse(url)?.href ?? url
   const [baseUrl = '', ...path] = normalizedUrl.split(callbackPath)
   if (path.length === 0 || (requirements.publicUrl ?? baseUrl) !== baseUrl) {
-    return ['other-address']
+    return 'other-address'
   }
-  const { callbackPathSecret, previousCallbackPathSecret = callbackPathSecret, callbackTokens } = requirements
-  const problems: Readonly<Record<Exclude<CallbackConfigProblem, 'off' | 'other-address'>, boolean>> = {
-    'other-path-secret': [callbackPathSecret, previousCallbackPathSecret].every(
-      (secret) => normalizedUrl !== buildCallbackUrl(baseUrl, secret),
-    ),
-    'commands-missing': findMissingCommands(commands, requirements).length > 0,
-    unsigned: callbackTokens.length > 0 && token === undefined,
-    'other-token': callbackTokens.length > 0 && token !== undefined && !callbackTokens.includes(token),
+  const { callbackPathSecret, previousCallbackPathSecret = callbackPathSecret } = requirements
+  const isAccepted = [callbackPathSecret, previousCallbackPathSecret].some((secret) => normalizedUrl === buildCallbackUrl(baseUrl, secret))
+  return isAccepted ? undefined : 'other-path-secret'
+}
+
+export const findTokenProblem = (
+  token: string | undefined,
+  { callbackTokens }: CallbackRequirements,
+): CallbackConfigProblem | undefined => {
+  if (callbackTokens.length === 0) {
+    return undefined
   }
-  return (Object.keys(problems) as (keyof typeof problems)[]).filter((problem) => problems[problem])
+  if (token === undefined) {
+    return 'unsigned'
+  }
+  return callbackTokens.includes(token) ? undefined : 'other-token'
+}
+
+/** Finds problems in the vendor's configuration that prevent this service from receiving or accepting callbacks. */
+export const findCallbackConfigProblems = (
+  { url, commands, token }: CallbackConfig,
+  requirements: CallbackRequirements,
+): readonly CallbackConfigProblem[] => {
+  const urlProblem = findUrlProblem(url, requirements)
+  if (urlProblem === 'off' || urlProblem === 'other-address') {
+    return [urlProblem]
+  }
+  const commandsProblem = findMissingCommands(commands, requirements).length > 0 ? ('commands-missing' as const) : undefined
+  return [urlProblem, commandsProblem, findTokenProblem(token, requirements)].filter((problem) => problem !== undefined)
 }

@@ -1,12 +1,13 @@
 import { randomBytes } from 'node:crypto'
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { callbackCommands, createLiveEngine } from '#live-engine'
 import { signCallback } from '#live-engine/wire'
 import { callProgram } from '../../support/call-program.js'
 import { buildCreateCallback } from '../../support/on-air-steps.js'
 import { createRoomSteps } from '../../support/room-steps.js'
 import { startTcpProxy } from '../../support/tcp-proxy.js'
 import { buildTestSettings } from '../../support/test-settings.js'
-import { createWorld, token, type CallbackOptions, type World } from '../../support/world.js'
+import { adminAccount, createWorld, sdkAppId, secretKey, token, type CallbackOptions, type World } from '../../support/world.js'
 
 let world: World
 afterEach(async () => {
@@ -57,13 +58,15 @@ describe('a wrong configuration at the vendor', () => {
     await sendCallback().expect(200)
     const from = (await get('/v1/callbacks')).lastReceived.at
     world.sandbox.setCallback(world.url + path, vendorToken)
-    advance(20)
+    advance(75)
 
     await expectOutage(problem)
     expect(await listGaps()).toEqual([{ from, to: null, cause: 'not-arriving' }])
     await poll(async () => (await runDoctor()).stdout).toContain(`callbacks have not been arriving since ${from}`)
 
     await world.restart()
+    await get('/health/ready')
+    advance(1)
     await sendCallback().expect(200)
 
     expect(await listGaps()).toEqual([{ from, to: (await get('/v1/callbacks')).lastReceived.at, cause: 'not-arriving' }])
@@ -71,7 +74,38 @@ describe('a wrong configuration at the vendor', () => {
   })
 })
 
+it('only warns of a command that is not essential', async () => {
+  await start()
+  const vendor = createLiveEngine({ baseUrl: world.sandbox.url, sdkAppId, adminAccount, secretKey, timeoutMs: 30_000 })
+  onTestFinished(() => vendor.close())
+  const commands = Object.values(callbackCommands).filter((command) => command !== callbackCommands.metadataDeleted)
+  await vendor.setCallback({ url: `${world.url}/callbacks/live`, commands }, false)
+
+  await poll(async () => (advance(15), await get('/v1/callbacks')).missingCommands).toEqual([callbackCommands.metadataDeleted])
+  advance(15)
+  await expectOutage(undefined)
+  expect(await listGaps()).toEqual([])
+  expect((await world.anonymous.get('/metrics')).text).toContain('\nroom_ledger_callback_commands_missing 1\n')
+  expect((await runDoctor()).stdout).toMatch(/^note +connection +the vendor does not send Live.CallbackAfterDelMetadata/m)
+})
+
 describe('reconciliation', () => {
+  it('takes attributes that differ for a warning, and not for an outage', async () => {
+    await start()
+    const steps = createRoomSteps(world)
+    const roomIds = ['hall', 'stage', 'garden']
+    await Promise.all(roomIds.map((roomId) => steps.prepare('change-owner', roomId)))
+    await steps.setFaults({ drop: 1 })
+    advance(5)
+    await Promise.all(roomIds.map((roomId) => steps.actAtVendor('update', roomId, { account: 'administrator', activityStatus: 7 })))
+    await Promise.all(roomIds.map((roomId) => steps.reconcile(roomId).expect(200)))
+
+    await poll(async () => (await get('/v1/callbacks')).unreportedChanges.lastHour).toBe(roomIds.length)
+    await poll(async () => (await runDoctor()).stdout).toMatch(/^note +arrival +.*room attribute/m)
+    await expectOutage(undefined)
+    expect(await listGaps()).toEqual([])
+  })
+
   const loseTransfers = async (
     roomIds: readonly string[],
     whileLost: (lose: () => Promise<unknown>) => Promise<unknown> = (lose) => lose(),

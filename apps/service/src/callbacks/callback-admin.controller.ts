@@ -24,12 +24,12 @@ export class CallbackAdminController {
   @ApiOperation({
     summary: 'Check whether callbacks are arriving',
     description:
-      'Covers the time since this instance started (`since`): the last callback received, counts by result, the commands that have not arrived in that time (`neverReceived`), and the last 100 rejections with their reason and sender, newest first. `unreportedChanges` covers all instances and counts the changes that reconciliation found in the last hour and that no callback reported. `outage` says why callbacks are not arriving, or is null. `address` is the URL to configure at the vendor, with a placeholder for the path secret. `minutes` (the last hour) and `recent` (the last 50 callbacks) survive a restart. `inbox` describes the callbacks that wait for the store. The route also works during a store outage.',
+      'Covers the time since this instance started (`since`): the last callback received, counts by result, the commands that have not arrived in that time (`neverReceived`), and the last 100 rejections with their reason and sender, newest first. `unreportedChanges` covers all instances and counts the changes that reconciliation found in the last hour and that no callback reported. `outage` says why callbacks are not arriving, or is null. `missingCommands` lists the required commands that are not enabled at the vendor. `address` is the URL to configure at the vendor, with a placeholder for the path secret. `minutes` (the last hour) and `recent` (the last 50 callbacks) survive a restart. `inbox` describes the callbacks that wait for the store. The route also works during a store outage.',
   })
   async getCallbackReport(@Req() request: FastifyRequest) {
     const report = await this.monitor.report(`${request.protocol}://${request.host}`)
-    const { outage, unreportedChanges } = await this.missingCallbacks.summarize()
-    return { ...report, outage, unreportedChanges }
+    const { outage, missingCommands, unreportedChanges } = await this.missingCallbacks.summarize()
+    return { ...report, outage, missingCommands, unreportedChanges }
   }
 
   @Get('missing')

@@ -1,34 +1,43 @@
 import { Inject, Injectable } from '@nestjs/common'
 import type { RoomIndex } from '#index'
 import type { RoomLedger } from '#ledger'
-import { Coverage, type LossSource, type OutageFinding } from '#ledger/coverage'
+import { Coverage, RunTracker, type LossSource, type OutageFinding } from '#ledger/coverage'
 import type { TimeSpan } from '#room'
 import { ROOM_INDEX, ROOM_LEDGER } from '../infrastructure/tokens.js'
-import { findLossOutage, lossWindowMs, minLosses } from './callback-outage.js'
+import { findLossOutage, lossWindowMs } from './callback-outage.js'
 import { ReceivedCallbackLog } from './received-callback-log.js'
 
 type UnreportedChange = ReturnType<RoomIndex['listUnreported']>[number]
 
 const maxExamined = 100
+/** The vendor reports the creation time of a room in whole seconds. */
+const createTimePrecisionMs = 1_000
 
 const toMs = (time: string | null): number => (time === null ? -Infinity : Date.parse(time))
 
-/** Gives `CallbackArrival` the changes that reconciliation found, and that neither a callback nor a known gap explains. */
+/** Gives `CallbackArrival` the creates, destroys, and owner changes that reconciliation found, and that no callback reported. */
 @Injectable()
 export class LossDetector implements LossSource {
-  /** When each change happened, by event ID. Null if it may be older than the coverage, as after an import. */
+  /** When each change happened, by event ID. Null for an attribute, and for a change that may be older than the coverage. */
   private periods = new Map<string, TimeSpan | null>()
 
   constructor(
     @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
     @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
     private readonly coverage: Coverage,
+    private readonly tracker: RunTracker,
     private readonly receivedLog: ReceivedCallbackLog,
   ) {}
 
-  summarize(): ReturnType<LossSource['summarize']> {
-    const { foundAt, callbackAt } = this.roomIndex.summarizeUnreported(new Date().toISOString())
-    return { lastLossAt: toMs(foundAt), lastRecordedAt: toMs(callbackAt) }
+  findLastRecordedAt(): number {
+    return toMs(this.roomIndex.summarizeUnreported(new Date().toISOString()).callbackAt)
+  }
+
+  async hasLossIn({ from, to }: TimeSpan): Promise<boolean> {
+    const changes = this.roomIndex.listUnreported(new Date(from).toISOString(), maxExamined)
+    const periods = await Array.fromAsync(changes, (change) => this.findPeriod(change))
+    const { lostCreate = -Infinity } = this.coverage.evidence
+    return lostCreate + createTimePrecisionMs > from || periods.some((period) => period !== null && period.from < to)
   }
 
   async findOutages(): Promise<readonly OutageFinding[]> {
@@ -37,7 +46,7 @@ export class LossDetector implements LossSource {
     const foundAfter = new Date(Math.min(now - lossWindowMs, lastCallbackAt ?? now)).toISOString()
     const changes = this.roomIndex.listUnreported(foundAfter, maxExamined)
     // During a rebuild, the index has not seen the late callbacks yet.
-    if (changes.length < minLosses || !this.roomIndex.status().caughtUp) {
+    if (changes.length === 0 || !this.roomIndex.status().caughtUp) {
       return []
     }
     this.periods = new Map(await Array.fromAsync(changes, async (change) => [change.eventId, await this.findPeriod(change)] as const))
@@ -57,7 +66,13 @@ export class LossDetector implements LossSource {
     }
     const { facts } = await this.ledger.load(roomId)
     const since = this.coverage.since ?? foundAt
-    const { occurredAfter, roomCreatedAt } = facts.find(({ id }) => id === eventId)?.metadata ?? {}
+    const fact = facts.find(({ id }) => id === eventId)
+    // The vendor may spell an attribute differently in a callback and in a response, so a difference does not show a loss.
+    if (fact?.type === 'RoomUpdated') {
+      this.tracker.arrival.noteLoss('lostAttribute', toMs(foundAt))
+      return null
+    }
+    const { occurredAfter, roomCreatedAt } = fact?.metadata ?? {}
     const from = occurredAfter ?? roomCreatedAt ?? foundAt
     const wasReportedSince = facts.some(
       ({ metadata, backfilled }) =>

@@ -22,6 +22,7 @@ export interface UnreportedChanges {
 interface MissingCallbacksSummary {
   readonly state: ArrivalVerdict['state']
   readonly outage: CurrentOutage | null
+  readonly missingCommands: readonly string[]
   readonly unreportedChanges: UnreportedChanges
 }
 
@@ -52,7 +53,7 @@ export class MissingCallbacksService implements OnModuleInit {
   }
 
   async summarize(): Promise<MissingCallbacksSummary> {
-    const { state, outage = null } = await this.arrival.readVerdict()
+    const { state, outage = null, missingCommands } = await this.arrival.readVerdict()
     const { changes: lastHour, foundAt: lastFoundAt, callbackAt } = this.roomIndex.summarizeUnreported(oneHourAgo())
     const callbackTimes = [callbackAt ?? '', this.monitor.lastReceived?.at ?? '']
     const isSilentSinceLastChange = lastFoundAt !== null && callbackTimes.every((time) => time < lastFoundAt)
@@ -61,6 +62,7 @@ export class MissingCallbacksService implements OnModuleInit {
     return {
       state: callbacksMissing && hasNoOtherProblem ? 'callbacks-missing' : state,
       outage,
+      missingCommands,
       unreportedChanges: { lastHour, lastFoundAt, callbacksMissing, isOutage: outage !== null },
     }
   }

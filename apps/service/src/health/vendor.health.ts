@@ -7,6 +7,8 @@ import { LIVE_ENGINE, SETTINGS } from '../infrastructure/tokens.js'
 
 /** The result is cached, so that frequent health checks do not cause frequent vendor calls. */
 const probeTtlMs = 2_000
+/** With the default settings, the drift scan calls the vendor more often than this. */
+const recentCallMs = 60_000
 
 /** Reports whether the vendor is reachable, by reading a room that does not exist. "No such room" is a healthy response. */
 @Injectable()
@@ -21,12 +23,21 @@ export class VendorHealthCheck implements HealthCheck {
   ) {}
 
   async check(): Promise<HealthResult> {
-    const { outcome } = await this.probe()
+    const outcome = this.hasRecentResponse() ? 'ok' : (await this.probe()).outcome
     const { breaker, configurationFault } = this.liveEngine.status()
     // The vendor's error message is left out, because the readiness endpoint is public.
     const fault = configurationFault && { errorCode: configurationFault.errorCode, at: configurationFault.at }
     const ok = outcome === 'ok' || outcome === 'refused'
     const credentialsFingerprint = fingerprintCredentials(this.settings.live)
     return { ok, detail: { outcome: ok ? 'ok' : outcome, breaker, credentialsFingerprint, ...(fault && { configurationFault: fault }) } }
+  }
+
+  /** With the default settings, the response to another call replaces the probe, unless a call has failed lately. */
+  private hasRecentResponse(): boolean {
+    const reading = this.liveEngine.getClockReading()
+    const { lastFailure } = this.liveEngine.status()
+    const hasFailed = lastFailure !== undefined && Date.now() - Date.parse(lastFailure.at) < recentCallMs
+    const hasResponded = typeof reading === 'object' && performance.now() - reading.readAt < recentCallMs
+    return !this.settings.isReconcileRateSet && hasResponded && !hasFailed
   }
 }

@@ -16,6 +16,8 @@ const unsentVendorCalls = registerCounter(
   ['api', 'cause'],
 )
 
+export const countVendorCall = (api: string, outcome: string): void => vendorCalls.inc({ api, outcome })
+
 export const liveEngineProvider: Provider<LiveEngineClient> = {
   provide: LIVE_ENGINE,
   inject: [SETTINGS, TRACING, LOGGER],
@@ -28,7 +30,7 @@ export const liveEngineProvider: Provider<LiveEngineClient> = {
     return createLiveEngine({
       ...settings.live,
       onAttempt: (api, outcome, durationMs) => {
-        vendorCalls.inc({ api, outcome })
+        countVendorCall(api, outcome)
         tracing?.recordVendorCall(api, outcome, durationMs)
       },
       onNotSent: (api, cause) => unsentVendorCalls.inc({ api, cause }),

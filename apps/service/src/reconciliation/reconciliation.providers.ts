@@ -2,7 +2,7 @@ import type { Provider } from '@nestjs/common'
 import type { KeyedMutex } from '#async'
 import type { RoomIndex } from '#index'
 import { CheckFile, createReconciler, type CallbackReceiver, type ImportTracker, type RoomLedger, type SeatCheck } from '#ledger'
-import { Coverage } from '#ledger/coverage'
+import { Coverage, RunTracker } from '#ledger/coverage'
 import { Inbox } from '#ledger/inbox'
 import { SeatReconciler } from '#ledger/on-air'
 import { maxQueueMs, type LiveEngineClient } from '#live-engine'
@@ -45,6 +45,7 @@ export const reconciliationProviders: Provider[] = [
       CALLBACK_RECEIVER,
       Inbox,
       Coverage,
+      RunTracker,
     ],
     useFactory: (
       settings: Settings,
@@ -60,6 +61,7 @@ export const reconciliationProviders: Provider[] = [
       receiver: CallbackReceiver,
       inbox: Inbox,
       coverage: Coverage,
+      tracker: RunTracker,
     ) => {
       const reconciler = createReconciler({
         store,
@@ -78,6 +80,8 @@ export const reconciliationProviders: Provider[] = [
         // Worst case: the call waits for the rate limiter, spends `timeoutMs` on retries, and then waits `timeoutMs` for its last attempt.
         maxCallMs: maxQueueMs + 2 * settings.live.timeoutMs,
         reconcileRate: settings.reconcileRate,
+        sparesVendorCalls: !settings.isReconcileRateSet,
+        onLostCreate: (createdAt) => tracker.arrival.noteLoss('lostCreate', createdAt),
         onCheck: recordDriftCheck,
         seatCheck,
         logger: logger.child({ context: 'reconciliation' }),

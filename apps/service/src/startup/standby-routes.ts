@@ -94,6 +94,7 @@ export const registerStandbyRoutes = async (
   fastify.get('/v1/callbacks', { config: { access: ['admin'] } }, async ({ protocol, host }) => ({
     ...(await gateway.monitor.report(`${protocol}://${host}`)),
     outage: null,
+    missingCommands: [],
     unreportedChanges: unknownChanges,
   }))
 }

@@ -1,11 +1,11 @@
 import { EventEmitter } from 'node:events'
 import { mergeSpans } from '#room'
 import type { ArrivalState } from './instance-file.js'
-import { mergeOutageRecords, type ArrivalEvidence, type Outage } from './outage.js'
+import { isConfigPart, mergeOutageRecords, type ArrivalEvidence, type Outage } from './outage.js'
 import type { SignedRefusal } from './signatures.js'
 
 /** What this instance has seen of the arrival of callbacks. `RunTracker` saves the notes, so they need no store, and survive a restart. */
-export class ArrivalNotes extends EventEmitter<{ callback: []; refusal: [] }> {
+export class ArrivalNotes extends EventEmitter<{ callback: []; refusal: []; proof: [] }> {
   constructor(private readonly current: ArrivalState) {
     super()
   }
@@ -27,13 +27,18 @@ export class ArrivalNotes extends EventEmitter<{ callback: []; refusal: [] }> {
     if (source === 'configuration') {
       // Every heartbeat contains the evidence, so drop the entries that this one replaces.
       const entries = Object.entries(this.current.evidence)
-      this.current.evidence = Object.fromEntries(entries.filter(([name, time]) => name === 'path' || name === 'delivery' || time! > at))
+      this.current.evidence = Object.fromEntries(entries.filter(([name, time]) => !isConfigPart(name) || time! > at))
     }
     this.current.evidence[source] = at
   }
 
+  noteLoss(source: 'lostCreate' | 'lostAttribute', at: number): void {
+    this.current.evidence[source] = Math.max(at, this.current.evidence[source] ?? at)
+  }
+
   noteProof(proof: string): void {
     this.current.proofs = [...new Set([...this.current.proofs, proof])]
+    this.emit('proof')
   }
 
   /** Notes the faults that the vendor's configuration has now, and forgets all others. */

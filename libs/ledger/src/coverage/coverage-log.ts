@@ -33,7 +33,7 @@ export class CoverageReader<Store extends EventLog = EventLog> {
   private readonly recordingTimes = new WeakMap<GapSpan, number>()
   private storedOutages: readonly Outage[] = []
   private readonly evidenceByInstance = new Map<string, ArrivalEvidence>()
-  private readonly proofs = new Set<string>()
+  private readonly storedProofs = new Set<string>()
 
   /** @param now Returns Unix milliseconds. */
   constructor(
@@ -65,8 +65,8 @@ export class CoverageReader<Store extends EventLog = EventLog> {
     return [...this.evidenceByInstance.values()]
   }
 
-  hasProof(proof: string): boolean {
-    return this.proofs.has(proof)
+  get proofs(): ReadonlySet<string> {
+    return this.storedProofs
   }
 
   get lastRequest(): number {
@@ -111,7 +111,7 @@ export class CoverageReader<Store extends EventLog = EventLog> {
     this.gaps = []
     this.storedOutages = []
     this.evidenceByInstance.clear()
-    this.proofs.clear()
+    this.storedProofs.clear()
     this.apply([...records, ...heartbeats])
   }
 
@@ -173,7 +173,7 @@ export class CoverageReader<Store extends EventLog = EventLog> {
       this.evidenceByInstance.set(run.instance, run.evidence)
     }
     for (const proof of run.proofs ?? []) {
-      this.proofs.add(proof)
+      this.storedProofs.add(proof)
     }
   }
 }

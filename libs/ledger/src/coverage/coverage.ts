@@ -181,8 +181,8 @@ export class Coverage {
     return mergeEvidence([...this.log.evidence, this.deps.tracker.arrival.state.evidence], this.deps.now() + maxClockSkewMs)
   }
 
-  hasProof(proof: string): boolean {
-    return this.log.hasProof(proof) || this.deps.tracker.arrival.state.proofs.includes(proof)
+  get proofs(): readonly string[] {
+    return [...this.log.proofs, ...this.deps.tracker.arrival.state.proofs]
   }
 
   /** True while an instance of release 0.4.0 shares the store. */
@@ -262,9 +262,10 @@ export class Coverage {
     const intervalMs = tracker.rejections.length > 0 ? rejectionReportIntervalMs : reportIntervalMs
     const hasBacklogChanged = (reported.waitingSince === undefined) !== (tracker.waitingSince === undefined)
     const isRequested = reported.seen < this.log.lastRequest
-    const hasOutageChanged = tracker.arrival.state.outages.length > 0
+    const { outages, proofs } = tracker.arrival.state
     return (
-      hasOutageChanged ||
+      outages.length > 0 ||
+      proofs.some((proof) => !this.log.proofs.has(proof)) ||
       hasBacklogChanged ||
       isRequested ||
       reported.cleanStop !== run.cleanStop ||
@@ -277,7 +278,7 @@ export class Coverage {
     const { tracker, now } = this.deps
     const snapshot = tracker.takeSnapshot()
     const { outages, evidence } = tracker.arrival.state
-    const proofs = tracker.arrival.state.proofs.filter((proof) => !log.hasProof(proof))
+    const proofs = tracker.arrival.state.proofs.filter((proof) => !log.proofs.has(proof))
     const latestRun = snapshot.runs.at(-1)!
     // A new run asks whether the others are still there. If they are not, the time before its start is a gap.
     const asksOthers = this.isShared && !log.findRun(latestRun.id) && listOtherInstances(log, tracker.instance).length > 0

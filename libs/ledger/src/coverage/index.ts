@@ -1,6 +1,7 @@
 /** Records when the ledger may have missed callbacks. Start with `coverage.ts`, and then read `arrival/callback-arrival.ts`. */
 export { CallbackArrival, type ArrivalVerdict, type LossSource } from './arrival/callback-arrival.js'
-export { findConfigFaults, isOtherUrl } from './arrival/config-faults.js'
+export { findConfigFaults, isKnownToWork, type ConfigFault } from './arrival/config-faults.js'
+export { correctSetting, findWorkingSetting } from './arrival/working-settings.js'
 export { readArrivalReport, type ArrivalReport, type CurrentOutage } from './arrival/current-outage.js'
 export { Coverage, toTimeSpan } from './coverage.js'
 export { confirmInboxesOffline, hasSilentInstance } from './other-instances.js'

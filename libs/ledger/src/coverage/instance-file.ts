@@ -8,7 +8,7 @@ const { arrayOf, isBoolean, isNumber, isObject, isString, objectWith, oneOf, opt
 
 export interface ArrivalState {
   evidence: ArrivalEvidence
-  /** Identifies the things that have been seen to work at least once, such as the probe or a mirror's URL. */
+  /** The settings that have been seen to work. See `arrival/working-settings.ts`. */
   proofs: readonly string[]
   /** Since when the vendor's configuration has had each of its current faults. */
   faultsSince: Readonly<Record<string, number>>
@@ -51,7 +51,13 @@ export const runShape = {
   proofs: optional(arrayOf(isString)),
 }
 const spanShape = { from: isUnixMs, to: isUnixMs }
-const outageShape = { part: isString, problem: isString, detectedAt: isUnixMs, status: oneOf(...outageStatuses) }
+const outageShape = {
+  part: isString,
+  problem: isString,
+  detectedAt: isUnixMs,
+  trustedFrom: optional(isUnixMs),
+  status: oneOf(...outageStatuses),
+}
 export const gapShape = { ...spanShape, cause: isString, outage: optional(objectWith(outageShape)) }
 
 const isInstanceState = objectWith({

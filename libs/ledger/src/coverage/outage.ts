@@ -10,8 +10,11 @@ export type ArrivalPart = 'url' | 'token' | `command:${string}` | 'path' | 'deli
 /** `unreachable`: the probe fails. `callbacks-missing`: reconciliation finds changes that no callback reported. */
 export type ArrivalProblem = CallbackConfigProblem | 'unreachable' | 'callbacks-missing'
 
-/** When each part last worked, in Unix milliseconds. `configuration` stands for all parts of the vendor's configuration. */
-export type ArrivalEvidence = { [Source in ArrivalPart | 'configuration']?: number }
+/**
+ * When each part last worked, in Unix milliseconds. `configuration` stands for all parts of the vendor's configuration. `lostCreate` is when
+ * the latest public room was created without a callback, and `lostAttribute` is when an unreported attribute was last found.
+ */
+export type ArrivalEvidence = { [Source in ArrivalPart | 'configuration' | 'lostCreate' | 'lostAttribute']?: number }
 
 /** A period in which one part did not work. Times are Unix milliseconds. */
 export type Outage = {
@@ -22,9 +25,11 @@ export type Outage = {
   readonly from: number
   /** Only later evidence ends the outage. */
   readonly detectedAt: number
+  /** Present if the vendor may still use an earlier setting until then. Earlier evidence ends the outage only after a repair. */
+  readonly trustedFrom?: number | undefined
   /** While the outage is open, this is the time of its latest record. */
   readonly to: number
-  /** An outage is withdrawn if its configuration turns out to work. */
+  /** An outage is withdrawn if its part turns out to have worked. */
   readonly status: (typeof outageStatuses)[number]
 }
 
@@ -33,11 +38,18 @@ export type OutageFinding = Omit<Outage, 'to' | 'status'>
 /** In the order in which an outage passes through them. */
 export const outageStatuses = ['open', 'ended', 'withdrawn'] as const
 
-/** Returns when a part last worked, or -Infinity. A delivered callback has passed every part except the other commands. */
+export const toOutageKey = ({ part, detectedAt }: Outage): string => `${part} ${detectedAt}`
+
+export const isConfigPart = (source: string): boolean => source === 'url' || source === 'token' || source.startsWith('command:')
+
+/** Returns when a vendor callback last passed a part, or -Infinity. Each callback passes every part except the other commands. */
+export const findLastCallback = (evidence: ArrivalEvidence, part: ArrivalPart): number =>
+  evidence[part.startsWith('command:') ? part : 'delivery'] ?? -Infinity
+
+/** Returns when a part last worked, or -Infinity. */
 export const findLastEvidence = (evidence: ArrivalEvidence, part: ArrivalPart): number => {
-  const { [part]: direct = -Infinity, delivery = -Infinity, configuration = -Infinity } = evidence
-  const isConfigured = part !== 'path' && part !== 'delivery'
-  return Math.max(direct, isConfigured ? configuration : -Infinity, part.startsWith('command:') ? -Infinity : delivery)
+  const { [part]: direct = -Infinity, configuration = -Infinity } = evidence
+  return Math.max(direct, isConfigPart(part) ? configuration : -Infinity, findLastCallback(evidence, part))
 }
 
 /** Keeps the latest time of each source. A time after `limit` comes from a wrong clock, and is ignored. */
@@ -49,7 +61,7 @@ export const mergeEvidence = (reports: readonly ArrivalEvidence[], limit: number
 /** Reduces the records of each outage to its current state. Several instances write them, so their order means nothing. */
 export const mergeOutageRecords = (records: readonly Outage[]): readonly Outage[] => {
   const ordered = records.toSorted((a, b) => outageStatuses.indexOf(a.status) - outageStatuses.indexOf(b.status) || a.to - b.to)
-  return [...new Map(ordered.map((outage) => [`${outage.part} ${outage.detectedAt}`, outage])).values()]
+  return [...new Map(ordered.map((outage) => [toOutageKey(outage), outage])).values()]
 }
 
 /** Returns the outages that had been detected by `time`, in the state that they had then. */

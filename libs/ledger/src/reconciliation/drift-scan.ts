@@ -32,6 +32,8 @@ export interface DriftScanDeps
   extends Omit<BackgroundReconciliationDeps, 'mayRecordAsGone'>, Pick<RoomIndex, 'activeRooms' | 'randomActiveRoom'> {
   /** The number of rooms to check per second. It can be fractional. 0 disables the scan. */
   readonly rate: number
+  /** The shortest time from the start of one scan to the next, in milliseconds, unless the scan is in a hurry. Default: `pauses.round`. */
+  readonly minRoundMs?: number | undefined
   /** Returns true while the operation reconciler is responsible for checking the room. */
   readonly isBeingReconciled: (roomId: string) => boolean
   readonly deletionGuard: MassDeletionGuard
@@ -93,6 +95,8 @@ export const createDriftScan = (deps: DriftScanDeps) => {
   let lastBackoffAt = 0
   let roundStartedAt: number | undefined
   let roundMs: number | undefined
+  /** Set between two scans: the next one starts at this time, or sooner in a hurry. */
+  let restUntil: number | undefined
   let hurriedRounds = 0
   let lastGapChangeAt = -Infinity
   let isClockAhead = false
@@ -181,6 +185,7 @@ export const createDriftScan = (deps: DriftScanDeps) => {
     if (roundStartedAt !== undefined) {
       roundMs = performance.now() - roundStartedAt
       nextCheckAt = Math.max(nextCheckAt, roundStartedAt + pauses.round)
+      restUntil = deps.minRoundMs === undefined ? undefined : roundStartedAt + deps.minRoundMs
     }
     roundStartedAt = Math.max(nextCheckAt, performance.now())
   }
@@ -235,6 +240,14 @@ export const createDriftScan = (deps: DriftScanDeps) => {
       return
     }
     const recheckRoomId = deletionGuard.takeNextRecheck()
+    if (recheckRoomId === undefined && restUntil !== undefined) {
+      if (startedAt < restUntil && currentRate() === deps.rate) {
+        nextCheckAt = Math.min(restUntil, startedAt + pauses.held)
+        return
+      }
+      restUntil = undefined
+      roundStartedAt = startedAt
+    }
     const roomId = recheckRoomId ?? nextRoom()
     if (roomId === undefined) {
       return endRound()

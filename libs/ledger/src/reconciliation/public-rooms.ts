@@ -6,6 +6,8 @@ import { isRoomQuiet, reconcileInBackground, type BackgroundReconciliationDeps }
 export interface PublicRoomScanDeps extends BackgroundReconciliationDeps, Pick<RoomIndex, 'countActive'> {
   /** The drift scan's rate, in rooms per second. 0 disables the scan. */
   readonly rate: number
+  /** The shortest time between two readings of the list, in milliseconds. Default: 5 s. */
+  readonly minListIntervalMs?: number | undefined
   readonly findGaps: (span: TimeSpan) => readonly GapSpan[]
   /** Returns when coverage was first recorded. Only an administrator adopts older rooms. */
   readonly getCoveredSince: () => string | null
@@ -15,7 +17,7 @@ export interface PublicRoomScanDeps extends BackgroundReconciliationDeps, Pick<R
   readonly confirmationTimeoutMs: number
   /** How long a callback that a proxy has held may take to arrive after a gap, in milliseconds. */
   readonly quietMs: number
-  readonly onAdopted: (roomId: string) => void
+  readonly onAdopted: (roomId: string, createdAt: string) => void
   readonly onError: (error: Error) => void
 }
 
@@ -26,7 +28,7 @@ interface UnreportedRoom {
 }
 
 const tickMs = 1_000
-const minListIntervalMs = 5_000
+const defaultMinListIntervalMs = 5_000
 /** On average, reading the list adds at most this share to the drift scan's calls. */
 const shareOfRate = 0.1
 const minCallbackWaitMs = 5_000
@@ -74,7 +76,7 @@ export class PublicRoomScan {
 
   /** The list is ordered by viewers, so one reading can miss a room that moves between pages. */
   private async readList(signal: AbortSignal): Promise<void> {
-    const { live, rate, countActive, getCoveredSince } = this.deps
+    const { live, rate, countActive, getCoveredSince, minListIntervalMs = defaultMinListIntervalMs } = this.deps
     const since = getCoveredSince()
     const usedCursors = new Set<string>()
     // The cursor after the last page is empty, like the first.
@@ -82,7 +84,8 @@ export class PublicRoomScan {
       usedCursors.add(next)
       const page = await live.getRoomList({ next, count: pageSize })
       this.nextListAt = performance.now() + Math.max(minListIntervalMs, (1000 * usedCursors.size) / (rate * shareOfRate))
-      if (page.outcome !== 'ok') {
+      // A cursor may never end, so an empty page ends the list too.
+      if (page.outcome !== 'ok' || page.rooms.length === 0) {
         return
       }
       for (const { roomId, createdAt = '' } of page.rooms) {
@@ -115,7 +118,7 @@ export class PublicRoomScan {
       roomId,
     )
     if (result.outcome === 'checked' && result.exists && result.found.length > 0) {
-      deps.onAdopted(roomId)
+      deps.onAdopted(roomId, createdAt)
     }
   }
 }

@@ -17,6 +17,8 @@ const vendorTimeoutMs = 3000
 const promptMs = 200
 /** The drift scan skips a room for at most this long after its latest event, to give further callbacks time to arrive. */
 export const maxQuietMs = 3_000
+/** With few rooms, these intervals keep the vendor calls within a trial application's daily quota. A room's callback gets 30 s more. */
+const sparingIntervals = { roundMs: 30_000, listMs: 50_000 }
 
 export interface ReconcilerDeps extends RoomReconciliationDeps, Pick<PublicRoomScanDeps, 'findGaps' | 'getCoveredSince'> {
   readonly store: EventStore
@@ -32,6 +34,10 @@ export interface ReconcilerDeps extends RoomReconciliationDeps, Pick<PublicRoomS
   readonly maxCallMs: number
   /** The number of rooms that the drift scan checks per second. 0 disables the scan. */
   readonly reconcileRate: number
+  /** Lets the drift scan stay below its rate if there are few rooms. */
+  readonly sparesVendorCalls?: boolean
+  /** Called with the creation time, in Unix milliseconds, of each public room that no callback reported. */
+  readonly onLostCreate?: (createdAt: number) => void
   /** Called for each room that the drift scan checks, with the result and the types of any events that were stored. */
   readonly onCheck: (result: DriftCheckResult, found: readonly string[]) => void
   readonly seatCheck?: SeatCheck | undefined
@@ -64,9 +70,11 @@ export const createReconciler = (deps: ReconcilerDeps) => {
       logger.error({ roomId, err }, `Could not reconcile ${roomId ? `the operations of room ${roomId}` : 'pending operations'}`),
   })
   const quietMs = Math.min(confirmationTimeoutMs, maxQuietMs)
+  const intervals = deps.sparesVendorCalls ? sparingIntervals : undefined
   const driftScan = createDriftScan({
     ...backgroundDeps,
     rate: reconcileRate,
+    minRoundMs: intervals?.roundMs,
     isBeingReconciled: operationReconciler.isReconciling,
     deletionGuard,
     quietMs,
@@ -84,11 +92,15 @@ export const createReconciler = (deps: ReconcilerDeps) => {
   const publicRoomScan = new PublicRoomScan({
     ...backgroundDeps,
     rate: reconcileRate,
+    minListIntervalMs: intervals?.listMs,
     quietMs,
     mayRecordAsGone: deletionGuard.mayRecordAsGone,
     isReady: async () =>
       !deps.hasBacklog?.() && roomIndex.status().caughtUp && deletionGuard.mayAdoptRooms() && !(await deps.isImporting()),
-    onAdopted: (roomId) => logger.info({ roomId }, `The drift scan adopted room ${roomId}, whose creation no callback reported`),
+    onAdopted: (roomId, createdAt) => {
+      deps.onLostCreate?.(Date.parse(createdAt))
+      logger.info({ roomId }, `The drift scan adopted room ${roomId}, whose creation no callback reported`)
+    },
     onError: (err) => logger.error({ err }, 'The drift scan of the public rooms failed'),
   })
   return {

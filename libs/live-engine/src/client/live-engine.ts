@@ -1,5 +1,5 @@
 import type { Seat, Statistics } from '#room'
-import type { CallbackConfig } from '../callback-config.js'
+import type { CallbackConfig, CallbackConfigPart, CallbackConfigReading } from '../callback-config.js'
 import { readSeatList } from '../callbacks/on-air-callbacks.js'
 import {
   type NewRoomInfo,
@@ -13,7 +13,7 @@ import {
 import { FieldReader } from '../translate/field-reader.js'
 import { configCommands, getSeatListCommand, restCommands } from '../wire/commands.js'
 import { vendorErrorCodes } from '../wire/error-codes.js'
-import type { RawVendorResult, VendorResult } from './vendor-response.js'
+import type { RawVendorResult, VendorFailure, VendorResult } from './vendor-response.js'
 import { type VendorCaller, createVendorCaller, type LiveEngineSettings } from './call.js'
 import type { CallPermit } from './rate-limiter.js'
 
@@ -61,6 +61,24 @@ const createCalls = ({ call, admit, ...callerMethods }: VendorCaller, background
       return result
     }
     return { outcome: 'ok', vendor: result.vendor, response: new FieldReader(undefined) }
+  }
+  const readCallbackConfig = async () => {
+    const [callback, signing] = await Promise.all([
+      readConfig(configCommands.getCallback, vendorErrorCodes.noCallbackConfig),
+      readConfig(configCommands.getCallbackToken, vendorErrorCodes.noCallbackToken),
+    ])
+    const [callbackFields, signingFields] = [callback, signing].map((result) => (result.outcome === 'ok' ? result.response : undefined))
+    const url = callbackFields?.text('Url') || undefined
+    const commands = callbackFields?.requiredStrings('CallbackCommandList')
+    const isSigned = signingFields?.flag('IsTokenEnable')
+    const token = isSigned ? signingFields?.text('Token') : undefined
+    const isUnreadable = {
+      url: !callbackFields,
+      commands: !callbackFields || (url !== undefined && !commands),
+      token: !signingFields || (isSigned === true && !token),
+    } satisfies Record<CallbackConfigPart, boolean>
+    const unreadable = (['url', 'commands', 'token'] as const).filter((part) => isUnreadable[part])
+    return { callback, signing, config: { url, commands: commands ?? [], token }, unreadable }
   }
   return {
     ...callerMethods,
@@ -121,24 +139,18 @@ const createCalls = ({ call, admit, ...callerMethods }: VendorCaller, background
       const rooms = result.response.objects('RoomList')?.flatMap((room) => readVendorRoom(room) ?? []) ?? []
       return { outcome: 'ok', vendor: result.vendor, rooms, next: result.response.account('Next') ?? '' }
     },
+    /** Fails unless both of the vendor's APIs respond. */
     getCallbackConfig: async (): Promise<VendorResult<{ readonly config: CallbackConfig }>> => {
-      const [callback, signing] = await Promise.all([
-        readConfig(configCommands.getCallback, vendorErrorCodes.noCallbackConfig),
-        readConfig(configCommands.getCallbackToken, vendorErrorCodes.noCallbackToken),
-      ])
+      const { callback, signing, config } = await readCallbackConfig()
       if (callback.outcome !== 'ok') {
         return callback
       }
-      if (signing.outcome !== 'ok') {
-        return signing
-      }
-      const { vendor, response } = callback
-      const config: CallbackConfig = {
-        url: response.text('Url') || undefined,
-        commands: response.requiredStrings('CallbackCommandList') ?? [],
-        token: signing.response.flag('IsTokenEnable') ? signing.response.text('Token') : undefined,
-      }
-      return { outcome: 'ok', vendor, config }
+      return signing.outcome === 'ok' ? { outcome: 'ok', vendor: callback.vendor, config } : signing
+    },
+    /** Returns the parts of the configuration that can be read, and the first call that failed. */
+    inspectCallbackConfig: async (): Promise<CallbackConfigReading & { readonly failure: VendorFailure | undefined }> => {
+      const { callback, signing, config, unreadable } = await readCallbackConfig()
+      return { ...config, unreadable, failure: [callback, signing].find((result) => result.outcome !== 'ok') }
     },
     /**
      * Sets the callback URL and the enabled callback types.

@@ -110,6 +110,8 @@ export const readSettings = (env: Environment) => {
     retentionScope: choice('RETENTION_SCOPE', 'rooms', ['rooms', 'all']),
     /** How many rooms per second the background drift scan compares with the vendor. 0 turns the scan off. */
     reconcileRate: decimal('RECONCILE_RATE', 1, 0, 200),
+    /** Without an explicit rate, the service saves vendor calls: it checks a few rooms less often, and readiness checks add no call. */
+    isReconcileRateSet: reader.string('RECONCILE_RATE') !== undefined,
   }
   return { settings: deepFreeze(settings), problems: [...problems, ...findUnknownVariables(env, known)], known }
 }

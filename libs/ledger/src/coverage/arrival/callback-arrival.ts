@@ -1,34 +1,30 @@
 import type { Logger } from 'pino'
 import { KeyedMutex, PeriodicTask } from '#async'
-import { reportIntervalMs } from '#room'
-import { maxClockSkewMs, type Coverage } from '../coverage.js'
-import { findLastEvidence, type ArrivalProblem, type Outage, type OutageFinding } from '../outage.js'
-import type { RunTracker } from '../run-tracker.js'
-import { mayBeReplay, signatureToleranceMs, type SignedRefusal } from '../signatures.js'
-import { configDelayMs, ConfigWatch, type ConfigWatchDeps } from './config-watch.js'
+import { reportIntervalMs, type TimeSpan } from '#room'
+import { maxClockSkewMs } from '../coverage.js'
+import { findLastEvidence, toOutageKey, type ArrivalProblem, type Outage, type OutageFinding } from '../outage.js'
+import { ConfigWatch, type ConfigSummary, type ConfigWatchDeps } from './config-watch.js'
 import { findCurrentOutage, type CurrentOutage } from './current-outage.js'
 import { Probe, type ProbeDeps } from './probe.js'
+import { judgeRefusals, type RefusalJudgeDeps } from './refusal-judge.js'
 
-/** What reconciliation knows about lost callbacks. Times are Unix milliseconds. */
+/** What reconciliation knows about lost creates, destroys, and owner changes. Times are Unix milliseconds. */
 export interface LossSource {
   findOutages(): Promise<readonly OutageFinding[]>
-  /** When a change without a callback was last found, and when any instance last recorded a callback. */
-  summarize(): { readonly lastLossAt: number; readonly lastRecordedAt: number }
+  hasLossIn(span: TimeSpan): Promise<boolean>
+  /** Returns when any instance last recorded a callback. */
+  findLastRecordedAt(): number
 }
 
-export interface CallbackArrivalDeps extends Pick<ConfigWatchDeps, 'requirements' | 'readConfig'> {
-  readonly coverage: Coverage
-  readonly tracker: RunTracker
+export interface CallbackArrivalDeps extends Pick<ConfigWatchDeps, 'requirements' | 'readConfig'>, RefusalJudgeDeps {
   readonly losses: LossSource
   readonly probe: Pick<ProbeDeps, 'publicUrl' | 'send'> | undefined
-  /** How far the local clock is ahead of the vendor's, or 0 if that is unknown. */
-  readonly getClockLeadMs: () => number
   /** Returns Unix milliseconds. */
   readonly now: () => number
   readonly logger: Logger
 }
 
-export interface ArrivalVerdict {
+export interface ArrivalVerdict extends Pick<ConfigSummary, 'missingCommands'> {
   /** The problem, if there is one. Without an outage, it is harmless, like the URL of a mirror. */
   readonly state: ArrivalProblem | 'rejecting' | 'connected' | 'unknown'
   readonly outage: CurrentOutage | undefined
@@ -37,9 +33,8 @@ export interface ArrivalVerdict {
 const checkIntervalMs = 1_000
 /** Release 0.4.0 sees an open outage only up to its latest record. A new one is due when the outage has grown by this share. */
 const recordAgainRatio = 0.05
-/** On a shared store, judging refusals makes every instance write a report, and a wrong clock causes a refusal each second. */
+/** Refusals are judged at most this often on a shared store, because each judgment makes every instance write a report. */
 const refusalIntervalMs = 10_000
-const allTime = { from: -Infinity, to: Infinity }
 
 /**
  * Decides whether callbacks are arriving. An outage begins at the last evidence that its part worked, and ends at the next. Outages are
@@ -50,6 +45,8 @@ export class CallbackArrival {
   private readonly probe: Probe | undefined
   private readonly tasks: readonly PeriodicTask[]
   private readonly mutex = new KeyedMutex()
+  /** The outages that looked harmless, but in which reconciliation found a loss. */
+  private readonly confirmedOutages = new Set<string>()
   private isRunning = false
   private reportsCollectedAt = -Infinity
 
@@ -58,13 +55,13 @@ export class CallbackArrival {
     this.config = new ConfigWatch({ ...deps, notes })
     this.probe = deps.probe && new Probe({ ...deps, ...deps.probe, notes })
     // Each source has its own task, so that one that hangs does not delay the others.
-    const jobs = [() => this.config.isDue && this.readConfig(), (signal: AbortSignal) => this.probe?.sendIfDue(signal), () => this.check()]
+    const jobs = [() => this.readConfigIfDue(), (signal: AbortSignal) => this.probe?.sendIfDue(signal), () => this.check()]
     this.tasks = jobs.map((run) => new PeriodicTask({ intervalMs: checkIntervalMs, run, onError: this.logFailure, runOnStart: true }))
   }
 
   start(): void {
     this.isRunning = true
-    this.deps.tracker.arrival.on('callback', this.endOutages).on('refusal', this.handleRefusal)
+    this.deps.tracker.arrival.on('callback', this.endOutages).on('refusal', this.handleRefusal).on('proof', this.saveProofs)
     for (const task of this.tasks) {
       task.start()
     }
@@ -85,19 +82,20 @@ export class CallbackArrival {
   get verdict(): ArrivalVerdict {
     const { coverage, now } = this.deps
     const outage = findCurrentOutage(coverage.openOutages, coverage.observedGaps, coverage.evidence, now())
-    return { state: outage?.problem ?? this.config.state, outage }
+    const { state, missingCommands } = this.config.summary
+    return { state: outage?.problem ?? state, outage, missingCommands }
   }
 
   /** Reads the vendor's configuration now. */
   async readConfig(): Promise<void> {
-    const { tracker } = this.deps
-    const proofCount = tracker.arrival.state.proofs.length
     await this.config.read()
-    // `doctor` reads proofs from the instance file. Without the proof of a mirror, it advises replacing the vendor's URL.
-    if (this.isRunning && tracker.arrival.state.proofs.length > proofCount) {
-      void tracker.save()
-    }
     void this.check()
+  }
+
+  async readConfigIfDue(): Promise<void> {
+    if (this.config.isDue) {
+      await this.readConfig()
+    }
   }
 
   /** Brings the verdict up to date with the evidence. It never rejects. */
@@ -107,13 +105,13 @@ export class CallbackArrival {
 
   private async decide(): Promise<void> {
     const { coverage, tracker, losses, now } = this.deps
-    // An instance of an older release reports no evidence, so the callbacks that it has recorded stand in.
-    const lastRecordedAt = coverage.hasOlderInstance ? losses.summarize().lastRecordedAt : -Infinity
+    // An instance of release 0.4.0 reports no evidence, so use the time of the last callback in the store.
+    const lastRecordedAt = coverage.hasOlderInstance ? losses.findLastRecordedAt() : -Infinity
     if (lastRecordedAt > findLastEvidence(coverage.evidence, 'delivery')) {
       tracker.arrival.noteEvidence('delivery', lastRecordedAt)
     }
+    this.config.noteWorkingSettings()
     this.endOutages()
-    this.withdrawOutages()
     for (const outage of coverage.openOutages) {
       if (now() - outage.to >= Math.max(reportIntervalMs, (outage.to - outage.detectedAt) * recordAgainRatio)) {
         tracker.arrival.noteOutage({ ...outage, to: now() })
@@ -126,18 +124,21 @@ export class CallbackArrival {
       // Another instance may have received callbacks since its last report.
       await coverage.collectReports()
       this.reportsCollectedAt = now()
-      this.judgeRefusals(refusals)
+      judgeRefusals(refusals, this.deps)
       for (const finding of await this.findNewOutages()) {
         this.beginOutage(finding)
       }
       this.endOutages()
     }
+    await this.withdrawOutages()
   }
 
   private async findNewOutages(): Promise<readonly OutageFinding[]> {
     const { coverage, losses } = this.deps
-    const isNew = ({ part, faultId }: OutageFinding): boolean =>
-      !coverage.openOutages.some((outage) => outage.part === part && outage.faultId === faultId)
+    const isNew = ({ part, faultId, detectedAt }: OutageFinding): boolean =>
+      !coverage.outages.some(
+        (outage) => outage.part === part && (outage.detectedAt === detectedAt || (outage.status === 'open' && outage.faultId === faultId)),
+      )
     const direct = [...this.config.findOutages(), ...(this.probe?.findOutages() ?? [])].filter(isNew)
     // A direct finding explains the losses, and needs no store.
     return direct.length > 0 ? direct : (await losses.findOutages()).filter(isNew)
@@ -152,47 +153,51 @@ export class CallbackArrival {
   }
 
   private readonly endOutages = (): void => {
-    const { coverage, tracker, now, logger } = this.deps
+    const { coverage, tracker, logger } = this.deps
     for (const outage of coverage.openOutages) {
-      const workedAt = findLastEvidence(coverage.evidence, outage.part)
-      const wasClockAhead = outage.detectedAt > now() + maxClockSkewMs
-      if (workedAt > (wasClockAhead ? now() - maxClockSkewMs : outage.detectedAt)) {
-        tracker.arrival.noteOutage({ ...outage, to: workedAt, status: 'ended' })
+      const end = this.findEnd(outage)
+      if (end !== undefined) {
+        tracker.arrival.noteOutage({ ...outage, to: end, status: 'ended' })
         logger.info({ problem: outage.problem, part: outage.part }, 'Callbacks can arrive again')
       }
     }
   }
 
-  /** A mirror looks like an outage until its first callback. The gap stays if the mirror may have been added to repair a real outage. */
-  private withdrawOutages(): void {
+  private findEnd(outage: Outage): number | undefined {
+    const { coverage, tracker, now } = this.deps
+    const { part, detectedAt, trustedFrom = detectedAt } = outage
+    if (detectedAt < tracker.startedAt && this.config.isInessential(part)) {
+      return Math.max(outage.to, tracker.startedAt)
+    }
+    const workedAt = findLastEvidence(coverage.evidence, part)
+    const wasClockAhead = detectedAt > now() + maxClockSkewMs
+    const isEvidence = wasClockAhead
+      ? workedAt > now() - maxClockSkewMs
+      : workedAt > detectedAt && (workedAt > trustedFrom || this.config.wasRepairedBy(outage, workedAt))
+    return isEvidence ? workedAt : undefined
+  }
+
+  /** Withdraws the outages that turned out to be none: the wait for a mirror's first callback, or the failures of a filtered probe. */
+  private async withdrawOutages(): Promise<void> {
     const { coverage, tracker, losses } = this.deps
-    const wasHarmless = ({ faultId: id, part, problem, from, to, detectedAt }: Outage): boolean =>
-      id !== undefined &&
-      coverage.hasProof(id) &&
-      this.config.isHarmless({ id, part, problem }) &&
-      (to - detectedAt < configDelayMs || !this.config.wasCorrect(part)) &&
-      losses.summarize().lastLossAt < from
-    for (const outage of coverage.outages.filter((candidate) => candidate.status === 'ended' && wasHarmless(candidate))) {
-      tracker.arrival.noteOutage({ ...outage, status: 'withdrawn' })
+    for (const outage of coverage.outages) {
+      const isHarmless = outage.status === 'ended' && (this.config.wasHarmless(outage) || this.probe?.wasHarmless(outage))
+      if (!isHarmless || this.confirmedOutages.has(toOutageKey(outage))) {
+        continue
+      }
+      if (await losses.hasLossIn(outage)) {
+        this.confirmedOutages.add(toOutageKey(outage))
+      } else {
+        tracker.arrival.noteOutage({ ...outage, status: 'withdrawn' })
+      }
     }
   }
 
-  private judgeRefusals(refusals: readonly SignedRefusal[]): void {
-    const { coverage, tracker, getClockLeadMs } = this.deps
-    const leadMs = getClockLeadMs()
-    for (const refusal of refusals) {
-      const { from, to, signedAt } = refusal
-      // Another instance with a correct clock receives the same signatures, so only the vendor's clock can confirm this case.
-      const isClockWrong = Math.abs(leadMs) > signatureToleranceMs && Math.abs(to - leadMs - signedAt) <= signatureToleranceMs
-      if (isClockWrong || !mayBeReplay(refusal, coverage.runs, coverage.findGaps(allTime))) {
-        tracker.recordRejection({ from, to })
-      }
-      if (isClockWrong) {
-        // Facts are dated by the vendor's clock, which a signature rounds down to the second.
-        tracker.recordRejection({ from: signedAt - (to - from), to: signedAt + 1_000 })
-      }
+  /** `doctor` reads from the instance file whether a mirror works. */
+  private readonly saveProofs = (): void => {
+    if (this.isRunning) {
+      void this.deps.tracker.save()
     }
-    tracker.arrival.forgetRefusals(refusals)
   }
 
   private readonly handleRefusal = (): void => void this.check()

@@ -1,3 +1,4 @@
+import { listEssentialCommands } from '#live-engine'
 import type { GapSpan } from '#room'
 import { isSharedStore, type EventLog } from '#store'
 import { CoverageReader } from '../coverage-log.js'
@@ -16,6 +17,10 @@ export interface CurrentOutage {
 /** A rejection counts as a current outage for this long, unless a callback is accepted sooner. */
 const rejectionMemoryMs = 300_000
 
+/** Release 0.5.0 opens an outage for any missing command. */
+const isEssential = ({ part, problem }: Outage): boolean =>
+  problem !== 'commands-missing' || listEssentialCommands({ recordOnAir: true }).some((command) => part === `command:${command}`)
+
 /** Of several outages, it returns the one that says most about the cause. */
 export const findCurrentOutage = (
   outages: readonly Outage[],
@@ -23,7 +28,7 @@ export const findCurrentOutage = (
   evidence: ArrivalEvidence,
   now: number,
 ): CurrentOutage | undefined => {
-  const open = outages.filter(({ status }) => status === 'open').toSorted((a, b) => b.detectedAt - a.detectedAt)
+  const open = outages.filter((outage) => outage.status === 'open' && isEssential(outage)).toSorted((a, b) => b.detectedAt - a.detectedAt)
   const acceptedAt = Math.max(findLastEvidence(evidence, 'delivery') + 1, now - rejectionMemoryMs)
   const rejection = gaps.findLast(({ cause, from, to }) => cause === 'rejecting' && from <= now && to > acceptedAt)
   const outage =
@@ -47,7 +52,8 @@ export const readArrivalReport = async (store: EventLog, dataDir: string) => {
   return {
     outage: findCurrentOutage(reader.outages, reader.observedGaps, evidence, now),
     silentInstances: isSharedStore(store) ? selectSilentInstances(reader, instance, now) : [],
-    hasProof: (proof: string): boolean => reader.hasProof(proof) || arrival?.proofs.includes(proof) === true,
+    proofs: [...reader.proofs, ...(arrival?.proofs ?? [])],
+    lostAttributeAt: evidence.lostAttribute,
   }
 }
 
