@@ -275,6 +275,7 @@ var englishMessages = {
 	"selection-basis": "Each event is proven to be genuine. That none was left out of this selection rests on the ledger's own word.",
 	"caveats-basis": "The ledger learns of changes from the vendor's messages, called callbacks. It cannot tell whether the vendor sent them all, or whether the network lost any.",
 	expired: "Records from before {time} may have expired under the retention policy. Expired owner changes are not listed.",
+	"resolved-gap": "Resolved coverage gap from {from} until {to}: {cause}. On {time}, {person} stated that the record is complete. Reason: {reason}",
 	gap: "Coverage gap from {from} until {to}: {cause}. Changes in that time may be missing.",
 	"cause-not-running": "the ledger was not running",
 	"cause-not-arriving": "callbacks did not reach the ledger",
@@ -1776,12 +1777,20 @@ var gapCauses = [
 ];
 /** True if a note of the verdict only explains what was proven. Every other note says that something may be missing. */
 var isProofNote = ({ code }) => proofNoteCodes.includes(code);
-var describeGap = ({ from, to, cause }, { say, formatTime }) => {
+var describeGap = ({ from, to, cause, resolution }, { say, formatTime }) => {
 	const knownCause = gapCauses.find((name) => name === cause);
-	return say("gap", {
+	const values = {
 		from: formatTime(from),
 		to: to === null ? say("export-time") : formatTime(to),
 		cause: knownCause ? say(`cause-${knownCause}`) : cause
+	};
+	if (!resolution) return say("gap", values);
+	const { at, by, reason } = resolution;
+	return say("resolved-gap", {
+		...values,
+		time: formatTime(at),
+		person: by ? formatCredential(by) : "–",
+		reason: reason ?? "–"
 	});
 };
 /** Lists every known reason why a verified export may not tell the whole story. */
@@ -1828,7 +1837,7 @@ var describeOwners = (verdict, wording) => {
 		...item,
 		account: item.to
 	})) ?? [];
-	const gaps = statement.gaps?.filter((gap) => !isBriefRestart(gap)) ?? [];
+	const gaps = statement.gaps?.filter((gap) => !isBriefRestart(gap) && !gap.resolution) ?? [];
 	const items = ownerships.map((ownership) => describeOwnership(ownership, gaps, wording));
 	if (!statement.owners) return {
 		items,
@@ -1955,6 +1964,7 @@ var messageCatalogs = {
 		"selection-basis": "每个事件均已证明属实；至于筛选时没有遗漏事件，则以账本自身的声明为据。",
 		"caveats-basis": "账本通过服务商发来的消息（即回调）得知变更。它无法判断服务商是否发出了全部回调，也无法判断网络是否丢失了回调。",
 		expired: "{time} 之前的记录可能已按保留策略过期。已过期的房主变更不会列出。",
+		"resolved-gap": "已核销的记录缺口：自 {from} 至 {to}，{cause}。{person} 于 {time} 声明记录完整。原因：{reason}",
 		gap: "记录缺口：自 {from} 至 {to}，{cause}。其间的变更可能缺失。",
 		"cause-not-running": "账本未运行",
 		"cause-not-arriving": "回调未送达账本",
@@ -3350,6 +3360,7 @@ var createExportSelector = (filter) => {
 var prefixes = {
 	coverageSince: "Coverage recorded since: ",
 	gaps: "Coverage gap: ",
+	resolutions: "Coverage gap resolved: ",
 	expiredBefore: "Records may have expired before: ",
 	zone: "Time zone: ",
 	createdAt: "Created at: ",
@@ -3360,13 +3371,16 @@ var cleanStopSuffix = " after a clean stop";
 /** Reads the notes of a sealed export. `otherNotes` are those that are not part of the statement. */
 var parseStatement = (notes) => {
 	const read = (prefix) => notes.filter((note) => note.startsWith(prefix)).map((note) => note.slice(prefix.length));
+	const resolvedGaps = read(prefixes.resolutions).map((value) => tryParseJson(value));
+	const resolutions = new Map(resolvedGaps.map((gap) => [`${gap?.from} (${gap?.cause})`, gap?.resolution]));
 	const parseGap = (value) => {
 		const [from = "", , to = "", cause = ""] = value.split(" ");
 		return {
 			from,
 			to: to === "open" ? null : to,
 			cause: cause.slice(1, -1),
-			cleanStop: value.endsWith(cleanStopSuffix) || void 0
+			cleanStop: value.endsWith(cleanStopSuffix) || void 0,
+			resolution: resolutions.get(`${from} ${cause}`)
 		};
 	};
 	return {

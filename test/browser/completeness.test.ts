@@ -3,7 +3,7 @@ import { createNonRoomEvent } from '#store'
 import { openSqliteEventStore } from '#store/sqlite'
 import { buildCreateCallback, sendCallbacks } from '../support/on-air-steps.js'
 import { withRequiredPrograms } from '../support/required-programs.js'
-import { expectAccessible, openConsoleAs, setUpBrowserAndService } from './console.js'
+import { expectAccessible, openConsole, openConsoleAs, setUpBrowserAndService } from './console.js'
 
 const hoursAgo = (hours: number): number => Date.now() - hours * 3_600_000
 const toTimestamp = (time: number): string => new Date(time).toISOString()
@@ -88,6 +88,23 @@ withRequiredPrograms(['chromium'], 'the notice about incomplete results', () => 
       const overview = await openConsoleAs('analyst', setup, '/overview')
       await overview.locator('.gap-line').waitFor()
       expect(await overview.getByText('coverage begins on').count()).toBe(0)
+    })
+
+    it('lets only an administrator resolve gaps, and then mentions them beside the trail instead of marking it', async () => {
+      const analystPage = await openConsoleAs('analyst', setup, '/coverage')
+      await analystPage.getByText('The proxy was down').waitFor()
+      expect(await analystPage.getByRole('button', { name: 'Resolve' }).count()).toBe(0)
+
+      const page = await openConsole(setup.browser, setup.world, '/coverage')
+      await page.getByRole('button', { name: 'Resolve all 2' }).click()
+      await page.getByRole('dialog').getByLabel('Reason').fill('The log was imported')
+      await expectAccessible(page)
+      await page.getByRole('dialog').getByRole('button', { name: 'Resolve' }).click()
+      await expect.poll(() => page.getByRole('row', { name: /Resolved.*The log was imported/ }).count()).toBe(2)
+
+      await analystPage.goto(`${setup.world.url}/rooms/hall`)
+      await analystPage.getByText('An administrator has resolved 2 gaps').waitFor()
+      expect(await analystPage.locator('.gap-line, .coverage-gap, .notice').count()).toBe(0)
     })
 
     it('waits for totals that the service withholds during a rebuild', async () => {

@@ -2,7 +2,9 @@ import { afterAll, assert, describe, expect, it } from 'vitest'
 import { listShortfalls } from './decision-counts.js'
 import { runLifetime } from './lifetime.js'
 import { chooseSeeds } from './seeds.js'
+import { resolveGaps } from './steps/arrival.js'
 import { competeForRoom, throttledCommand } from './steps/contention.js'
+import { erase } from './steps/decisions.js'
 import { actAsEmployee, eraseEmployee } from './steps/names.js'
 import { backUp, loseServer, restore } from './steps/operations.js'
 import { endWhileDown } from './steps/remembered-checks.js'
@@ -20,6 +22,7 @@ const fixedProxySeeds = { sqlite: '1-5', eventstoredb: '1' }
 const fixedCheckSeeds = { sqlite: '1-5', eventstoredb: '1' }
 const fixedCommandSeeds = { sqlite: '1-6', eventstoredb: '1-2' }
 const fixedLostServerSeeds = '1-2'
+const fixedResolutionSeeds = { sqlite: '1-4', eventstoredb: '1' }
 const fixedNameSeeds = { sqlite: '1-4', eventstoredb: '1' }
 /** Each attempt is a whole lifetime, and one fault usually fails many seeds, so only a run of chosen seeds shrinks at length. */
 const maxShrinks = Number(ROBUSTNESS_SHRINKS ?? (ROBUSTNESS_SEEDS ? 60 : 5))
@@ -58,6 +61,10 @@ describe.each(['sqlite', 'eventstoredb'] as const)('a random lifetime on %s', (e
     const extraSteps = { actAsEmployee, eraseEmployee, backUp, restore }
 
     await expect(runLifetime({ seed, engine, maxShrinks, extraSteps })).resolves.toBeUndefined()
+  })
+
+  it.each(chooseSeeds(fixedResolutionSeeds[engine]))('keeps resolved gaps resolved with seed %i', { timeout: timeoutMs }, async (seed) => {
+    await expect(runLifetime({ seed, engine, maxShrinks, extraSteps: { resolveGaps, erase, backUp, restore } })).resolves.toBeUndefined()
   })
 
   it.each(chooseSeeds(fixedCheckSeeds[engine]))('remembers its checks with seed %i', { timeout: timeoutMs }, async (seed) => {

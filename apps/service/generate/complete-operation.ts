@@ -62,7 +62,7 @@ export const enrichOpenApiOperation = (
   const commonHeaders = [
     ...(completeness?.canExpire ? ['Ledger-Expired-Before'] : []),
     ...(completeness?.coveragePeriod
-      ? ['Ledger-Coverage-Gaps', 'Ledger-Brief-Restarts', 'Ledger-Coverage-Period', 'Ledger-Covered-Since']
+      ? ['Ledger-Coverage-Gaps', 'Ledger-Brief-Restarts', 'Ledger-Resolved-Gaps', 'Ledger-Coverage-Period', 'Ledger-Covered-Since']
       : []),
   ]
   const describeJson = (status: number, handlerSchema: JsonSchema) => {

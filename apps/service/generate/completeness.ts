@@ -29,6 +29,11 @@ const coverageGapsSchema = {
   required: ['count', 'seconds', 'briefRestarts'],
 }
 
+const resolvedGapsSchema = {
+  type: 'integer',
+  description: 'How many coverage gaps in the requested period an administrator has resolved, if any. `coverageGaps` leaves them out.',
+}
+
 const coveredSinceSchema = {
   type: 'string',
   format: 'date-time',
@@ -44,6 +49,6 @@ export const addCompletenessFields = (schema: JsonSchema, rules: CompletenessRul
     rules.readsIndex && { indexLag: indexLagSchema },
     rules.canExpire && { expiredBefore: expiredBeforeSchema },
     rules.dependsOnInbox && { inboxBacklog: inboxBacklogSchema },
-    rules.coveragePeriod && { coverageGaps: coverageGapsSchema, coveredSince: coveredSinceSchema },
+    rules.coveragePeriod && { coverageGaps: coverageGapsSchema, resolvedGaps: resolvedGapsSchema, coveredSince: coveredSinceSchema },
   )
 }

@@ -52,6 +52,11 @@ export const responseHeaders = {
     schema: { type: 'integer' },
     example: 1,
   },
+  'Ledger-Resolved-Gaps': {
+    description: 'The number of coverage gaps in the requested period that an administrator has resolved, if there are any.',
+    schema: { type: 'integer' },
+    example: 1,
+  },
   'Ledger-Coverage-Period': {
     description:
       'The period whose gaps were counted, as `from/to`. Pass both to `GET /v1/coverage`, except for `..`, which is an open end.',
@@ -213,6 +218,7 @@ export const operationDetails: { readonly [operationId: string]: OperationDetail
   placeLegalHold: { responses: { 200: [], 201: [] }, schemaNames: { 201: 'LegalHold' }, problems: ['erasure-running'] },
   releaseLegalHold: notFound,
   getErasure: notFound,
+  resolveCoverageGaps: { problems: ['no-gap-to-resolve'] },
   declareInstanceGone: { problems: ['not-found', 'instance-reporting'] },
   decideDrift: { problems: ['drift-not-held'] },
   listVendorRooms: { problems: vendorReadProblems },

@@ -1,6 +1,14 @@
 // Derives the periods in which callbacks may have been missed from what the instances reported. Numeric times are Unix milliseconds.
+import type { Requester } from './events.js'
 
 export type CoverageCause = 'not-running' | 'not-arriving' | 'declared' | 'rejecting' | 'restored' | 'instance-silent'
+
+/** An administrator's statement that the record is complete despite a gap. `by` and `reason` are null if the access log has lost them. */
+export interface GapResolution {
+  readonly at: string
+  readonly by: Requester | null
+  readonly reason: string | null
+}
 
 /** A period in which callbacks may have been missed. */
 export interface CoverageGap {
@@ -10,13 +18,14 @@ export interface CoverageGap {
   readonly cause: CoverageCause
   /** Present if the gap began with an orderly shutdown. */
   readonly cleanStop?: true
+  readonly resolution?: GapResolution | undefined
 }
 
 /** The period `[from, to)`. Either end may be infinite. */
 export type TimeSpan = { readonly from: number; readonly to: number }
 
 /** A `CoverageGap` in the form that is stored and calculated with. */
-export type GapSpan = TimeSpan & { readonly cause: CoverageCause; readonly cleanStop?: true }
+export type GapSpan = TimeSpan & { readonly cause: CoverageCause; readonly cleanStop?: true; readonly resolvedAt?: number }
 
 /** A period in which one process accepted callbacks without interruption. */
 export type InstanceRun = {
@@ -148,7 +157,7 @@ export const findStartOfLoss = (runs: readonly InstanceRun[]): number | undefine
   return runs.length === 0 ? undefined : Math.min(lastReportAt - inFlightMs, ...backlogStarts)
 }
 
-export const toCoverageGap = (span: GapSpan): CoverageGap => ({
+export const toCoverageGap = ({ resolvedAt: _resolvedAt, ...span }: GapSpan): CoverageGap => ({
   ...span,
   from: new Date(span.from).toISOString(),
   to: span.to === Infinity ? null : new Date(span.to).toISOString(),
@@ -158,9 +167,14 @@ export const toCoverageGap = (span: GapSpan): CoverageGap => ({
 export const isBriefRestart = ({ from, to, cleanStop }: CoverageGap | GapSpan): boolean =>
   cleanStop === true && toMs(to) - toMs(from) < briefRestartMs
 
-/** Leaves out the brief restarts, except one that contains the time that the reader asked about. */
-export const selectNotableGaps = (gaps: readonly GapSpan[], at = -Infinity): readonly GapSpan[] =>
-  gaps.filter((gap) => !isBriefRestart(gap) || (gap.from <= at && at < gap.to))
+export const isResolved = ({ resolvedAt }: GapSpan): boolean => resolvedAt !== undefined
+
+/** Returns false for a brief restart, unless it contains the time that the reader asked about. */
+export const isNotableGap = (gap: GapSpan, at = -Infinity): boolean => !isBriefRestart(gap) || (gap.from <= at && at < gap.to)
+
+/** Returns the gaps that put a result in doubt: the notable ones that are not resolved. */
+export const selectNotableGaps = (gaps: readonly GapSpan[], at?: number): readonly GapSpan[] =>
+  gaps.filter((gap) => isNotableGap(gap, at) && !isResolved(gap))
 
 /** Returns how many seconds of a period lie in at least one gap, rounded up. `gaps` must be ordered by their start. */
 export const sumGapSeconds = (gaps: readonly TimeSpan[], period: TimeSpan): number => {

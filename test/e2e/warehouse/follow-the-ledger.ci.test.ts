@@ -115,6 +115,27 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'sync through changes of th
     expect(tables).not.toContain('annabelle')
   })
 
+  it('follows a gap that is declared and resolved, and an erasure in its reason', async () => {
+    const { world, get, recordOldBroadcast, erase, syncAndCompare } = await setUp()
+    await recordOldBroadcast('hall', 'annabelle')
+    const period = { from: '2001-01-01T00:00:00Z', to: new Date(Date.now() - 1_000).toISOString() }
+    const isMarked = async () => (await get('/v1/broadcasts')).items[0].overlapsGap
+    await world
+      .api('post', '/v1/coverage')
+      .send({ ...period, reason: 'An outage' })
+      .expect(201)
+    expect([await syncAndCompare(), await isMarked()]).toEqual([expect.stringContaining('An outage'), true])
+
+    await world
+      .api('post', '/v1/coverage/resolutions')
+      .send({ ...period, reason: 'Confirmed by annabelle' })
+      .expect(201)
+    expect([await syncAndCompare(), await isMarked()]).toEqual([expect.stringContaining('Confirmed by annabelle'), false])
+
+    await erase('annabelle')
+    expect(await syncAndCompare()).not.toContain('annabelle')
+  })
+
   it('deletes expired rooms and broadcasts, and keeps held ones until their release', async () => {
     const { world, get, recordOldBroadcast, hold, release, waitForExpiry, syncAndCompare } = await setUp()
     const retention = { RETENTION_DAYS: '30', RETENTION_SCOPE: 'all' }

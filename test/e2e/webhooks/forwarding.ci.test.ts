@@ -55,14 +55,14 @@ describe('callback forwarding', () => {
 
   it("records a mirror's copy with no-forward without forwarding it, and forwards one with another value", async () => {
     const hook = { CallbackCommand: 'Live.CallbackBeforeSendGift', RoomId: 'mirrored' }
-    for (const callback of [hook, buildMemberCallback('mirrored'), buildRenameCallback('mirrored', 1)]) {
+    for (const callback of [hook, buildMemberCallback('mirrored'), buildRenameCallback('mirrored', 71)]) {
       await world.callback(callback).set('Room-Ledger-Mirror', 'no-forward').expect(200)
     }
-    expect((await world.api('get', '/v1/rooms/mirrored')).body.info.roomName).toBe('name 1')
+    expect((await world.api('get', '/v1/rooms/mirrored')).body.info.roomName).toBe('name 71')
 
-    await world.callback(buildRenameCallback('mirrored', 2)).set('Room-Ledger-Mirror', '1').expect(200)
+    await world.callback(buildRenameCallback('mirrored', 72)).set('Room-Ledger-Mirror', '1').expect(200)
 
-    await waitForDeliveries(backend, '"mirrored","RoomName":"name 2"')
+    await waitForDeliveries(backend, '"mirrored","RoomName":"name 72"')
     expect(backend.deliveries.filter(({ body }) => body.includes('"mirrored"'))).toHaveLength(1)
   })
 

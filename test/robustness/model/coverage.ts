@@ -6,6 +6,7 @@ interface Gap {
   readonly from: string
   readonly to: string | null
   readonly cause: string
+  readonly resolution?: { readonly by: object | null; readonly reason: string | null }
 }
 
 type Period = { readonly from: number; readonly to: number }
@@ -14,6 +15,8 @@ export interface ArrivalHistory {
   /** The outages in front of the service. */
   readonly outages: Period[]
   readonly declaredGaps: Period[]
+  /** The declared gaps that were resolved, and that no later declaration may have touched. */
+  resolvedGaps: Period[]
   /** The callbacks that were lost outside any outage. Reconciliation may take two or more for one. */
   isolatedLosses: number
 }
@@ -26,7 +29,7 @@ const getEnd = ({ to }: Gap): number => (to === null ? Infinity : Date.parse(to)
 
 const contains = (gap: Gap, { from, to }: Period): boolean => Date.parse(gap.from) <= from && to <= getEnd(gap)
 
-const checkArrival = (gaps: readonly Gap[], { outages, declaredGaps, isolatedLosses }: ArrivalHistory): void => {
+const checkArrival = (gaps: readonly Gap[], { outages, declaredGaps, resolvedGaps, isolatedLosses }: ArrivalHistory): void => {
   const detected = gaps.filter(({ cause }) => cause === 'not-arriving')
   const declared = gaps.filter(({ cause }) => cause === 'declared')
   for (const [periods, candidates] of [
@@ -37,6 +40,10 @@ const checkArrival = (gaps: readonly Gap[], { outages, declaredGaps, isolatedLos
       const isReported = candidates.some((gap) => contains(gap, period))
       ensure('gapsAreReported', isReported, `The period from ${new Date(period.from).toISOString()} is in none of ${JSON.stringify(gaps)}`)
     }
+  }
+  for (const period of resolvedGaps) {
+    const { resolution } = declared.find((gap) => contains(gap, period)) ?? {}
+    ensure('decisionsLast', resolution?.by && resolution.reason, `A resolution, or its author, is missing from ${JSON.stringify(declared)}`)
   }
   for (const gap of isolatedLosses < 2 ? detected : []) {
     const outage = outages.find((period) => contains(gap, period))

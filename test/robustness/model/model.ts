@@ -42,7 +42,7 @@ export type Snapshot = ReturnType<Model['takeSnapshot']>
  * predict one state. It allows every outcome that is still possible, and narrows them each time it sees the log.
  */
 export class Model {
-  readonly arrival: ArrivalHistory = { outages: [], declaredGaps: [], isolatedLosses: 0 }
+  readonly arrival: ArrivalHistory = { outages: [], declaredGaps: [], resolvedGaps: [], isolatedLosses: 0 }
   readonly holds: Hold[] = []
   readonly erasures = new Set<Erasure>()
 

@@ -76,8 +76,29 @@ export const declareGap = defineStep({
     system.noteFault()
     const [from, to] = [clock.now() - 20_000, clock.now() - 10_000]
     const body = { from: new Date(from).toISOString(), to: new Date(to).toISOString(), reason: 'An outage at the vendor' }
+    const { arrival } = system.model
+    arrival.resolvedGaps = arrival.resolvedGaps.filter((gap) => gap.to < from || gap.from > to)
     if ((await system.call(instance, 'POST', '/v1/coverage', body)).status === 201) {
-      system.model.arrival.declaredGaps.push({ from, to })
+      arrival.declaredGaps.push({ from, to })
     }
+  },
+})
+
+/** Resolves every gap that has ended. The reason names a person, whom a later erasure must remove from it. */
+export const resolveGaps = defineStep({
+  weight: 4,
+  isBlocking: true,
+  args: { person: anyPerson },
+  run: async (system, instance, { person }) => {
+    await declareGap.run(system, instance, {})
+    if (!instance.isHealthy) {
+      return
+    }
+    const { model, people } = system
+    const reason = model.mayBeErased(people[person]) ? 'The log was imported' : `Checked with ${people[person]}`
+    const period = { from: new Date(0).toISOString(), to: new Date(clock.now()).toISOString() }
+    const { status, body } = await system.call(instance, 'POST', '/v1/coverage/resolutions', { ...period, reason })
+    const declaredGaps = status === 201 ? body.items.filter(({ cause }) => cause === 'declared') : []
+    model.arrival.resolvedGaps.push(...declaredGaps.map(({ from, to }) => ({ from: Date.parse(from), to: Date.parse(to) })))
   },
 })

@@ -108,6 +108,8 @@ export const backUp = defineStep({
 const repeatLostDecisions = async (system: System, instance: Instance): Promise<void> => {
   system.log('  the replaced ledger was lost')
   system.commands.length = 0
+  system.model.arrival.declaredGaps.length = 0
+  system.model.arrival.resolvedGaps = []
   system.webhooks.forEach((_, name) => system.webhooks.set(name, 'unknown'))
   await system.endFault(instance)
   await clock.sleep(3_000)

@@ -1,5 +1,6 @@
 import { feedStreams, readConsumerRegistry } from '#feed'
 import { getWebhookSettings, webhookStreamNames } from '#feed/deliveries'
+import { statementRoutes } from '#ledger/coverage'
 import type { CarryOverReport } from '#ledger/restore'
 import type { EventLog, RecordedEvent } from '#store'
 import { formatCount, toSingleLine } from '../run-command.js'
@@ -11,7 +12,8 @@ const describeErasure = ({ erasureId, requestedAt, reason }: CarryOverReport['er
   `erasure ${erasureId}, requested ${requestedAt}: ${reason ?? ''}`
 
 const describeDecision = ({ stream, type, data }: RecordedEvent): string | undefined => {
-  const { holdId, roomId, account, reason, name, number } = data as Partial<Record<string, string>>
+  const { holdId, roomId, account, reason, name, number, route } = data as Partial<Record<string, string>>
+  const period = data['query'] as Partial<Record<'from' | 'to', string>> | undefined
   const hold = `legal hold ${holdId} on ${roomId === undefined ? `account ${account}` : `room ${roomId}`}: ${reason ?? ''}`
   const subscriber = `${stream === webhookStreamNames.registry ? 'webhook' : 'consumer'} ${name}`
   const descriptions: Partial<Record<string, string>> = {
@@ -23,6 +25,7 @@ const describeDecision = ({ stream, type, data }: RecordedEvent): string | undef
     RestoreAcknowledged: `record of restore ${number}`,
     RetentionPaused: 'retention was paused until POST /v1/retention/resume',
     RetentionResumed: 'retention was resumed',
+    AuditAccessed: `coverage gaps were ${route === statementRoutes.resolved ? 'resolved' : 'declared'} from ${period?.from} to ${period?.to}`,
   }
   return descriptions[type]
 }

@@ -112,7 +112,8 @@ const comments: Readonly<Record<string, TableComments>> = {
         'The seconds in which at least one account was on air. NULL while the broadcast is live, or if no seats were recorded.',
       on_air_warnings: 'Reasons to doubt the time on air: owner-never-seated and report-missing.',
       recorded_at: 'When the latest event that may affect the broadcast was recorded.',
-      overlaps_gap: 'True if the broadcast overlaps a coverage gap other than a brief restart, so that its figures may be wrong.',
+      overlaps_gap:
+        'True if the broadcast overlaps an unresolved coverage gap other than a brief restart, so that its figures may be wrong.',
       seats_recorded: 'False if no seats were recorded, so that the time on air is unknown.',
       credited_owner:
         'The account that gets the totals: the longest owner, or the current owner while the broadcast is live. NULL if unknown.',
@@ -168,6 +169,9 @@ const comments: Readonly<Record<string, TableComments>> = {
       to: 'When the gap ended. NULL if it continues.',
       cause: 'not-running, not-arriving, declared, rejecting, restored, or instance-silent.',
       brief_restart: 'True for a clean restart of under a minute, which marks no broadcast. NULL for all other gaps.',
+      reason: 'Why an administrator declared the gap. NULL for the other causes.',
+      resolution:
+        'When an administrator stated that the record is complete, who, and why: {at, by, reason}. Such a gap marks no broadcast.',
     },
   },
   sync_stale_rooms: {

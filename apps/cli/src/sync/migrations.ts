@@ -99,4 +99,6 @@ export const migrations: readonly string[] = [
   CREATE INDEX ON broadcasts USING hash (credited_owner);
   ${createHostDays}
   `,
+  // Each run replaces the gaps that differ, which fills the new columns.
+  'ALTER TABLE coverage_gaps ADD reason text, ADD resolution jsonb',
 ]

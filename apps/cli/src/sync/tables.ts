@@ -12,7 +12,7 @@ const livesParameter = 'unnest($1::text[], $2::integer[]) AS changed (room_id, l
 const broadcastSpan = 'sync_span(started_at, started_within, ended_at, ended_within)'
 const overlapsGap = `EXISTS (
   SELECT FROM ${broadcastSpan} AS span, coverage_gaps
-  WHERE brief_restart IS NOT TRUE AND "from" < upper(span) AND coalesce("to", 'infinity') > lower(span)
+  WHERE brief_restart IS NOT TRUE AND resolution IS NULL AND "from" < upper(span) AND coalesce("to", 'infinity') > lower(span)
 )`
 
 const toBroadcastRow = ({

@@ -38,13 +38,14 @@ export const countInboxBacklog = (data: unknown): number => Math.max(0, ...listR
 /** Returns when coverage began, if a query's period starts earlier. */
 export const findCoveredSince = (data: unknown): string | undefined => listResponses(data)[0]?.coveredSince
 
-/** Returns a query's period, if callbacks may have been missed in it. */
+/** Returns a query's period, if it has a gap that is notable or resolved. */
 export const findGapPeriod = (data: unknown): GapPeriod | undefined => listResponses(data)[0]?.gapPeriod
 
-/** Copies the period of a response's gaps from its headers into its body, unless the gaps are all brief restarts. */
+/** Copies the period of a response's gaps from its headers into its body, unless it has only brief restarts. */
 export const addGapPeriod = async (response: Response): Promise<Response> => {
   const { headers, ok, url } = response
-  const hasNotableGaps = Number(headers.get('Ledger-Coverage-Gaps')) > Number(headers.get('Ledger-Brief-Restarts'))
+  const hasNotableGaps =
+    headers.has('Ledger-Resolved-Gaps') || Number(headers.get('Ledger-Coverage-Gaps')) > Number(headers.get('Ledger-Brief-Restarts'))
   const isJson = ok && headers.get('Content-Type')?.startsWith('application/json')
   if (!hasNotableGaps || !isJson) {
     return response

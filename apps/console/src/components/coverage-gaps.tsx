@@ -14,7 +14,7 @@ interface GapBand {
   readonly style: { readonly left: string; readonly width: string }
 }
 
-/** Returns the coverage gaps of a chart's period, without brief restarts. */
+/** Returns the coverage gaps of a chart's period, without brief restarts and resolved gaps. */
 export const useGapBands = (period: ChartPeriod): readonly GapBand[] => {
   const formatTime = useTimeFormat()
   // The request has no end, because the end of a live chart moves with each render.
@@ -22,7 +22,7 @@ export const useGapBands = (period: ChartPeriod): readonly GapBand[] => {
   const [start, end] = [Date.parse(period.from), Date.parse(period.to)]
   const toPercent = (at: string): number => Math.min(100, Math.max(0, (100 * (Date.parse(at) - start)) / Math.max(1, end - start)))
   return gaps
-    .filter((gap) => Date.parse(gap.from) < end)
+    .filter((gap) => Date.parse(gap.from) < end && !gap.resolution)
     .map(({ from, to, cause }) => {
       const until = to ?? new Date(query.dataUpdatedAt).toISOString()
       return {

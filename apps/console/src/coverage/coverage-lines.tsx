@@ -7,16 +7,19 @@ import { useTimeFormat, useUiStrings } from '../preferences/preferences.js'
 interface CoverageLinesProps {
   /** The data of the query whose figures or trail the lines stand beside. */
   readonly data: unknown
+  readonly mentionsResolved?: boolean
 }
 
 /** Says which past gaps affect a query's result, and whether its period starts before coverage began. */
-export const CoverageLines = ({ data }: CoverageLinesProps) => {
+export const CoverageLines = ({ data, mentionsResolved }: CoverageLinesProps) => {
   const texts = useUiStrings().coverage
   const formatTime = useTimeFormat()
+  const period = findGapPeriod(data)
   const coveredSince = findCoveredSince(data)
   return (
     <>
       <GapLine data={data} />
+      {mentionsResolved && period && <ResolvedGaps period={period} />}
       {coveredSince && <p className="quiet small">{texts.coveredSince(formatTime(coveredSince))}</p>}
     </>
   )
@@ -28,11 +31,28 @@ export const GapLine = ({ data }: CoverageLinesProps) => {
   return period && <PastGaps period={period} />
 }
 
+const ResolvedGaps = ({ period }: { readonly period: GapPeriod }) => {
+  const texts = useUiStrings().coverage
+  const count = useCoverageGaps(period).gaps.filter(({ resolution }) => resolution).length
+  return (
+    count > 0 && (
+      <p className="quiet small">
+        {texts.resolvedGaps(count)}{' '}
+        <Link to="/coverage" search={{ ...period }}>
+          {texts.viewResolutions}
+        </Link>
+      </p>
+    )
+  )
+}
+
 const PastGaps = ({ period }: { readonly period: GapPeriod }) => {
   const texts = useUiStrings().coverage
   const formatTime = useTimeFormat()
   const { gaps } = useCoverageGaps(period)
-  const spans = mergeSpans(gaps.flatMap(({ from, to }) => (to === null ? [] : [{ from: Date.parse(from), to: Date.parse(to) }])))
+  const spans = mergeSpans(
+    gaps.flatMap(({ from, to, resolution }) => (to === null || resolution ? [] : [{ from: Date.parse(from), to: Date.parse(to) }])),
+  )
   const latest = spans.at(-1)
   if (!latest) {
     return null

@@ -76,7 +76,7 @@ export const OwnerTrail = ({ roomId, position, life: latestLife }: RoomSectionPr
           )
         }}
       </QueryResult>
-      <CoverageLines data={at === undefined ? query.data : trailUntilThen.data} />
+      <CoverageLines data={at === undefined ? query.data : trailUntilThen.data} mentionsResolved />
     </Section>
   )
 }

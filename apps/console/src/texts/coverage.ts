@@ -1,5 +1,5 @@
 import type { CoverageCause } from '#room'
-import { formatNumber } from './format.js'
+import { formatNumber, pluralize } from './format.js'
 
 export const coverageTexts = {
   coverage: {
@@ -27,6 +27,20 @@ export const coverageTexts = {
       'instance-silent': ['An instance stopped reporting', '有实例停止了上报'],
     } satisfies Record<CoverageCause, string[]>,
     viewGaps: ['View gaps', '查看缺口'],
+    resolution: ['Resolution', '核销'],
+    resolve: ['Resolve', '核销'],
+    resolveAll: (count: number) => [`Resolve all ${formatNumber(count)}`, `核销全部 ${formatNumber(count)} 处`],
+    resolveTitle: ['Resolve gaps', '核销缺口'],
+    resolveDetail: (from: string, to: string) => [
+      `You state that the record is complete from ${from} to ${to}. The gaps within that period then stop marking trails and totals. Auditors still see them, with your name and reason.`,
+      `你将声明 ${from} 至 ${to} 的记录是完整的。此后，该时段内的缺口不再标记房主记录和合计。审计人员仍能看到这些缺口，以及你的身份和原因。`,
+    ],
+    resolved: ['Resolved', '已核销'],
+    resolvedGaps: (count: number) => [
+      `An administrator has resolved ${pluralize(count, 'gap', 'gaps')} in this period.`,
+      `管理员已核销该时段内的 ${formatNumber(count)} 处缺口。`,
+    ],
+    viewResolutions: ['See who and why', '查看核销人和原因'],
     coveredSince: (since: string) => [
       `The ledger’s coverage begins on ${since}. Earlier history appears only as far as it was recorded or imported.`,
       `账本的连续记录始于 ${since}。更早的历史只包含已记录或已导入的部分。`,

@@ -24,6 +24,7 @@ const chineseTitles: Readonly<Record<ProblemType, string>> = {
   '/problems/account-in-use': '该账号仍在使用中，暂时无法抹除',
   '/problems/legal-hold': '相关记录处于法律保全中，没有任何改变',
   '/problems/erasure-running': '正在抹除相关记录，请在完成后重试',
+  '/problems/no-gap-to-resolve': '该时段内没有可核销的缺口',
   '/problems/instance-reporting': '该实例仍在上报',
   '/problems/drift-not-held': '没有等待审核的缺失房间',
   '/problems/ledger-inconsistent': '账本与之前签名的检查点不一致，请联系管理员',

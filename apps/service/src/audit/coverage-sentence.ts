@@ -1,4 +1,4 @@
-import { toCoverageGap, type CoverageCause, type GapSpan } from '#room'
+import { isResolved, toCoverageGap, type CoverageCause, type GapSpan } from '#room'
 import type { TimeFormatter } from './time-formatter.js'
 
 type Translations = { readonly en: string; readonly zh: string }
@@ -23,15 +23,22 @@ export const describeCoverageGap = (gap: GapSpan, formatTime: TimeFormatter): Tr
   }
 }
 
+/** Names a resolved gap, without the doubt that it once caused. */
+export const describeResolvedGap = (gap: GapSpan, formatTime: TimeFormatter): string => {
+  const { from, to, cause } = toCoverageGap(gap)
+  return formatTime(`The ledger recorded a coverage gap from ${from} to ${to} (${cause}).`)
+}
+
 /** The reasons why an owner lookup may lack a change. */
 export interface LookupDoubts {
-  /** The coverage gaps to mention, oldest first. */
+  /** The coverage gaps to mention, oldest first. They may be resolved. */
   readonly gaps?: readonly GapSpan[]
   readonly inboxBacklog?: number | undefined
 }
 
 /** Returns the sentences that follow the result of an owner lookup. Only the latest gap is described in full. */
-export const describeDoubts = ({ gaps = [], inboxBacklog }: LookupDoubts, formatTime: TimeFormatter): readonly Translations[] => {
+export const describeDoubts = ({ gaps: allGaps = [], inboxBacklog }: LookupDoubts, formatTime: TimeFormatter): readonly Translations[] => {
+  const gaps = allGaps.filter((gap) => !isResolved(gap))
   const sentences = gaps.slice(-1).map((gap) => describeCoverageGap(gap, formatTime))
   const earlierCount = gaps.length - 1
   if (earlierCount > 0) {
@@ -45,6 +52,13 @@ export const describeDoubts = ({ gaps = [], inboxBacklog }: LookupDoubts, format
   }
   if (sentences.length > 0) {
     sentences.push({ en: 'The room may therefore have had another owner.', zh: '因此，当时的房主可能另有其人。' })
+  }
+  const resolvedCount = allGaps.length - gaps.length
+  if (resolvedCount > 0) {
+    sentences.push({
+      en: `An administrator has resolved ${resolvedCount} coverage ${resolvedCount === 1 ? 'gap' : 'gaps'} in this period.`,
+      zh: `管理员已核销该时段内的 ${resolvedCount} 处记录缺口。`,
+    })
   }
   return sentences
 }

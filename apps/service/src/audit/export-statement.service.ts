@@ -37,8 +37,8 @@ export class ExportStatementService {
 
 const getGapAsOf = (gap: CoverageGap, time: string): CoverageGap | undefined => {
   if (gap.to !== null && gap.to <= time) {
-    return gap
+    return gap.resolution && gap.resolution.at > time ? { ...gap, resolution: undefined } : gap
   }
   // The service was running at that time. A later crash only seems to be earlier, because its gap begins at the last report.
-  return gap.from < time && gap.cause !== 'not-running' ? { ...gap, to: null } : undefined
+  return gap.from < time && gap.cause !== 'not-running' ? { ...gap, to: null, resolution: undefined } : undefined
 }

@@ -11,6 +11,8 @@ export interface CompletenessMarks {
   readonly inboxBacklog?: number | undefined
   /** The coverage gaps that overlap the period of the request. */
   readonly coverageGaps?: { readonly count: number; readonly seconds: number; readonly briefRestarts: number } | undefined
+  /** How many further gaps of that period an administrator has resolved. */
+  readonly resolvedGaps?: number | undefined
   /** When coverage was first recorded, if the request names an earlier time. */
   readonly coveredSince?: string | undefined
 }

@@ -1,12 +1,12 @@
 import type { FastifyRequest } from 'fastify'
 import type { RoomLedger } from '#ledger'
-import { getTrailEnd, getTrailSpan, readLookupSpan, toTimeSpan, type Coverage } from '#ledger/coverage'
-import { isBriefRestart, selectNotableGaps, sumGapSeconds, type TimeSpan } from '#room'
+import { getTrailEnd, getTrailSpan, readCheckedLookupSpan, toTimeSpan, type Coverage } from '#ledger/coverage'
+import { isBriefRestart, isResolved, selectNotableGaps, sumGapSeconds, type TimeSpan } from '#room'
 import { checkRoomId } from '../audit/validation.js'
 import type { CompletenessMarks } from '../common/completeness.js'
 import { readQueryTime, type CompletenessRules, type RawQuery } from './route-rules.js'
 
-interface CoverageMarks extends Pick<CompletenessMarks, 'coverageGaps' | 'coveredSince'> {
+interface CoverageMarks extends Pick<CompletenessMarks, 'coverageGaps' | 'resolvedGaps' | 'coveredSince'> {
   /** How many of the gaps are not worth mentioning to a person. */
   readonly negligibleGaps?: number
   /** The period whose gaps were counted, as an ISO 8601 interval. */
@@ -46,18 +46,25 @@ export const findCoverageMarks = async (
     period = await ledger.queryTimeline(roomId, async (timeline) =>
       coveragePeriod === 'trail'
         ? getTrailSpan(timeline, requestedAt ?? getTrailEnd(timeline.room.life, at))
-        : readLookupSpan(timeline, at),
+        : readCheckedLookupSpan(timeline, at, ledger.unchangedChecks),
     )
   }
-  const gaps = coverage.findGaps(period)
-  if (gaps.length === 0) {
+  const allGaps = coverage.findGaps(period)
+  if (allGaps.length === 0) {
     return { coveredSince }
+  }
+  const gaps = allGaps.filter((gap) => !isResolved(gap))
+  const resolvedGaps = allGaps.length - gaps.length || undefined
+  const interval = [period.from, period.to > Date.parse(requestTime) ? Infinity : period.to].map(formatIntervalEnd).join('/')
+  if (gaps.length === 0) {
+    return { coveredSince, resolvedGaps, interval }
   }
   const seconds = sumGapSeconds(gaps, { ...period, to: Math.min(period.to, Date.parse(now())) })
   return {
     coveredSince,
+    resolvedGaps,
+    interval,
     coverageGaps: { count: gaps.length, seconds, briefRestarts: gaps.filter(isBriefRestart).length },
     negligibleGaps: gaps.length - selectNotableGaps(gaps, Date.parse(at)).length,
-    interval: [period.from, period.to > Date.parse(requestTime) ? Infinity : period.to].map(formatIntervalEnd).join('/'),
   }
 }

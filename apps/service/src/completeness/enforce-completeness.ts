@@ -55,18 +55,20 @@ const createHooks = (route: string, rules: CompletenessRules, deps: Completeness
     await erasureSync.guardQuery(rules.worksWithoutStore)
     const read = unwrapOrThrow(await readConsistency.beginRead({ readsIndex: rules.readsIndex, content, minPosition, isPoll }))
     const inboxBacklog = rules.dependsOnInbox ? read.inboxBacklog : undefined
-    const { coverageGaps, coveredSince, negligibleGaps, interval } = await findCoverageMarks(request, rules, deps)
+    const { coverageGaps, resolvedGaps, coveredSince, negligibleGaps, interval } = await findCoverageMarks(request, rules, deps)
     request.getCompletenessMarks = () => ({
       indexLag: read.getLag(),
       expiredBefore: findExpiredBefore(request, reply),
       inboxBacklog,
       coverageGaps,
+      resolvedGaps,
       coveredSince,
     })
     // Streamed responses bypass `onSend`.
     setExposedHeader(reply, expiredBeforeHeader, findExpiredBefore(request, reply))
     setExposedHeader(reply, 'Ledger-Coverage-Gaps', coverageGaps?.count.toString())
     setExposedHeader(reply, 'Ledger-Brief-Restarts', negligibleGaps?.toString())
+    setExposedHeader(reply, 'Ledger-Resolved-Gaps', resolvedGaps?.toString())
     setExposedHeader(reply, 'Ledger-Coverage-Period', interval)
     setExposedHeader(reply, 'Ledger-Covered-Since', coveredSince)
   }

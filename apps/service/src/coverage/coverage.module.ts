@@ -6,6 +6,7 @@ import { AuditModule } from '../audit/audit.module.js'
 import { Clock } from '../infrastructure/clock.js'
 import { EVENT_STORE } from '../infrastructure/tokens.js'
 import { DeclareGapHandler } from './commands/declare-gap.handler.js'
+import { ResolveGapsHandler } from './commands/resolve-gaps.handler.js'
 import { CoverageController } from './coverage.controller.js'
 import { DeclarationsController } from './declarations.controller.js'
 import { ListCoverageGapsHandler } from './queries/list-coverage-gaps.handler.js'
@@ -29,7 +30,7 @@ const coverageProvider: Provider = {
 @Module({
   imports: [AuditModule],
   controllers: [CoverageController, DeclarationsController],
-  providers: [coverageProvider, ListCoverageGapsHandler, DeclareGapHandler],
+  providers: [coverageProvider, ListCoverageGapsHandler, DeclareGapHandler, ResolveGapsHandler],
   exports: [Coverage],
 })
 export class CoverageModule {}

@@ -42,12 +42,13 @@ export interface LedgerStatement {
 const prefixes = {
   coverageSince: 'Coverage recorded since: ',
   gaps: 'Coverage gap: ',
+  resolutions: 'Coverage gap resolved: ',
   expiredBefore: 'Records may have expired before: ',
   zone: 'Time zone: ',
   createdAt: 'Created at: ',
   unreportedChanges: 'Unreported owner changes: ',
   owners: 'Owners of the room: ',
-} satisfies Record<keyof LedgerStatement, string>
+} satisfies Record<keyof LedgerStatement | 'resolutions', string>
 const cleanStopSuffix = ' after a clean stop'
 
 export const formatStatement = (statement: LedgerStatement): readonly string[] => {
@@ -56,11 +57,15 @@ export const formatStatement = (statement: LedgerStatement): readonly string[] =
     gaps: statement.gaps?.map(
       ({ from, to, cause, cleanStop }) => `${from} to ${to ?? 'open'} (${cause})${cleanStop ? cleanStopSuffix : ''}`,
     ),
+    // The gap keeps its own note, so that a verifier that knows no resolutions still reports it.
+    resolutions: statement.gaps?.flatMap(({ from, to, cause, resolution }) =>
+      resolution ? JSON.stringify({ from, to, cause, resolution }) : [],
+    ),
     unreportedChanges: statement.unreportedChanges && JSON.stringify(statement.unreportedChanges),
     owners: statement.owners && JSON.stringify(statement.owners),
   }
   return Object.entries(prefixes).flatMap(([name, prefix]) =>
-    [values[name as keyof LedgerStatement] ?? []].flat().map((value) => prefix + value),
+    [values[name as keyof typeof prefixes] ?? []].flat().map((value) => prefix + value),
   )
 }
 
@@ -68,6 +73,8 @@ export const formatStatement = (statement: LedgerStatement): readonly string[] =
 export const parseStatement = (notes: readonly string[]): LedgerStatement & { readonly otherNotes: readonly string[] } => {
   const read = (prefix: string): readonly string[] =>
     notes.filter((note) => note.startsWith(prefix)).map((note) => note.slice(prefix.length))
+  const resolvedGaps = read(prefixes.resolutions).map((value) => tryParseJson(value) as Partial<CoverageGap> | undefined)
+  const resolutions = new Map(resolvedGaps.map((gap) => [`${gap?.from} (${gap?.cause})`, gap?.resolution]))
   const parseGap = (value: string): CoverageGap => {
     const [from = '', , to = '', cause = ''] = value.split(' ')
     return {
@@ -75,6 +82,7 @@ export const parseStatement = (notes: readonly string[]): LedgerStatement & { re
       to: to === 'open' ? null : to,
       cause: cause.slice(1, -1) as CoverageGap['cause'],
       cleanStop: value.endsWith(cleanStopSuffix) || undefined,
+      resolution: resolutions.get(`${from} ${cause}`),
     }
   }
   return {

@@ -31,6 +31,7 @@ export const routes = {
   listOnAir: { method: 'get', path: '/v1/rooms/{roomId}/on-air', field: 'items' },
   listCoverageGaps: { method: 'get', path: '/v1/coverage', field: 'since' },
   declareCoverageGap: { method: 'post', path: '/v1/coverage', body: { except: [] }, field: 'from' },
+  resolveCoverageGaps: { method: 'post', path: '/v1/coverage/resolutions', body: { except: [] }, field: 'items' },
   declareInstanceGone: { method: 'delete', path: '/v1/instances/{id}', mediaTypes: [] },
   listCheckpoints: { method: 'get', path: '/v1/audit/checkpoints', field: 'verifier', earlierField: 'items' },
   getLatestCheckpoint: { method: 'get', path: '/v1/audit/checkpoints/latest', mediaTypes: ['text/plain'] },
@@ -129,6 +130,7 @@ export type ProblemType =
   | '/problems/ledger-inconsistent'
   | '/problems/legal-hold'
   | '/problems/method-not-allowed'
+  | '/problems/no-gap-to-resolve'
   | '/problems/not-as-requested'
   | '/problems/not-caught-up'
   | '/problems/not-found'

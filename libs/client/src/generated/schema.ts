@@ -290,7 +290,7 @@ export interface paths {
     }
     /**
      * Check whether callbacks are arriving
-     * @description Covers the time since this instance started (`since`): the last callback received, counts by result, the commands that have not arrived in that time (`neverReceived`), and the last 100 rejections with their reason and sender, newest first. `unreportedChanges` covers all instances and counts the changes that reconciliation found in the last hour and that no callback reported. `outage` says why callbacks are not arriving, or is null. `address` is the URL to configure at the vendor, with a placeholder for the path secret. `minutes` (the last hour) and `recent` (the last 50 callbacks) survive a restart. `inbox` describes the callbacks that wait for the store. The route also works during a store outage.
+     * @description Covers the time since this instance started (`since`): the last callback received, counts by result, the commands that have not arrived in that time (`neverReceived`), and the last 100 rejections with their reason and sender, newest first. `unreportedChanges` covers all instances and counts the changes that reconciliation found in the last hour and that no callback reported. `outage` says why callbacks are not arriving, or is null. `missingCommands` lists the required commands that are not enabled at the vendor. `address` is the URL to configure at the vendor, with a placeholder for the path secret. `minutes` (the last hour) and `recent` (the last 50 callbacks) survive a restart. `inbox` describes the callbacks that wait for the store. The route also works during a store outage.
      */
     get: operations['getCallbackReport']
     put?: never
@@ -470,9 +470,29 @@ export interface paths {
     put?: never
     /**
      * Declare a past period in which callbacks may have been missed
-     * @description Use it for an outage that the ledger could not detect, such as one at the vendor. A declared gap cannot be removed.
+     * @description Use it for an outage that the ledger could not detect, such as one at the vendor. A declared gap cannot be removed, but it can be resolved.
      */
     post: operations['declareCoverageGap']
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/coverage/resolutions': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    get?: never
+    put?: never
+    /**
+     * State that the record is complete despite the coverage gaps of a period
+     * @description Resolves the gaps that lie wholly within the period and have ended. They stay in `GET /v1/coverage`, reports, and exports, but stop marking results. To undo a mistake, declare the period as a gap.
+     */
+    post: operations['resolveCoverageGaps']
     delete?: never
     options?: never
     head?: never
@@ -1745,6 +1765,20 @@ export interface components {
       /** @description What happened. It is stored in the access log. */
       reason: string
     }
+    ResolveCoverageGapsBody: {
+      /**
+       * Format: date-time
+       * @description The start of the period. A gap that begins earlier is not resolved. Unix milliseconds are also accepted.
+       */
+      from: string
+      /**
+       * Format: date-time
+       * @description The end of the period. A gap that ends later, or continues, is not resolved. Unix milliseconds are also accepted.
+       */
+      to: string
+      /** @description What happened. It is stored in the access log. */
+      reason: string
+    }
     RestoreBody: {
       /** @description Why events were lost. The reason is stored permanently and appears in every export. At most 1024 bytes. */
       reason: string
@@ -2592,6 +2626,8 @@ export interface components {
         /** @description How many of the gaps are clean restarts of under a minute. */
         briefRestarts: number
       }
+      /** @description How many coverage gaps in the requested period an administrator has resolved, if any. `coverageGaps` leaves them out. */
+      resolvedGaps?: number
       /**
        * Format: date-time
        * @description When coverage was first recorded. Present if `from` or `at` is earlier, because the result may lack anything before this time.
@@ -2704,6 +2740,8 @@ export interface components {
         /** @description How many of the gaps are clean restarts of under a minute. */
         briefRestarts: number
       }
+      /** @description How many coverage gaps in the requested period an administrator has resolved, if any. `coverageGaps` leaves them out. */
+      resolvedGaps?: number
       /**
        * Format: date-time
        * @description When coverage was first recorded. Present if `from` or `at` is earlier, because the result may lack anything before this time.
@@ -3025,6 +3063,8 @@ export interface components {
         /** @description How many of the gaps are clean restarts of under a minute. */
         briefRestarts: number
       }
+      /** @description How many coverage gaps in the requested period an administrator has resolved, if any. `coverageGaps` leaves them out. */
+      resolvedGaps?: number
       /**
        * Format: date-time
        * @description When coverage was first recorded. Present if `from` or `at` is earlier, because the result may lack anything before this time.
@@ -3089,6 +3129,8 @@ export interface components {
         /** @description How many of the gaps are clean restarts of under a minute. */
         briefRestarts: number
       }
+      /** @description How many coverage gaps in the requested period an administrator has resolved, if any. `coverageGaps` leaves them out. */
+      resolvedGaps?: number
       /**
        * Format: date-time
        * @description When coverage was first recorded. Present if `from` or `at` is earlier, because the result may lack anything before this time.
@@ -3138,6 +3180,8 @@ export interface components {
         /** @description How many of the gaps are clean restarts of under a minute. */
         briefRestarts: number
       }
+      /** @description How many coverage gaps in the requested period an administrator has resolved, if any. `coverageGaps` leaves them out. */
+      resolvedGaps?: number
       /**
        * Format: date-time
        * @description When coverage was first recorded. Present if `from` or `at` is earlier, because the result may lack anything before this time.
@@ -3189,6 +3233,7 @@ export interface components {
     }
     CallbackReport: {
       outage: null | components['schemas']['CurrentOutage']
+      missingCommands: string[]
       unreportedChanges: components['schemas']['UnreportedChanges']
       minutes: components['schemas']['Minute'][]
       recent: components['schemas']['Arrival'][]
@@ -3243,14 +3288,24 @@ export interface components {
       /** @enum {string} */
       result: 'recorded' | 'duplicate' | 'ignored' | 'kept'
     }
+    /** @description An administrator's statement that the record is complete despite a gap. `by` and `reason` are null if the access log has lost them. */
+    GapResolution: {
+      /** Format: date-time */
+      at: string
+      by: null | components['schemas']['Requester']
+      reason: string | null
+    }
     ListedCoverageGap: {
       /** @description Present for a clean restart of under a minute. */
       briefRestart?: boolean
+      /** @description Why an administrator declared the gap. */
+      reason?: string
       from: string
       /** @description Null while the gap continues. */
       to: string | null
       /** @enum {string} */
       cause: 'restored' | 'instance-silent' | 'rejecting' | 'not-running' | 'not-arriving' | 'declared'
+      resolution?: components['schemas']['GapResolution']
     }
     CoveragePage: {
       /**
@@ -3266,6 +3321,10 @@ export interface components {
       to: string
       /** @enum {string} */
       cause: 'declared'
+    }
+    ResolvedGaps: {
+      /** @description A gap that was already resolved keeps its first resolution. */
+      items: components['schemas']['ListedCoverageGap'][]
     }
     ForwardsItem: {
       name: string
@@ -4409,6 +4468,8 @@ export interface components {
         /** @description How many of the gaps are clean restarts of under a minute. */
         briefRestarts: number
       }
+      /** @description How many coverage gaps in the requested period an administrator has resolved, if any. `coverageGaps` leaves them out. */
+      resolvedGaps?: number
       /**
        * Format: date-time
        * @description When coverage was first recorded. Present if `from` or `at` is earlier, because the result may lack anything before this time.
@@ -4751,6 +4812,15 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
+    /** @description No gap to resolve */
+    'no-gap-to-resolve': {
+      headers: {
+        [name: string]: unknown
+      }
+      content: {
+        'application/problem+json': components['schemas']['Problem']
+      }
+    }
     /** @description Instance still reporting */
     'instance-reporting': {
       headers: {
@@ -4933,6 +5003,11 @@ export interface components {
      * @example 1
      */
     'Ledger-Brief-Restarts': number
+    /**
+     * @description The number of coverage gaps in the requested period that an administrator has resolved, if there are any.
+     * @example 1
+     */
+    'Ledger-Resolved-Gaps': number
     /** @description The period whose gaps were counted, as `from/to`. Pass both to `GET /v1/coverage`, except for `..`, which is an open end. */
     'Ledger-Coverage-Period': string
     /**
@@ -5921,6 +5996,7 @@ export interface operations {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Resolved-Gaps': components['headers']['Ledger-Resolved-Gaps']
           'Ledger-Coverage-Period': components['headers']['Ledger-Coverage-Period']
           'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
@@ -6619,6 +6695,9 @@ export interface operations {
            *         "problem": "off",
            *         "since": "2026-03-26T17:29:16.000Z"
            *       },
+           *       "missingCommands": [
+           *         "missingCommands"
+           *       ],
            *       "unreportedChanges": {
            *         "lastHour": 1,
            *         "lastFoundAt": "2026-03-26T17:29:16.000Z",
@@ -6945,6 +7024,7 @@ export interface operations {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Resolved-Gaps': components['headers']['Ledger-Resolved-Gaps']
           'Ledger-Coverage-Period': components['headers']['Ledger-Coverage-Period']
           'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
@@ -7094,6 +7174,7 @@ export interface operations {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Resolved-Gaps': components['headers']['Ledger-Resolved-Gaps']
           'Ledger-Coverage-Period': components['headers']['Ledger-Coverage-Period']
           'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
@@ -7181,6 +7262,7 @@ export interface operations {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Resolved-Gaps': components['headers']['Ledger-Resolved-Gaps']
           'Ledger-Coverage-Period': components['headers']['Ledger-Coverage-Period']
           'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
@@ -7314,6 +7396,7 @@ export interface operations {
            *       "since": "2026-03-26T17:29:16.000Z",
            *       "items": [
            *         {
+           *           "reason": "Handed over for the evening",
            *           "from": "alice",
            *           "to": "bob",
            *           "cause": "restored"
@@ -7378,6 +7461,64 @@ export interface operations {
       400: components['responses']['invalid-request']
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
+      413: components['responses']['payload-too-large']
+      415: components['responses']['unsupported-media-type']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  resolveCoverageGaps: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody: {
+      content: {
+        /**
+         * @example {
+         *       "from": "2026-03-26T17:00:00.000Z",
+         *       "to": "2026-03-26T17:29:16.000Z",
+         *       "reason": "The backend's log was imported"
+         *     }
+         */
+        'application/json': components['schemas']['ResolveCoverageGapsBody']
+      }
+    }
+    responses: {
+      /** @description Created */
+      201: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "items": [
+           *         {
+           *           "reason": "Handed over for the evening",
+           *           "from": "alice",
+           *           "to": "bob",
+           *           "cause": "restored"
+           *         }
+           *       ]
+           *     }
+           */
+          'application/json': components['schemas']['ResolvedGaps']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      409: components['responses']['no-gap-to-resolve']
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']
@@ -7799,6 +7940,7 @@ export interface operations {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Resolved-Gaps': components['headers']['Ledger-Resolved-Gaps']
           'Ledger-Coverage-Period': components['headers']['Ledger-Coverage-Period']
           'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
@@ -7856,6 +7998,7 @@ export interface operations {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Resolved-Gaps': components['headers']['Ledger-Resolved-Gaps']
           'Ledger-Coverage-Period': components['headers']['Ledger-Coverage-Period']
           'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
@@ -7925,6 +8068,7 @@ export interface operations {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Resolved-Gaps': components['headers']['Ledger-Resolved-Gaps']
           'Ledger-Coverage-Period': components['headers']['Ledger-Coverage-Period']
           'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
@@ -8026,6 +8170,7 @@ export interface operations {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Resolved-Gaps': components['headers']['Ledger-Resolved-Gaps']
           'Ledger-Coverage-Period': components['headers']['Ledger-Coverage-Period']
           'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
@@ -8246,6 +8391,7 @@ export interface operations {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Resolved-Gaps': components['headers']['Ledger-Resolved-Gaps']
           'Ledger-Coverage-Period': components['headers']['Ledger-Coverage-Period']
           'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
@@ -8332,6 +8478,7 @@ export interface operations {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
           'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
           'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Resolved-Gaps': components['headers']['Ledger-Resolved-Gaps']
           'Ledger-Coverage-Period': components['headers']['Ledger-Coverage-Period']
           'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown

@@ -1,8 +1,9 @@
 import { KeyedMutex } from '#async'
-import { findStartOfLoss, type CoverageCause, type GapSpan, type InstanceRun } from '#room'
+import { findStartOfLoss, type CoverageCause, type GapSpan, type InstanceRun, type TimeSpan } from '#room'
 import { createNonRoomEvent, type EventLog, type EventStore, type JsonObject, type RecordedEvent } from '#store'
 import { coverageStream, heartbeatStream } from '../common/streams.js'
 import { mergeOutageRecords, type ArrivalEvidence, type Outage } from './outage.js'
+import type { GapStatement } from './statements.js'
 
 export type ReportedRun = InstanceRun & {
   /** The last request for reports that the instance had read when it reported, as a revision of the `coverage` stream. */
@@ -16,6 +17,9 @@ type Heartbeat = Pick<ReportedRun, 'id' | 'seen' | 'waitingSince' | 'signedRange
 
 /** Release 0.4.0 drops a gap whose `cause` it does not know, so newer causes are stored as `rejecting`, with an `actualCause`. */
 type StoredGap = GapSpan & { readonly actualCause?: CoverageCause; readonly outage?: Omit<Outage, 'from' | 'to'> }
+
+/** Older releases ignore a gap with this cause, and a restore by release 0.5.0 carries it over. They would warn of a new event type. */
+type StoredResolution = TimeSpan & { readonly cause: 'resolved'; readonly actualCause: 'resolved'; readonly gaps: readonly GapSpan[] }
 
 const toStoredGap = (gap: GapSpan): StoredGap =>
   gap.cause === 'not-arriving' || gap.cause === 'declared' ? { ...gap, cause: 'rejecting', actualCause: gap.cause } : gap
@@ -31,6 +35,7 @@ export class CoverageReader<Store extends EventLog = EventLog> {
   private requests: { readonly revision: number; readonly at: number }[] = []
   private gaps: GapSpan[] = []
   private readonly recordingTimes = new WeakMap<GapSpan, number>()
+  private storedStatements: readonly GapStatement[] = []
   private storedOutages: readonly Outage[] = []
   private readonly evidenceByInstance = new Map<string, ArrivalEvidence>()
   private readonly storedProofs = new Set<string>()
@@ -54,6 +59,11 @@ export class CoverageReader<Store extends EventLog = EventLog> {
   /** @param gap An element of `observedGaps`. */
   wasDeclaredAfter(gap: GapSpan, time: number): boolean {
     return gap.cause === 'declared' && this.recordingTimes.get(gap)! > time
+  }
+
+  /** The declarations and resolutions, oldest first. */
+  get statements(): readonly GapStatement[] {
+    return this.storedStatements
   }
 
   get outages(): readonly Outage[] {
@@ -109,6 +119,7 @@ export class CoverageReader<Store extends EventLog = EventLog> {
     this.lastEvents.clear()
     this.requests = []
     this.gaps = []
+    this.storedStatements = []
     this.storedOutages = []
     this.evidenceByInstance.clear()
     this.storedProofs.clear()
@@ -136,7 +147,10 @@ export class CoverageReader<Store extends EventLog = EventLog> {
       const { stream, type, data, position, revision } = event
       const at = Date.parse(String(event.metadata['recordedAt']))
       this.lastEvents.set(stream, event)
-      if (type === 'GapObserved') {
+      if (type === 'GapObserved' && data['cause'] === 'resolved') {
+        const { from, to, gaps = [] } = data as StoredResolution
+        this.storedStatements = [...this.storedStatements, { kind: 'resolved', from, to, gaps, at, position }]
+      } else if (type === 'GapObserved') {
         const { from, to, cause, actualCause = cause, outage } = data as StoredGap
         if (outage) {
           outageRecords.push({ ...outage, from, to })
@@ -144,6 +158,9 @@ export class CoverageReader<Store extends EventLog = EventLog> {
           const gap = { from, to, cause: actualCause }
           this.gaps.push(gap)
           this.recordingTimes.set(gap, at)
+          if (actualCause === 'declared') {
+            this.storedStatements = [...this.storedStatements, { kind: 'declared', from, to, gaps: [], at, position }]
+          }
         }
       } else if (type === 'ReportsRequested') {
         this.requests.push({ revision, at })
@@ -195,6 +212,16 @@ export class CoverageLog extends CoverageReader<EventStore> {
 
   async recordGap(gap: GapSpan): Promise<void> {
     await this.append(coverageStream, 'GapObserved', toStoredGap(gap))
+  }
+
+  async recordResolution(period: TimeSpan, resolvedGaps: readonly GapSpan[]): Promise<void> {
+    const gaps = resolvedGaps.map(({ from, to, cause }) => ({ from, to, cause }))
+    await this.append(coverageStream, 'GapObserved', {
+      ...period,
+      cause: 'resolved',
+      actualCause: 'resolved',
+      gaps,
+    } satisfies StoredResolution)
   }
 
   async recordOutage({ from, to, ...outage }: Outage): Promise<void> {

@@ -29,6 +29,7 @@ import {
 import { getOutagesAsOf, mergeEvidence, mergeOutageRecords, toOutageGaps, type ArrivalEvidence, type Outage } from './outage.js'
 import { RestoreDetector } from './restore-detector.js'
 import type { RunTracker } from './run-tracker.js'
+import { markResolvedGaps, StatementAuthors, type DescribedGap, type GapStatement } from './statements.js'
 
 export interface CoverageDeps {
   readonly store: EventStore
@@ -81,6 +82,7 @@ export class Coverage {
   /** True if several instances can use the store. */
   readonly isShared: boolean
   private readonly log: CoverageLog
+  private readonly authors: StatementAuthors
   private readonly restoreDetector: RestoreDetector
   private readonly mutex = new KeyedMutex()
   private readonly syncTask = new PeriodicTask({ intervalMs: syncIntervalMs, run: () => this.sync(), onError: () => undefined })
@@ -92,6 +94,7 @@ export class Coverage {
 
   constructor(private readonly deps: CoverageDeps) {
     this.log = new CoverageLog(deps.store, deps.now)
+    this.authors = new StatementAuthors(deps.store)
     this.restoreDetector = new RestoreDetector(deps.store, this.log, deps.tracker)
     this.isShared = isSharedStore(deps.store)
   }
@@ -130,14 +133,16 @@ export class Coverage {
 
   /**
    * Returns the gaps that overlap a period, oldest first, after reading the other instances' latest reports.
-   * @param knownAt Leaves out the gaps that were declared, and the outages that were detected, after this time.
+   * @param knownAt Leaves out the declarations and resolutions that were made, and the outages that were detected, after this time.
    * @throws StoreUnavailableError
    */
   async read(period: CoveragePeriod = {}, knownAt?: string): Promise<CoverageStatement> {
     await this.catchUp()
     const { since, gaps } = this.derive()
-    const knownGaps = knownAt === undefined ? gaps : this.deriveGapsAsOf(Date.parse(knownAt))
-    return { since, gaps: selectOverlapping(knownGaps, toTimeSpan(period)).map(toCoverageGap) }
+    const statements = this.log.statements.filter(({ at }) => knownAt === undefined || at <= Date.parse(knownAt))
+    const knownGaps = knownAt === undefined ? gaps : this.deriveGapsAsOf(Date.parse(knownAt), statements)
+    const described = await this.authors.describe(selectOverlapping(knownGaps, toTimeSpan(period)), statements)
+    return { since, gaps: described.map(toCoverageGap) }
   }
 
   /** Reads the other instances' latest reports. */
@@ -152,11 +157,25 @@ export class Coverage {
   }
 
   /**
-   * Returns the gaps that overlap a span, oldest first, from memory. The other instances' reports may be a second old.
+   * Returns the gaps that overlap a span, oldest first, from memory. It includes the resolved ones. The other instances' reports may be a second old.
    * @throws StoreUnavailableError if the records have never been read
    */
   findGaps(span: TimeSpan): readonly GapSpan[] {
     return selectOverlapping(this.derive().gaps, span)
+  }
+
+  /** Returns the gaps that lie wholly within a span, and have ended. */
+  findEndedGaps(span: TimeSpan): readonly GapSpan[] {
+    const end = Math.min(span.to, this.deps.now())
+    return this.findGaps(span).filter(({ from, to }) => span.from <= from && to <= end)
+  }
+
+  /**
+   * Adds why each gap was declared, and who resolved it and why.
+   * @throws StoreUnavailableError
+   */
+  describeGaps(gaps: readonly GapSpan[]): Promise<readonly DescribedGap[]> {
+    return this.authors.describe(gaps, this.log.statements)
   }
 
   /** The runs of all instances. Like the following members, it includes what this instance has not reported yet, and needs no store. */
@@ -203,6 +222,15 @@ export class Coverage {
    */
   async declareGap(gap: GapSpan): Promise<void> {
     await this.log.recordGap(gap)
+    await this.refresh()
+  }
+
+  /**
+   * Records that an administrator resolved the gaps of a period. The access log must have the entry with that period already.
+   * @throws StoreUnavailableError
+   */
+  async resolveGaps(period: TimeSpan, gaps: readonly GapSpan[]): Promise<void> {
+    await this.log.recordResolution(period, gaps)
     await this.refresh()
   }
 
@@ -321,12 +349,15 @@ export class Coverage {
     return this.outageCache
   }
 
-  private deriveGapsAsOf(knownAt: number): readonly GapSpan[] {
+  private deriveGapsAsOf(knownAt: number, statements: readonly GapStatement[]): readonly GapSpan[] {
     const observedGaps = [
       ...this.observedGaps.filter((gap) => !this.log.wasDeclaredAfter(gap, knownAt)),
       ...toOutageGaps(getOutagesAsOf(this.outages, knownAt)),
     ]
-    return deriveCoverageGaps({ runs: this.runs, observedGaps, isLocal: this.isLocal, now: this.refreshedAt! })
+    return markResolvedGaps(
+      deriveCoverageGaps({ runs: this.runs, observedGaps, isLocal: this.isLocal, now: this.refreshedAt! }),
+      statements,
+    )
   }
 
   private derive(): DerivedCoverage {
@@ -341,7 +372,10 @@ export class Coverage {
       const firstStart = runs.reduce((first, { startedAt }) => Math.min(first, startedAt), Infinity)
       this.cache = {
         since: runs.length === 0 ? null : new Date(firstStart).toISOString(),
-        gaps: deriveCoverageGaps({ runs, observedGaps, isLocal: this.isLocal, now: this.refreshedAt }),
+        gaps: markResolvedGaps(
+          deriveCoverageGaps({ runs, observedGaps, isLocal: this.isLocal, now: this.refreshedAt }),
+          this.log.statements,
+        ),
         rejections,
         outages,
       }

@@ -6,6 +6,7 @@ export { readArrivalReport, type ArrivalReport, type CurrentOutage } from './arr
 export { Coverage, toTimeSpan } from './coverage.js'
 export { confirmInboxesOffline, hasSilentInstance } from './other-instances.js'
 export type { OutageFinding } from './outage.js'
-export { getTrailEnd, getTrailSpan, readLookupSpan } from './room-spans.js'
+export { getTrailEnd, getTrailSpan, readCheckedLookupSpan, readLookupSpan } from './room-spans.js'
 export { RunTracker } from './run-tracker.js'
+export { statementRoutes, type DescribedGap } from './statements.js'
 export { isCoverageStream } from '../common/streams.js'

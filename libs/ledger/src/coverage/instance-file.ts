@@ -58,7 +58,12 @@ const outageShape = {
   trustedFrom: optional(isUnixMs),
   status: oneOf(...outageStatuses),
 }
-export const gapShape = { ...spanShape, cause: isString, outage: optional(objectWith(outageShape)) }
+export const gapShape = {
+  ...spanShape,
+  cause: isString,
+  outage: optional(objectWith(outageShape)),
+  gaps: optional(arrayOf(objectWith({ ...spanShape, cause: isString }))),
+}
 
 const isInstanceState = objectWith({
   instance: isString,

@@ -1,6 +1,7 @@
 // The periods in which a missed callback could change what the ledger says about one room.
 import { buildSegmentTimeline, findSegmentAt, type Life, type TimeSpan } from '#room'
 import type { RoomTimeline } from '../rooms/timeline/room-timeline.js'
+import type { UnchangedRoomCache } from '../rooms/unchanged-checks.js'
 
 /** Returns the period from the room's last fact up to and including `at`. */
 export const readLookupSpan = async ({ roomId, segments, reader }: RoomTimeline, at: string): Promise<TimeSpan> => {
@@ -8,6 +9,13 @@ export const readLookupSpan = async ({ roomId, segments, reader }: RoomTimeline,
   const { facts } = await reader.readSegment(roomId, segment)
   const lastFact = [...segment.snapshot.earlierFacts, ...buildSegmentTimeline(segment.snapshot, facts)].findLast((fact) => fact.at <= at)
   return { from: lastFact ? Date.parse(lastFact.at) : -Infinity, to: Date.parse(at) + 1 }
+}
+
+/** Like `readLookupSpan`, but starts at the last check that confirmed the owner, if that check is remembered and not after `at`. */
+export const readCheckedLookupSpan = async (timeline: RoomTimeline, at: string, checks: UnchangedRoomCache): Promise<TimeSpan> => {
+  const [span, check] = await Promise.all([readLookupSpan(timeline, at), checks.get(timeline.roomId, 'room')])
+  const checkedAt = check?.fields.includes('owner') && check.observedAt <= at ? Date.parse(check.observedAt) : -Infinity
+  return { ...span, from: Math.max(span.from, checkedAt) }
 }
 
 /**

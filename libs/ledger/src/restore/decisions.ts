@@ -5,7 +5,15 @@ import { ledgerStreamName, minimumReleaseStream, type EventLog, type EventToAppe
 import { createSalt } from '../common/envelope.js'
 import { erasedRequestHash } from '../operations/idempotency.js'
 import { erasureJournalStream } from '../rewrite/erasure-journal.js'
-import { coverageStream, erasuresStream, legalHoldsStream, retentionPausesStream, signOutStreamPrefix } from '../common/streams.js'
+import { isStatementEntry } from '../coverage/statements.js'
+import {
+  accessLogStream,
+  coverageStream,
+  erasuresStream,
+  legalHoldsStream,
+  retentionPausesStream,
+  signOutStreamPrefix,
+} from '../common/streams.js'
 
 /** Returns a value that identifies a decision in both ledgers, or undefined if the event is not a decision. */
 type Identify = (event: RecordedEvent) => unknown
@@ -23,8 +31,10 @@ const decisionStreams: Readonly<Record<string, Identify>> = {
   // Without its `ErasureCompleted`, an erasure counts as running until the restored file has been compacted too.
   [erasuresStream]: ({ type, data }) => (type === 'ErasureRequested' ? data['erasureId'] : undefined),
   [restoresStream]: ({ data }) => data['number'],
-  // A declared gap, or an outage that was detected later, can lie before the backup.
+  // A declared gap, a resolved one, or an outage that was detected later, can lie before the backup.
   [coverageStream]: ({ id, data }) => (data['actualCause'] === undefined ? undefined : id),
+  // These entries say who declared or resolved a gap, and why.
+  [accessLogStream]: (event) => (isStatementEntry(event) ? event.id : undefined),
   webhooks: byEventId,
   feedConsumers: byEventId,
 }

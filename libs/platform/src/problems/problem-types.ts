@@ -90,6 +90,7 @@ export const problemTypes = {
     'Drift scan not on hold',
     'The drift scan is not waiting for an administrator to review missing rooms, or the review is already complete. See `GET /v1/drift`.',
   ),
+  'no-gap-to-resolve': define(409, 'No gap to resolve', 'No coverage gap that has ended lies wholly within the period.'),
   'instance-reporting': define(409, 'Instance still reporting', 'An instance that still reports to the store cannot be declared gone.'),
   'ledger-inconsistent': define(
     409,

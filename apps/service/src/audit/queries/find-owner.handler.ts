@@ -10,9 +10,9 @@ import {
   type RoomLedger,
   type RoomTimeline,
 } from '#ledger'
-import { Coverage, readLookupSpan } from '#ledger/coverage'
+import { Coverage, readCheckedLookupSpan } from '#ledger/coverage'
 import { Inbox } from '#ledger/inbox'
-import { selectNotableGaps, type TimeInterval, type OwnerLookupResult } from '#room'
+import { isNotableGap, type TimeInterval, type OwnerLookupResult } from '#room'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { RETENTION } from '../../erasure/tokens.js'
 import { ROOM_LEDGER } from '../../infrastructure/tokens.js'
@@ -77,13 +77,13 @@ export class FindOwnerHandler implements IQueryHandler<FindOwnerQuery> {
     const inboxBacklog = this.inbox.backlog.waiting || undefined
     const { room, span, knownNow, owners, knownThen } = await this.ledger.queryTimeline(roomId, async (timeline) => ({
       room: timeline.room.life && (await readRoomAsOf(timeline, { at })),
-      span: await readLookupSpan(timeline, at),
+      span: await readCheckedLookupSpan(timeline, at, this.ledger.unchangedChecks),
       ...(await readOwnerWithTrail(timeline, at)),
       knownThen: await readOwnerAt(await getTimelineKnownAt(timeline, knownAt), at),
     }))
     const isNameUncertain = room?.uncertain.some(({ field }) => field === 'roomName')
     const expiredBefore = this.retention.expiredBefore()
-    const gaps = selectNotableGaps(this.coverage.findGaps(span), Date.parse(at))
+    const gaps = this.coverage.findGaps(span).filter((gap) => isNotableGap(gap, Date.parse(at)))
     const formatTimes = createTimeFormatter(zone)
     return {
       roomId,

@@ -13,9 +13,18 @@ import {
   type RoomLedger,
   type RoomTimeline,
 } from '#ledger'
-import { Coverage, getTrailEnd, getTrailSpan, readLookupSpan } from '#ledger/coverage'
+import { Coverage, getTrailEnd, getTrailSpan, readCheckedLookupSpan } from '#ledger/coverage'
 import type { Requester } from '#platform'
-import { formatCredential, isImported, maxTimestamp, selectNotableGaps, type TimeSpan, type Life, type PointInTimeFilter } from '#room'
+import {
+  formatCredential,
+  isImported,
+  isNotableGap,
+  isResolved,
+  maxTimestamp,
+  type GapSpan,
+  type Life,
+  type PointInTimeFilter,
+} from '#room'
 import type { EventStore } from '#store'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { AUDIT_LOG, EVENT_STORE, ROOM_LEDGER } from '../../infrastructure/tokens.js'
@@ -54,7 +63,7 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
     if (refusal) {
       return refusal
     }
-    const content = await this.ledger.queryTimeline(roomId, (timeline) => readReportContent(timeline, asOf))
+    const content = await this.ledger.queryTimeline(roomId, (timeline) => readReportContent(timeline, asOf, this.ledger))
     if (isRefusal(content)) {
       return content
     }
@@ -65,7 +74,9 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
     }
 
     const { room, trail, ownership, ends, lastRecordedAt, generatedAt, lookupSpan, trailSpan } = content
-    const findGaps = (span: TimeSpan) => selectNotableGaps(this.coverage.findGaps(span), Date.parse(asOf.at ?? generatedAt))
+    const isNotable = (gap: GapSpan): boolean => isNotableGap(gap, Date.parse(asOf.at ?? generatedAt))
+    const trailGaps = this.coverage.findGaps(trailSpan).filter((gap) => isNotable(gap) || isResolved(gap))
+    const lookupGaps = this.coverage.findGaps(lookupSpan).filter(isNotable)
     const { since } = this.coverage
     return renderOwnerReport({
       ...asOf,
@@ -73,10 +84,10 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
       room,
       evidence: ownership.evidence,
       expiredBefore,
-      coverageGaps: findGaps(trailSpan),
+      coverageGaps: await this.coverage.describeGaps(trailGaps),
       coverageSince: since !== null && trailSpan.from < Date.parse(since) ? since : undefined,
       owners: await mapWithoutBlocking(trail.items, (item) => this.withLogIndex(item)),
-      sentence: describeOwner(ownership, { roomId, ...asOf, gaps: findGaps(lookupSpan) }, createTimeFormatter(zone)),
+      sentence: describeOwner(ownership, { roomId, ...asOf, gaps: lookupGaps }, createTimeFormatter(zone)),
       ends: await mapWithoutBlocking(ends, (row) => ({ ...row, destroyed: row.destroyed && this.withLogIndex(row.destroyed) })),
       lastRecordedAt,
       zone,
@@ -93,7 +104,7 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
 }
 
 /** Reads everything that the report shows about a room. Events recorded after `knownAt` are ignored. */
-const readReportContent = async (current: RoomTimeline, asOf: PointInTimeFilter) => {
+const readReportContent = async (current: RoomTimeline, asOf: PointInTimeFilter, { unchangedChecks }: RoomLedger) => {
   const generatedAt = new Date().toISOString()
   const timeline = await getTimelineKnownAt(current, asOf.knownAt)
   const room = await presentRoomAsOf(timeline, asOf)
@@ -109,7 +120,7 @@ const readReportContent = async (current: RoomTimeline, asOf: PointInTimeFilter)
   return {
     room,
     trail,
-    lookupSpan: await readLookupSpan(timeline, asOf.at ?? generatedAt),
+    lookupSpan: await readCheckedLookupSpan(timeline, asOf.at ?? generatedAt, unchangedChecks),
     trailSpan: getTrailSpan(timeline, maxTimestamp(getTrailEnd(latestLife, generatedAt), asOf.at ?? '')),
     ownership: await readOwnerAt(timeline, asOf.at ?? generatedAt),
     ends: await mapWithoutBlocking(await readRoomLifeEnds(timeline), (end) => toEndRow(timeline, end, latestLife)),

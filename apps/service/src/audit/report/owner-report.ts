@@ -1,12 +1,12 @@
 import { createHash, hash } from 'node:crypto'
 import { mapWithoutBlocking } from '#async'
 import type { OwnersPage } from '#ledger'
-import { toTimeSpan } from '#ledger/coverage'
-import { formatCredential, describeOwnerGaps, type GapSpan, type PointInTimeFilter } from '#room'
+import { toTimeSpan, type DescribedGap } from '#ledger/coverage'
+import { formatCredential, describeOwnerGaps, type PointInTimeFilter } from '#room'
 import { type RestoreRecord, toCanonicalJson } from '#audit'
 import type { PresentedRoom } from '../../common/room.presenter.js'
 import { html, Html } from '../../common/html.js'
-import { describeCoverageGap } from '../coverage-sentence.js'
+import { describeCoverageGap, describeResolvedGap } from '../coverage-sentence.js'
 import { createTimeFormatter, type TimeFormatter } from '../time-formatter.js'
 import { renderRoomDestroyedRow, renderOwnerRow, type RoomDestroyedRow, type OwnerRow } from './report-rows.js'
 import { buildStylesheet } from './report-style.js'
@@ -20,7 +20,7 @@ interface OwnerReport extends Pick<OwnersPage, 'gaps'>, PointInTimeFilter {
   /** The retention cutoff, if the report covers time before it. */
   readonly expiredBefore: string | undefined
   /** The coverage gaps to mention since the room's creation. */
-  readonly coverageGaps: readonly GapSpan[]
+  readonly coverageGaps: readonly DescribedGap[]
   /** When coverage was first recorded, if the room may be older. */
   readonly coverageSince: string | undefined
   readonly owners: readonly OwnerRow[]
@@ -93,7 +93,7 @@ const selectShownRows = ({ at, room, evidence, owners, ends, gaps }: OwnerReport
 }
 
 /** A report for one moment mentions the coverage gaps of the broadcast that it shows, and any others up to that moment. */
-const selectShownCoverageGaps = ({ at, coverageGaps }: OwnerReport, shownOwners: readonly OwnerRow[]): readonly GapSpan[] => {
+const selectShownCoverageGaps = ({ at, coverageGaps }: OwnerReport, shownOwners: readonly OwnerRow[]): readonly DescribedGap[] => {
   const [first, last] = [shownOwners[0], shownOwners.at(-1)]
   const shown = toTimeSpan({ from: first?.since ?? first?.sinceWithin?.after, to: last?.until ?? last?.untilWithin?.by })
   return coverageGaps.filter(({ from, to }) => at === undefined || (to > shown.from && from <= Math.max(shown.to, Date.parse(at))))
@@ -149,8 +149,8 @@ ${renderDefinitions({
   'Generated at': formatTimes(generatedAt),
   'Generated for': generatedFor,
 })}
-${renderVerdict(owners.length, gaps.length, coverageGaps.length)}
-${coverageGaps.length > 0 && html`<ul>${coverageGaps.map((gap) => html`<li>${describeCoverageGap(gap, formatTimes).en}</li>`)}</ul>`}
+${renderVerdict(owners.length, gaps.length, coverageGaps.filter(({ resolution }) => !resolution).length)}
+${coverageGaps.length > 0 && html`<ul>${coverageGaps.map((gap) => renderCoverageGap(gap, formatTimes))}</ul>`}
 ${report.coverageSince !== undefined && html`<p>The ledger has no record of whether it could receive callbacks before ${formatTimes(report.coverageSince)}.</p>`}
 ${expiredBefore !== undefined && html`<p>Broadcasts that ended before ${formatTimes(expiredBefore)} may have expired under the retention policy, and are then missing from this report.</p>`}
 ${report.restores.map((restore) => renderRestore(restore, formatTimes))}
@@ -192,6 +192,17 @@ ${lifeRows.map(({ markup }) => markup)}</tbody>
 
 const renderDefinitions = (terms: Readonly<Record<string, string>>): Html =>
   html`<dl>${Object.entries(terms).map(([term, meaning]) => html`<div><dt>${term}</dt><dd><bdi>${meaning}</bdi></dd></div>\n`)}</dl>`
+
+const renderCoverageGap = (gap: DescribedGap, formatTimes: TimeFormatter): Html => {
+  const { reason, resolution } = gap
+  const declaration = reason !== undefined && html` Reported as: <bdi>${reason}</bdi>`
+  if (!resolution) {
+    return html`<li>${describeCoverageGap(gap, formatTimes).en}${declaration}</li>`
+  }
+  const person = resolution.by ? formatCredential(resolution.by) : 'an administrator'
+  return html`<li>${describeResolvedGap(gap, formatTimes)}${declaration}<br>
+Resolved on ${formatTimes(resolution.at)} by <bdi>${person}</bdi>. Reason: <bdi>${resolution.reason ?? 'not in the access log'}</bdi></li>`
+}
 
 const renderVerdict = (ownerCount: number, gapCount: number, coverageGapCount: number): Html => {
   if (ownerCount === 0) {

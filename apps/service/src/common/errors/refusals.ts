@@ -32,6 +32,7 @@ interface ServiceRefusals {
   'drift-not-held': { readonly state: DriftScanState['state']; readonly decision: string }
   'unknown-instance': { readonly id: string }
   'instance-reporting': { readonly id: string }
+  'no-gap-to-resolve': { readonly overlapping: number }
   'room-unknown-everywhere': { readonly roomId: string }
 }
 /** The reason why a command or query was rejected. */
@@ -188,6 +189,13 @@ const problems: {
   'instance-reporting': ({ id }) => ({
     type: 'instance-reporting',
     detail: `The instance ${id} is still reporting, so it is not gone. Stop it first.`,
+  }),
+  'no-gap-to-resolve': ({ overlapping }) => ({
+    type: 'no-gap-to-resolve',
+    detail:
+      overlapping === 0
+        ? 'This period has no coverage gap. GET /v1/coverage lists the gaps.'
+        : 'The coverage gaps in this period continue, or extend beyond it. Wait until they have ended, and choose a period that contains them.',
   }),
   'room-unknown-everywhere': ({ roomId }) => ({
     type: 'not-found',

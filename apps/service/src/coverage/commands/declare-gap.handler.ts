@@ -1,7 +1,7 @@
 import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import type { AccessLog } from '#ledger'
-import { Coverage, toTimeSpan } from '#ledger/coverage'
+import { Coverage, statementRoutes, toTimeSpan } from '#ledger/coverage'
 import type { Requester } from '#platform'
 import { ACCESS_LOG } from '../../audit/tokens.js'
 import { validateTimeRange } from '../../common/dto/time-range.js'
@@ -24,7 +24,7 @@ export class DeclareGapCommand extends Command<DeclaredGap | ApiErrorResult> {
   }
 }
 
-const path = '/v1/coverage'
+const path = statementRoutes.declared
 
 @CommandHandler(DeclareGapCommand)
 export class DeclareGapHandler implements ICommandHandler<DeclareGapCommand> {

@@ -22,6 +22,18 @@ export class DeclareGapDto {
   reason: string
 }
 
+@ApiSchema({ name: 'ResolveCoverageGapsBody' })
+export class ResolveGapsDto {
+  @RequiredTime('The start of the period. A gap that begins earlier is not resolved.')
+  from: string
+
+  @RequiredTime('The end of the period. A gap that ends later, or continues, is not resolved.')
+  to: string
+
+  @RequiredReason()
+  reason: string
+}
+
 export class DeclareGoneDto {
   @RequiredReason()
   reason: string

@@ -1,17 +1,13 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import type { Page } from '#ledger'
 import { Coverage, toTimeSpan } from '#ledger/coverage'
-import { isBriefRestart, toCoverageGap, type CoverageGap, type GapSpan } from '#room'
+import { isBriefRestart } from '#room'
 import { decodeListCursor, encodeListCursor } from '#store'
 import { defaultPageSize } from '../../common/dto/read.dto.js'
 import { validateTimeRange } from '../../common/dto/time-range.js'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import type { ListCoverageGapsDto } from '../dto/list-coverage-gaps.dto.js'
-
-interface ListedCoverageGap extends Omit<CoverageGap, 'cleanStop'> {
-  /** Present for a clean restart of under a minute. */
-  readonly briefRestart?: true
-}
+import { presentGap, type ListedCoverageGap } from '../gap.presenter.js'
 
 export interface CoveragePage extends Page<ListedCoverageGap> {
   /** When coverage was first recorded. Earlier time, including imported history, is unknown rather than covered. */
@@ -48,13 +44,8 @@ export class ListCoverageGapsHandler implements IQueryHandler<ListCoverageGapsQu
     const last = gaps.length > limit ? gaps[limit - 1] : undefined
     return {
       since: this.coverage.since,
-      items: gaps.slice(0, limit).map(presentGap),
+      items: (await this.coverage.describeGaps(gaps.slice(0, limit))).map(presentGap),
       nextCursor: last ? encodeListCursor(last.from, last.cause) : null,
     }
   }
-}
-
-const presentGap = (gap: GapSpan): ListedCoverageGap => {
-  const { from, to, cause } = toCoverageGap(gap)
-  return { from, to, cause, ...(isBriefRestart(gap) && { briefRestart: true }) }
 }

@@ -102,6 +102,7 @@ export const chineseMessages: VerifierMessageCatalog = {
   'selection-basis': '每个事件均已证明属实；至于筛选时没有遗漏事件，则以账本自身的声明为据。',
   'caveats-basis': '账本通过服务商发来的消息（即回调）得知变更。它无法判断服务商是否发出了全部回调，也无法判断网络是否丢失了回调。',
   expired: '{time} 之前的记录可能已按保留策略过期。已过期的房主变更不会列出。',
+  'resolved-gap': '已核销的记录缺口：自 {from} 至 {to}，{cause}。{person} 于 {time} 声明记录完整。原因：{reason}',
   gap: '记录缺口：自 {from} 至 {to}，{cause}。其间的变更可能缺失。',
   'cause-not-running': '账本未运行',
   'cause-not-arriving': '回调未送达账本',

@@ -120,6 +120,8 @@ export const englishMessages = {
   'caveats-basis':
     "The ledger learns of changes from the vendor's messages, called callbacks. It cannot tell whether the vendor sent them all, or whether the network lost any.",
   expired: 'Records from before {time} may have expired under the retention policy. Expired owner changes are not listed.',
+  'resolved-gap':
+    'Resolved coverage gap from {from} until {to}: {cause}. On {time}, {person} stated that the record is complete. Reason: {reason}',
   gap: 'Coverage gap from {from} until {to}: {cause}. Changes in that time may be missing.',
   'cause-not-running': 'the ledger was not running',
   'cause-not-arriving': 'callbacks did not reach the ledger',

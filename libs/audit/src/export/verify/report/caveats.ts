@@ -1,4 +1,4 @@
-import { isBriefRestart, type CoverageGap } from '#room'
+import { formatCredential, isBriefRestart, type CoverageGap } from '#room'
 import type { VerifierMessage, VerifierMessageCode } from '../messages.js'
 import type { ExportVerdict } from '../verify-export.js'
 import { getRelevantPeriod, listUnrelatedRestores, splitGaps } from './relevance.js'
@@ -10,14 +10,19 @@ const gapCauses = ['not-running', 'not-arriving', 'declared', 'rejecting', 'rest
 /** True if a note of the verdict only explains what was proven. Every other note says that something may be missing. */
 export const isProofNote = ({ code }: VerifierMessage): boolean => proofNoteCodes.includes(code)
 
-export const describeGap = ({ from, to, cause }: CoverageGap, { say, formatTime }: Wording): string => {
+export const describeGap = ({ from, to, cause, resolution }: CoverageGap, { say, formatTime }: Wording): string => {
   // A later release may add a cause.
   const knownCause = gapCauses.find((name) => name === cause)
-  return say('gap', {
+  const values = {
     from: formatTime(from),
     to: to === null ? say('export-time') : formatTime(to),
     cause: knownCause ? say(`cause-${knownCause}`) : cause,
-  })
+  }
+  if (!resolution) {
+    return say('gap', values)
+  }
+  const { at, by, reason } = resolution
+  return say('resolved-gap', { ...values, time: formatTime(at), person: by ? formatCredential(by) : '–', reason: reason ?? '–' })
 }
 
 /** Lists every known reason why a verified export may not tell the whole story. */

@@ -9,7 +9,7 @@ export const describeOwners = (verdict: ExportVerdict, wording: Wording): Record
   const { filter, statement, ownerChanges } = verdict
   const { say } = wording
   const ownerships = statement.owners?.items ?? ownerChanges?.owners.map((item) => ({ ...item, account: item.to })) ?? []
-  const gaps = statement.gaps?.filter((gap) => !isBriefRestart(gap)) ?? []
+  const gaps = statement.gaps?.filter((gap) => !isBriefRestart(gap) && !gap.resolution) ?? []
   const items = ownerships.map((ownership) => describeOwnership(ownership, gaps, wording))
   if (!statement.owners) {
     return { items, paragraphs: [] }

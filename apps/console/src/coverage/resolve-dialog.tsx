@@ -1,0 +1,36 @@
+import { useQueryClient } from '@tanstack/react-query'
+import { api } from '../api/client.js'
+import type { CoverageGap } from '../api/coverage.js'
+import { Dialog, DialogForm, ReasonAndSubmit } from '../components/form.js'
+import { useTimeFormat, useUiStrings } from '../preferences/preferences.js'
+
+interface ResolveDialogProps {
+  /** The gaps must have ended, and be ordered by their start. */
+  readonly gaps: readonly CoverageGap[]
+  readonly onClose: () => void
+}
+
+/** Lets an administrator state that the record is complete in the period that the gaps span. */
+export const ResolveDialog = ({ gaps, onClose }: ResolveDialogProps) => {
+  const texts = useUiStrings().coverage
+  const formatTime = useTimeFormat()
+  const queryClient = useQueryClient()
+  const onSuccess = async () => {
+    await queryClient.invalidateQueries()
+    onClose()
+  }
+  const resolution = api.useMutation('post', '/v1/coverage/resolutions', { onSuccess })
+  const from = gaps[0]!.from
+  const to = gaps
+    .map((gap) => gap.to!)
+    .toSorted()
+    .at(-1)!
+  return (
+    <Dialog title={texts.resolveTitle} onClose={onClose}>
+      <p>{texts.resolveDetail(formatTime(from), formatTime(to))}</p>
+      <DialogForm error={resolution.error} onSubmit={(read) => resolution.mutate({ body: { from, to, reason: read('reason') } })}>
+        <ReasonAndSubmit label={texts.resolve} error={resolution.error} isPending={resolution.isPending} onCancel={onClose} />
+      </DialogForm>
+    </Dialog>
+  )
+}

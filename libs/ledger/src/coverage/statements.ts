@@ -1,0 +1,105 @@
+// What administrators have stated about the coverage: the gaps that they declared, and those that they resolved.
+import type { GapResolution, GapSpan, Requester, TimeSpan } from '#room'
+import { bisectStream, type EventLog, type RecordedEvent } from '#store'
+import { accessLogStream } from '../common/streams.js'
+
+/** The routes whose access log entries say who made a statement, and why. No other record does, so every release can erase both. */
+export const statementRoutes = { declared: '/v1/coverage', resolved: '/v1/coverage/resolutions' } as const
+
+/** A statement about the period `[from, to)`. */
+export type GapStatement = TimeSpan & {
+  readonly kind: keyof typeof statementRoutes
+  /** The gaps that a resolution covers, as they were then. */
+  readonly gaps: readonly GapSpan[]
+  readonly at: number
+  readonly position: bigint
+}
+
+export type DescribedGap = GapSpan & { readonly reason?: string | undefined; readonly resolution?: GapResolution | undefined }
+
+interface StatementEntry {
+  readonly route: string
+  readonly query: Readonly<Record<string, string | undefined>>
+  readonly requestedBy: Requester
+  readonly status?: number
+}
+
+/** The entry is written just before its statement, so only concurrent requests can come between them. */
+const maxEntriesSearched = 5_000
+
+const contains = (outer: TimeSpan, inner: TimeSpan): boolean => outer.from <= inner.from && inner.to <= outer.to
+
+const listDeclarations = (gap: GapSpan, statements: readonly GapStatement[]): readonly GapStatement[] =>
+  gap.cause === 'declared' ? statements.filter((statement) => statement.kind === 'declared' && contains(gap, statement)) : []
+
+/** Returns the first resolution that covers a gap. It ceases to count if the gap grows, or is declared again. */
+const findResolution = (gap: GapSpan, statements: readonly GapStatement[]): GapStatement | undefined => {
+  const declaredAt = listDeclarations(gap, statements).at(-1)?.position ?? -1n
+  return statements.find(
+    ({ position, gaps }) => position > declaredAt && gaps.some((resolved) => contains(resolved, gap) && resolved.cause === gap.cause),
+  )
+}
+
+export const markResolvedGaps = (gaps: readonly GapSpan[], statements: readonly GapStatement[]): readonly GapSpan[] =>
+  gaps.map((gap) => {
+    const resolution = findResolution(gap, statements)
+    return resolution ? { ...gap, resolvedAt: resolution.at } : gap
+  })
+
+/** Returns true for the access log entry of a declaration or a resolution. The guard's entry for the same request has no period. */
+export const isStatementEntry = ({ data }: Pick<RecordedEvent, 'data'>): boolean => {
+  const { route, query, status } = data as unknown as StatementEntry
+  return data['method'] === 'POST' && Object.values<string>(statementRoutes).includes(route) && status === undefined && 'from' in query
+}
+
+/** Reads the authors and reasons of statements from the access log. */
+export class StatementAuthors {
+  /** Only the place of an entry is cached, because an erasure can change its content. Null if the access log lacks the entry. */
+  private readonly revisions = new WeakMap<GapStatement, number | null>()
+
+  constructor(private readonly log: EventLog) {}
+
+  /** @throws StoreUnavailableError */
+  async describe(gaps: readonly GapSpan[], statements: readonly GapStatement[]): Promise<readonly DescribedGap[]> {
+    const entries = new Map<GapStatement, StatementEntry | undefined>()
+    const readOnce = async (statement: GapStatement): Promise<StatementEntry | undefined> => {
+      if (!entries.has(statement)) {
+        entries.set(statement, await this.readEntry(statement))
+      }
+      return entries.get(statement)
+    }
+    return Array.fromAsync(gaps, async (gap): Promise<DescribedGap> => {
+      const declarations = await Array.fromAsync(listDeclarations(gap, statements), readOnce)
+      const reason = [...new Set(declarations.flatMap((entry) => entry?.query['reason'] ?? []))].join('; ') || undefined
+      const statement = gap.resolvedAt === undefined ? undefined : findResolution(gap, statements)
+      if (!statement) {
+        return { ...gap, reason }
+      }
+      const entry = await readOnce(statement)
+      const at = new Date(statement.at).toISOString()
+      return { ...gap, reason, resolution: { at, by: entry?.requestedBy ?? null, reason: entry?.query['reason'] ?? null } }
+    })
+  }
+
+  private async readEntry(statement: GapStatement): Promise<StatementEntry | undefined> {
+    if (!this.revisions.has(statement)) {
+      this.revisions.set(statement, await this.findRevision(statement))
+    }
+    const revision = this.revisions.get(statement) ?? undefined
+    const [event] = revision === undefined ? [] : await Array.fromAsync(this.log.readStream(accessLogStream, { from: revision, limit: 1 }))
+    return event?.data as StatementEntry | undefined
+  }
+
+  private async findRevision({ kind, from, to, position }: GapStatement): Promise<number | null> {
+    const end = await bisectStream(this.log, accessLogStream, (event) => event.position < position)
+    const range = { direction: 'backwards', from: end - 1, limit: maxEntriesSearched } as const
+    for await (const event of end === 0 ? [] : this.log.readStream(accessLogStream, range)) {
+      const { route, query } = event.data as unknown as StatementEntry
+      const isMatch = route === statementRoutes[kind] && Date.parse(query['from']!) === from && Date.parse(query['to']!) === to
+      if (isMatch && isStatementEntry(event)) {
+        return event.revision
+      }
+    }
+    return null
+  }
+}
