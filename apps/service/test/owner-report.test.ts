@@ -75,7 +75,7 @@ const getReport = async (events: readonly RoomEvent[], query: Partial<OwnerLooku
   const ledger = createRoomLedger(store, { sdkAppId: 1, now: () => new Date().toISOString() })
   const auditLog = { indexOf: () => 48_200 } as unknown as AuditLog
   const checkpoints = { signNow: async () => checkpoint } as unknown as CheckpointsService
-  const coverage = { since: null, findGaps: () => [] } as unknown as Coverage
+  const coverage = { since: null, findGaps: () => [], describeGaps: async (gaps) => gaps } as unknown as Coverage
   const handler = new GetOwnerReportHandler(ledger, auditLog, store, checkpoints, coverage)
   const page = await handler.execute(new GetOwnerReportQuery({ roomId, ...query }, { kind: 'apiKey', id: 'auditor' }))
   if ('refused' in page) {

@@ -274,6 +274,15 @@ describe("the vendor's configuration", () => {
     expect(instance.listGaps()).toEqual([['not-arriving', between(600, 670), between(1440, 1512)]])
   })
 
+  it.each([correctConfig, mirrorConfig])('is read at most 52 times an hour, with or without an outage: $url', async (config) => {
+    const { start, outside } = simulate({ config })
+    await start()
+    await pass(60)
+    outside.readings = 0
+    await pass(hour)
+    expect(outside.readings).toEqual(between(40, 52))
+  })
+
   it('is no gap if a new installation is connected right after its start', async () => {
     const { start, outside } = simulate({ config: { ...correctConfig, url: undefined } })
     const instance = await start()

@@ -92,3 +92,23 @@ describe('rooms that are missing after a coverage gap', () => {
     expect(onClockAhead).toHaveBeenCalledOnce()
   })
 })
+
+describe('a scan that rests between rounds', () => {
+  it('checks a single room every 30 s, but at once after a gap, and confirms a missing room without resting', async () => {
+    const { drift, vendor, gaps, ledger, checkedRoomIds } = await setUpDriftScan(['hall'], { rate: 1, minRoundMs: 30_000, pauses: {} })
+    drift.start()
+    await pass(10_000)
+    checkedRoomIds.length = 0
+    await pass(300_000)
+    expect(checkedRoomIds).toHaveLength(10)
+
+    gaps.push({ from: Date.now() - 120_000, to: Date.now(), cause: 'not-running' })
+    await pass(2_000)
+    expect(checkedRoomIds.length).toBeGreaterThan(10)
+
+    await pass(5_000)
+    vendor.respond = rejectedWith(100004)
+    await pass(35_000)
+    expect((await ledger.load('hall')).life?.status).toBe('destroyed')
+  })
+})

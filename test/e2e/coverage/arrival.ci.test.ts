@@ -97,7 +97,7 @@ describe('reconciliation', () => {
     await Promise.all(roomIds.map((roomId) => steps.prepare('change-owner', roomId)))
     await steps.setFaults({ drop: 1 })
     advance(5)
-    await Promise.all(roomIds.map((roomId) => steps.actAtVendor('update', roomId, { account: 'administrator', activityStatus: 7 })))
+    await Promise.all(roomIds.map((roomId) => steps.actAtVendor('update', roomId, { roomName: 'Renamed' })))
     await Promise.all(roomIds.map((roomId) => steps.reconcile(roomId).expect(200)))
 
     await poll(async () => (await get('/v1/callbacks')).unreportedChanges.lastHour).toBe(roomIds.length)
@@ -207,7 +207,7 @@ describe('POST /v1/coverage', () => {
       .expect(201, { ...period, cause: 'declared' })
     await world.restart()
 
-    expect(await listGaps()).toEqual([{ ...period, cause: 'declared' }])
+    expect(await listGaps()).toEqual([{ ...declaration, cause: 'declared' }])
     expect((await get('/v1/audit/access-log?by=all')).items).toContainEqual(
       expect.objectContaining({ call: 'POST /v1/coverage', filter: declaration }),
     )
