@@ -13,7 +13,7 @@ type Period = { readonly from: number; readonly to: number }
 
 export interface ArrivalHistory {
   /** The outages in front of the service. */
-  readonly outages: Period[]
+  readonly outages: (Period & { readonly isProbed: boolean })[]
   readonly declaredGaps: Period[]
   /** The declared gaps that were resolved, and that no later declaration may have touched. */
   resolvedGaps: Period[]
@@ -23,7 +23,9 @@ export interface ArrivalHistory {
 
 /** A gap may be this much longer than the real one. */
 const maxExcessMs = 60_000
-const maxOutageExcessMs = 180_000
+const maxProbedExcessMs = 180_000
+/** One reading of the configuration before the outage and one after it, and the vendor's delay. */
+const maxConfigExcessMs = 270_000
 
 const getEnd = ({ to }: Gap): number => (to === null ? Infinity : Date.parse(to))
 
@@ -47,7 +49,8 @@ const checkArrival = (gaps: readonly Gap[], { outages, declaredGaps, resolvedGap
   }
   for (const gap of isolatedLosses < 2 ? detected : []) {
     const outage = outages.find((period) => contains(gap, period))
-    const isTight = outage && getEnd(gap) - Date.parse(gap.from) <= outage.to - outage.from + maxOutageExcessMs
+    const isTight =
+      outage && getEnd(gap) - Date.parse(gap.from) <= outage.to - outage.from + (outage.isProbed ? maxProbedExcessMs : maxConfigExcessMs)
     ensure('gapsAreReported', isTight, `No outage explains all of ${JSON.stringify(gap)}`)
   }
 }

@@ -10,8 +10,8 @@ const configFaults = {
   token: { Token: 'another-token' },
   commands: { CallbackCommandList: [] },
 }
-/** Long enough for a probe to succeed, and for the vendor to apply its configuration. */
-const calmSeconds = 150
+/** Long enough for a probe to succeed, for the service to read the configuration, and for the vendor to apply it. */
+const calmSeconds = 200
 
 /** Faster than sleeping, and in steps that no timeout notices. */
 const passSeconds = async (seconds: number): Promise<void> => {
@@ -60,7 +60,7 @@ export const outageInFront = defineStep({
     loseChange('reopen')
     vendor.config = correctConfig
     proxy!.setBlocked(false)
-    model.arrival.outages.push({ from, to: clock.now() })
+    model.arrival.outages.push({ from, to: clock.now(), isProbed: fault === 'proxy' })
     await passSeconds(calmSeconds)
   },
 })
