@@ -123,16 +123,20 @@ var UserError = class extends Error {
 };
 /**
 * Runs a command and sets the exit code that it returns, or 0 if it returns none.
-* @param userErrorExitCode the exit code for a `UserError`. Any other error exits with code 1.
+* @param userErrorExitCode the exit code for a `UserError`. A ledger that a restore has marked exits with code 78, and any
+* other error with code 1.
 */
 var runCommand = async (command, userErrorExitCode = 1) => {
 	try {
 		const exitCode = await command();
 		if (typeof exitCode === "number") process.exitCode = exitCode;
 	} catch (error) {
-		reportFailure(error, error instanceof UserError ? userErrorExitCode : 1);
+		const exitCode = error instanceof UserError ? userErrorExitCode : 1;
+		reportFailure(error, isCausedByRestoreMark(error) ? 78 : exitCode);
 	}
 };
+/** Recognizes `RestoreMarkError` by its property, because most commands do not load the ledger's code. */
+var isCausedByRestoreMark = (error) => error instanceof Error && ("isRestoreMark" in error || isCausedByRestoreMark(error.cause));
 /** Prints an error's message without a stack trace, and sets the exit code. */
 var reportFailure = (error, exitCode) => {
 	printError(error.message.split("\n").map((line) => `${/^ */.exec(line)[0]}${toSingleLine(line)}`).join("\n"));
@@ -1691,7 +1695,8 @@ var buildRow = (change, wording) => {
 		remarks.filter(Boolean).join(" ")
 	];
 };
-var getOperator = ({ actor }) => actor?.kind === "system" ? void 0 : actor?.id;
+/** The actor of an unreported change only revealed it. */
+var getOperator = ({ actor, sinceWithin }) => sinceWithin || actor?.kind === "system" ? void 0 : actor?.id;
 var describeAuthor = (change, { say }) => {
 	if (!change.request) return getOperator(change) ?? say("unknown");
 	const { onBehalfOf } = change.request.requestedBy;

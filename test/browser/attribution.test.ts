@@ -111,6 +111,23 @@ withRequiredPrograms(['chromium'], 'the statements of the console', () => {
       expect(await listLinkedSections(page)).toEqual([])
     })
 
+    it('does not name the vendor as the author of a change that a check found', async () => {
+      const steps = createRoomSteps(setup.world)
+      await steps.prepare('change-owner', 'unreported')
+      await steps.setFaults({ drop: 1 })
+      await steps.actAtVendor('transferOwner', 'unreported', { newOwner: 'dora' })
+      await steps.setFaults()
+      await steps.reconcile('unreported').expect(200)
+
+      await using page = await signInAs('analyst', '/rooms/unreported')
+
+      for (const name of ['Owner trail', 'History']) {
+        const rows = await page.getByRole('table', { name }).textContent()
+        expect(rows).toContain('Not reported')
+        expect(rows).not.toContain('The vendor')
+      }
+    })
+
     it('offers an auditor no link to a page that needs rooms:read', async () => {
       await using page = await signInAs('auditor', '/audit')
       const lookup = `?room=handed-over&at=${new Date().toISOString()}`

@@ -6,7 +6,7 @@ import { PeriodPicker } from '../components/period-picker.js'
 import { PagedTable, type TableColumn } from '../components/table.js'
 import { CoverageLines } from '../coverage/coverage-lines.js'
 import { useUiStrings } from '../preferences/preferences.js'
-import { ActorLabel, ImportedBadge, TimeOrRange } from '../room/shared.js'
+import { ChangedBy, ImportedBadge, TimeOrRange } from '../room/shared.js'
 import { AuditLayout } from './audit-layout.js'
 import { auditListOptions, ListSummary, useAuditPeriod } from './audit-list.js'
 import { EvidencePageLink } from './evidence-link.js'
@@ -41,8 +41,7 @@ export const OwnerChangesPage = () => {
     { title: fields.newOwner, cell: ({ to }) => <Owner account={to} /> },
     {
       title: trail.changedBy,
-      cell: (change) =>
-        change.since === null && !change.requestedBy ? <span className="unsure">{trail.notReported}</span> : <ActorLabel {...change} />,
+      cell: (change) => <ChangedBy change={change} />,
     },
     { title: trail.evidence, className: 'recent', cell: (change) => <Source change={change} /> },
   ]

@@ -59,7 +59,7 @@ export const useEventDescriptions = () => {
   const { eventTypes, eventSummaries: texts, actor: actorTexts, fields, problems } = useUiStrings()
 
   const describeActor = (actor: Schemas['Actor'] | undefined): string => {
-    if (!actor) {
+    if (!actor || (actor.kind === 'system' && actor.id === 'unknown')) {
       return actorTexts.unknown
     }
     const name = markName(actor.id)

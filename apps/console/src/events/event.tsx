@@ -4,7 +4,7 @@ import type { Schemas } from '../api/client.js'
 import { AccountWithAvatar, DescriptionItem, Erased, OperationLink, RoomLink } from '../components/inline.js'
 import { CopyableText, Page, QueryResult, Section } from '../components/page.js'
 import { Time, useTimeZoneName, useUiStrings } from '../preferences/preferences.js'
-import { TimeOrRange } from '../room/shared.js'
+import { SystemActor, TimeOrRange } from '../room/shared.js'
 import { useEventDescriptions, type DescribedEvent, type EventData } from './describe-event.js'
 import { EventSummary } from './event-summary.js'
 import { StoredEventJson, useStoredEvent } from './stored-event.js'
@@ -71,7 +71,7 @@ const ActorItems = ({ event }: { readonly event: DescribedEvent }) => {
   const requester = event.data.requestedBy
   const { actor, source } = event
   const isVendorAccount = actor?.kind === 'apiClient' && source !== 'command'
-  const actorName = actor?.kind === 'system' ? texts.system : actor?.id
+  const actorName = actor?.kind === 'system' ? <SystemActor id={actor.id} source={source} /> : actor?.id
   const actorLabel = actor?.kind === 'account' ? <AccountWithAvatar account={actor.id} /> : actorName
   return (
     <>

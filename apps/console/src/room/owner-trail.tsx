@@ -12,7 +12,7 @@ import {
   wasRecordedLate,
   usePointInTimeParams,
   useSelectedLife,
-  ActorLabel,
+  ChangedBy,
   ImportedBadge,
   type RoomSectionProps,
 } from './shared.js'
@@ -100,7 +100,7 @@ export const OwnersTable = ({ owners }: { readonly owners: readonly Owner[] }) =
     },
     {
       title: texts.changedBy,
-      cell: (owner) => (owner.link === 'inferred' ? <span className="unsure">{texts.notReported}</span> : <ActorLabel {...owner} />),
+      cell: (owner) => <ChangedBy change={owner} />,
     },
     {
       title: texts.evidence,

@@ -1,4 +1,4 @@
-import { formatCredential } from '#room'
+import { formatCredential, isRevealedOwner } from '#room'
 import type { Schemas } from '../api/client.js'
 import type { paths } from '../api/schema.js'
 import { useFilters } from '../components/filters.js'
@@ -40,8 +40,25 @@ export const ImportedBadge = () => {
   return <Badge title={importedDetail}>{sources.imported}</Badge>
 }
 
+/** Names the vendor only if a callback says that the vendor acted. A check finds a change, but not who made it. */
+export const SystemActor = ({ id, source }: { readonly id: string; readonly source: string | undefined }) => {
+  const texts = useUiStrings().actor
+  if (source === 'reconciliation' || id === 'unknown') {
+    return <span className="unsure">{texts.notReported}</span>
+  }
+  return texts.system
+}
+
+/** Shows who made an owner change. Without an exact time, only a command that a check confirmed has a known author. */
+export const ChangedBy = ({ change }: { readonly change: ActorLabelProps & { readonly since: string | null } }) => {
+  const texts = useUiStrings().actor
+  const isUnknown = isRevealedOwner(change) || (change.since === null && !change.requestedBy)
+  return isUnknown ? <span className="unsure">{texts.notReported}</span> : <ActorLabel {...change} />
+}
+
 interface ActorLabelProps {
   readonly actor: Schemas['Actor']
+  readonly source: string
   readonly requestedBy?: Schemas['Requester']
   readonly reason?: string
   readonly reasonErased?: boolean
@@ -49,7 +66,7 @@ interface ActorLabelProps {
 }
 
 /** Shows who made a change. For a command sent through this service, shows the requester, the person they acted for, and the reason. */
-export const ActorLabel = ({ actor, requestedBy, reason, reasonErased, attribution }: ActorLabelProps) => {
+export const ActorLabel = ({ actor, source, requestedBy, reason, reasonErased, attribution }: ActorLabelProps) => {
   const texts = useUiStrings().actor
   return (
     <>
@@ -63,7 +80,7 @@ export const ActorLabel = ({ actor, requestedBy, reason, reasonErased, attributi
           <AccountLink account={actor.id} />
         </Id>
       ) : (
-        <span className="line">{actor.kind === 'system' ? texts.system : texts.apiClient(actor.id)}</span>
+        <span className="line">{actor.kind === 'system' ? <SystemActor id={actor.id} source={source} /> : texts.apiClient(actor.id)}</span>
       )}
       <Reason reason={reason} reasonErased={reasonErased} />
     </>

@@ -109,6 +109,7 @@ export const eventsPageTexts = {
     ],
     ambiguous: ['(another request also matches)', '（也可能对应另一个请求）'],
     system: ['The vendor', '服务商'],
+    notReported: ['Not reported', '未上报'],
     unnamedClient: ['An API client', '某个客户端'],
     vendorAccount: ['Vendor account', '服务商账号'],
     credential: (id: string, kind: string) => [`${id} (${kind})`, `${id}（${kind}）`],

@@ -110,7 +110,6 @@ export const roomTexts = {
     evidence: ['Evidence', '依据'],
     inferred: ['Inferred', '推断'],
     inferredDetail: ['The next change names this account as the previous owner.', '下一次变更称此账号为前任房主。'],
-    notReported: ['Not reported', '未上报'],
     recorded: ['recorded', '记录于'],
     receiptTime: ['time is when the callback arrived', '以收到时间为准'],
   },

@@ -34,7 +34,9 @@ const buildRow = (change: ListedOwnerChange, wording: Wording): readonly string[
   ]
 }
 
-const getOperator = ({ actor }: ListedOwnerChange): string | undefined => (actor?.kind === 'system' ? undefined : actor?.id)
+/** The actor of an unreported change only revealed it. */
+const getOperator = ({ actor, sinceWithin }: ListedOwnerChange): string | undefined =>
+  sinceWithin || actor?.kind === 'system' ? undefined : actor?.id
 
 const describeAuthor = (change: ListedOwnerChange, { say }: Wording): string => {
   if (!change.request) {
