@@ -102,9 +102,9 @@ withRequiredPrograms(['chromium'], 'the notice about incomplete results', () => 
       await page.getByRole('dialog').getByRole('button', { name: 'Resolve' }).click()
       await expect.poll(() => page.getByRole('row', { name: /Resolved.*The log was imported/ }).count()).toBe(2)
 
-      await analystPage.goto(`${setup.world.url}/rooms/hall`)
-      await analystPage.getByText('An administrator has resolved 2 gaps').waitFor()
-      expect(await analystPage.locator('.gap-line, .coverage-gap, .notice').count()).toBe(0)
+      const roomPage = await openConsoleAs('analyst', setup, '/rooms/hall')
+      await roomPage.getByText('An administrator has resolved 2 gaps').waitFor()
+      expect(await roomPage.locator('.gap-line, .coverage-gap, .notice').count()).toBe(0)
     })
 
     it('waits for totals that the service withholds during a rebuild', async () => {

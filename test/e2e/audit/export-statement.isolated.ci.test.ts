@@ -46,7 +46,14 @@ it('resumes an export with the same seal after a gap was declared, which a new e
 })
 
 it('resumes an export with the same seal after an outage was detected, or was withdrawn', async () => {
-  const statesOutage = async () => (await readNotes('')).join().includes('(not-arriving)')
+  // Only the gap before a ledger's first callback can be withdrawn. The first download gives the second one an event.
+  await world.close()
+  world = await createWorld()
+  await downloadLines('')
+  const statesOutage = async () => {
+    await world.anonymous.get('/health/ready')
+    return (await readNotes('')).join().includes('(not-arriving)')
+  }
   const beforeOutage = await downloadLines('')
   world.sandbox.setCallback(`${world.url}/mirror`, token)
   await expect.poll(statesOutage, { interval: 500 }).toBe(true)
