@@ -70,11 +70,12 @@ describe('loading the settings', () => {
       apiKeysFile: 'keys.json',
       oidc: undefined,
       requireReason: false,
-      audit: { signingKeyFile: 'data/audit-key.pem', checkpointSink: undefined, checkpointIntervalMs: 60_000 },
+      audit: { signingKeyFile: 'data/audit-key.pem', checkpointSink: undefined, checkpointIntervalMs: 60_000, isSinkInLocalVolume: false },
       corsOrigins: [],
       logLevel: 'info',
       ledgerOrigin: 'room-ledger.local/1400000000',
       reconcileRate: 1,
+      isReconcileRateSet: false,
       keysInQuery: false,
     })
   })
