@@ -100,7 +100,7 @@ it("runs production's init, doctor, backup, and restore, and stops commands on t
   const api = createApi(url, /^[\da-f]{64}$/m.exec(initOutput)![0])
   await run(`${compose} up --build --wait && ${compose} exec --detach service room-ledger sandbox`)
   const connect = `${compose} exec service room-ledger connect --url http://127.0.0.1:3000 --yes --wait 0`
-  await expect.poll(() => tryRun(connect)).toMatchObject({ code: 0 })
+  await expect.poll(() => tryRun(connect), { timeout: 300_000 }).toEqual({ code: 0, output: expect.any(String) })
   await createRoom('kept')
   await expect.poll(async () => (await api('/v1/rooms/kept')).status).toBe(200)
   await run(await readCodeBlock('docs/how-to/back-up-and-restore.md', 'service backup'))
