@@ -98,7 +98,7 @@ it("runs production's init, doctor, backup, and restore, and stops commands on t
   const flags = '--url http://127.0.0.1:3000 --vendor http://127.0.0.1:3001 --app-id 1600012345 --admin-account ledger'
   const initOutput = await run(`LIVE_SECRET_KEY=${randomBytes(32).toString('hex')} npx room-ledger init --compose ${flags}`)
   const api = createApi(url, /^[\da-f]{64}$/m.exec(initOutput)![0])
-  await run(`${compose} up --build --wait && ${compose} exec --detach service room-ledger sandbox`)
+  await run(`${compose} up --build --wait && ${compose} exec --detach --env SANDBOX_PORT=3001 service room-ledger sandbox`)
   const connect = `${compose} exec service room-ledger connect --url http://127.0.0.1:3000 --yes --wait 0`
   await expect.poll(() => tryRun(connect), { timeout: 300_000 }).toEqual({ code: 0, output: expect.any(String) })
   await createRoom('kept')
