@@ -95,7 +95,7 @@ export const roomTexts = {
     allBroadcasts: ['All broadcasts', '全部场次'],
     handovers: (count: number) => [pluralize(count, 'handover', 'handovers'), `${formatNumber(count)} 次转让`],
     gaps: (count: number) => [
-      `The owner trail has ${pluralize(count, 'gap', 'gaps')} between owners. No callback arrived for at least one change in each.`,
+      `The owner trail has ${pluralize(count, 'gap', 'gaps')} between owners, because not every change was reported.`,
       `房主记录有 ${formatNumber(count)} 处断档：每处至少有一次变更没有收到回调。`,
     ],
     start: ['Start', '开始'],
