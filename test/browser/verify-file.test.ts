@@ -191,7 +191,10 @@ withRequiredPrograms(['chromium'], 'verifying an export in a browser', () => {
     })
 
     it('propagates an unexpected verifier error to the page', async () => {
-      expect(await verifyText('', { keys: null })).toMatchObject({ is: 'cannot-run', english: [expect.stringContaining('TypeError')] })
+      expect(await verifyText(await ledger.export({ types: ['OwnerChanged'] }), { keys: null })).toMatchObject({
+        is: 'cannot-run',
+        english: [expect.stringContaining('TypeError')],
+      })
     })
 
     describe('on the offline page', () => {
