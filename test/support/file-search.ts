@@ -1,5 +1,6 @@
-import { readdirSync, readFileSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
+import { deserialize } from 'node:v8'
 
 /** Lists the files in a directory that contain a string, either verbatim or encoded as hex, base64, or Unicode escapes. */
 export const findFilesContaining = (directory: string, text: string): readonly string[] => {
@@ -19,23 +20,9 @@ export const findFilesContaining = (directory: string, text: string): readonly s
   return [...readFilesIn(directory)].filter(([, content]) => forms.some((form) => content.includes(form))).map(([file]) => file)
 }
 
-/** Reads every file in a directory tree into a map from path to contents. */
+/**
+ * Reads every file in a directory tree into a map from path to contents. A child process reads them: closing any descriptor of a file
+ * releases this process's POSIX locks on it, so reading an open SQLite file here would let another connection truncate its mapped memory.
+ */
 export const readFilesIn = (directory: string): ReadonlyMap<string, Buffer> =>
-  new Map(
-    readdirSync(directory, { recursive: true, withFileTypes: true })
-      .filter((entry) => entry.isFile())
-      .map(({ parentPath, name }) => join(parentPath, name))
-      .map((file) => [file, readFileOrEmpty(file)]),
-  )
-
-/** Treats a missing file as empty, because a running service may delete its files at any time. */
-const readFileOrEmpty = (file: string): Buffer => {
-  try {
-    return readFileSync(file)
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') {
-      throw error
-    }
-    return Buffer.alloc(0)
-  }
-}
+  deserialize(execFileSync(process.execPath, [join(import.meta.dirname, 'read-files.mjs'), directory], { maxBuffer: Infinity }))

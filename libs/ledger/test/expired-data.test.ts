@@ -1,9 +1,10 @@
 import { randomUUID } from 'node:crypto'
 import { expect, it } from 'vitest'
 import { filterForeignEvents } from '#store'
+import { accepted, at, created, destroyed, observed, recorded, requested, roomId as fixtureRoomId } from '../../room/test/fixtures.js'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createApiClientEventMetadata } from '../src/common/envelope.js'
-import { readExpiredCallbacks } from '../src/retention/expired-data.js'
+import { planRoomExpiry, readExpiredCallbacks } from '../src/retention/expired-data.js'
 import { findEventDefect } from '../src/open/find-defect.js'
 
 it("expires the seat events of a room whose stream contains only another program's events", async () => {
@@ -18,4 +19,26 @@ it("expires the seat events of a room whose stream contains only another program
   const expired = await Array.fromAsync(readExpiredCallbacks(store, '2021-01-01T00:00:00.000Z'))
 
   expect(expired.map(({ stream }) => stream)).toEqual(['onAir-unknown'])
+})
+
+it('postpones the expiry of a broadcast while a request whose result depends on it is newer than the cutoff', async () => {
+  const store = createMemoryStore()
+  const check = { source: 'reconciliation', timeSource: 'observed', occurredAt: at(26_000), operationId: 'op' } as const
+  const events = [
+    created('anna').at(0),
+    destroyed().at(10_000),
+    requested('OwnerChangeRequested', 'op', { newOwner: 'ben' }, 25_000),
+    accepted('op', 25_100),
+    recorded(observed(false), check),
+    created('carla').at(30_000),
+  ]
+  await store.append(
+    `room-${fixtureRoomId}`,
+    events.map(({ type, data, metadata }) => ({ id: randomUUID(), type, data, metadata })),
+    'any',
+  )
+  const planAt = (cutoffMs: number) => planRoomExpiry(store, { roomId: fixtureRoomId, cutoff: at(cutoffMs) })
+
+  expect(await planAt(20_000)).toBeUndefined()
+  expect(await planAt(28_000)).toMatchObject({ lives: 1 })
 })

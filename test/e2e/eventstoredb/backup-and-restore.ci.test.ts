@@ -159,6 +159,24 @@ it('copies the ledger as it was at one position, even if an erasure finishes dur
   expect(await readStoreEvents(`sqlite:${file}`, 'eras')).toEqual([])
 })
 
+it('does not end a copy before an erasure that finished after it read the head', async () => {
+  const { backups, recordOldBroadcast, erase, connect, getEnv } = await start()
+  await recordOldBroadcast('shared', 'benjamin', 'annabelle')
+  const server = await connect()
+  const head = async () => {
+    const position = await server.head()
+    await erase('annabelle')
+    return position
+  }
+  const file = join(backups, 'copy.db')
+
+  await downloadLedger({ ...server, head }, file, loadSettings(getEnv()))
+
+  // The copy has the erased events, so it needs the erasure's journal entry, from which a restore finishes the job.
+  expect(JSON.stringify((await readStoreEvents(`sqlite:${file}`, 'room-shared')).map(({ data }) => data))).toContain('erased:1')
+  expect(await readStoreEvents(`sqlite:${file}`, 'erasing')).toMatchObject([{ type: 'ErasureBegun' }])
+})
+
 it('finishes an erasure that was running during the backup, on either store', async () => {
   const { world, second, backups, get, run, recordOldBroadcast, restartBoth, restoreTo, listRoomIds, verify, connect } = await start()
   await recordOldBroadcast('live_annabelle', 'annabelle')
