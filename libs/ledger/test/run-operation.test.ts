@@ -48,7 +48,7 @@ const setUp = () => {
   const calls: string[] = []
   const unrecorded: { operationId: string; error: Error }[] = []
   let reservation: CallPermitResult = { permit: { take: async () => 'go', release: () => undefined } }
-  const live = { admit: async () => reservation } as unknown as LiveEngineClient
+  const live = { reserveCall: async () => reservation } as unknown as LiveEngineClient
   const callVendor: OperationRequest['callVendor'] = async () => {
     calls.push('destroy-room')
     isUnavailable = failurePoint === 'before the outcome'

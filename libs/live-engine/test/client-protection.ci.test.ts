@@ -50,11 +50,11 @@ describe('client rate limiting', () => {
 
   it('counts a reserved slot against the queue limit until it is used or released', async () => {
     const { live } = await startClient([ok()], { rateLimit: 1 })
-    const first = await live.admit('destroyRoom')
-    const second = await live.admit('destroyRoom')
-    expect(await live.admit('destroyRoom')).toMatchObject({ refused: 'busy' })
+    const first = await live.reserveCall('destroyRoom')
+    const second = await live.reserveCall('destroyRoom')
+    expect(await live.reserveCall('destroyRoom')).toMatchObject({ refused: 'busy' })
     first.permit!.release()
-    expect((await live.admit('destroyRoom')).permit).toBeDefined()
+    expect((await live.reserveCall('destroyRoom')).permit).toBeDefined()
     expect(await live.destroyRoom({ roomId: 'r' }, second.permit)).toMatchObject({ outcome: 'ok' })
   })
 
@@ -92,11 +92,11 @@ describe('the client, when the vendor is unreachable', () => {
     expect(live.status().breaker).toBe('open')
     expect(await destroy(live)).toMatchObject({ outcome: 'held', cause: 'away', retryAfterMs: expect.any(Number) })
     expect(await live.getRoomInfo({ roomId: 'r' })).toMatchObject({ outcome: 'held', cause: 'away' })
-    expect(await live.admit('createRoom')).toMatchObject({ refused: 'away' })
+    expect(await live.reserveCall('createRoom')).toMatchObject({ refused: 'away' })
     expect(vendor.calls).toHaveLength(breakerFailureThreshold)
 
     recover()
-    const reservation = await live.admit('createRoom')
+    const reservation = await live.reserveCall('createRoom')
     await new Promise((resolve) => setTimeout(resolve, reservation.refused ? Math.ceil(reservation.retryAfterMs) + 5 : 0))
     const results = await Promise.all(times(20, () => destroy(live)))
     const [probe, ...writes] = vendor.calls.slice(breakerFailureThreshold).map(({ command }) => command)
@@ -123,7 +123,7 @@ describe('the client, when the vendor is unreachable', () => {
 
   it('still sends a write if its rate limiter slot was reserved before the circuit breaker opened', async () => {
     const { live, vendor } = await startWithVendorDown()
-    const { permit } = await live.admit('destroyRoom')
+    const { permit } = await live.reserveCall('destroyRoom')
     for (const _ of times(breakerFailureThreshold, Number)) {
       await destroy(live)
     }

@@ -17,28 +17,28 @@ const getRejection = (action: () => unknown): unknown => {
 
 describe('the request limiter', () => {
   it('returns 429 while a client is at its limit, without affecting other clients', () => {
-    const admit = createRequestLimiter({ perClient: 2 })
+    const limitRequest = createRequestLimiter({ perClient: 2 })
     const responses = [new EventEmitter(), new EventEmitter()]
     for (const response of responses) {
-      void admit(createRequest('192.0.2.1', 'one'), { raw: response })
+      void limitRequest(createRequest('192.0.2.1', 'one'), { raw: response })
     }
-    const sendAnotherRequest = () => getRejection(() => admit(createRequest('192.0.2.9', 'one'), { raw: new EventEmitter() }))
+    const sendAnotherRequest = () => getRejection(() => limitRequest(createRequest('192.0.2.9', 'one'), { raw: new EventEmitter() }))
     expect(sendAnotherRequest()).toEqual([429, 'too-many-requests'])
-    expect(getRejection(() => admit(createRequest('192.0.2.1', 'other'), { raw: new EventEmitter() }))).toBeUndefined()
-    expect(getRejection(() => admit(createRequest('192.0.2.1'), { raw: new EventEmitter() }))).toBeUndefined()
+    expect(getRejection(() => limitRequest(createRequest('192.0.2.1', 'other'), { raw: new EventEmitter() }))).toBeUndefined()
+    expect(getRejection(() => limitRequest(createRequest('192.0.2.1'), { raw: new EventEmitter() }))).toBeUndefined()
     responses[0]!.emit('close')
     expect(sendAnotherRequest()).toBeUndefined()
     expect(sendAnotherRequest()).toEqual([429, 'too-many-requests'])
   })
 
   it('returns 503 to anonymous clients once they reach their combined limit, but still accepts authenticated clients', () => {
-    const admit = createRequestLimiter({ perClient: 1, all: 2 })
+    const limitRequest = createRequestLimiter({ perClient: 1, all: 2 })
     for (const ip of ['192.0.2.1', '2001:db8::1']) {
-      void admit(createRequest(ip), { raw: new EventEmitter() })
+      void limitRequest(createRequest(ip), { raw: new EventEmitter() })
     }
-    expect(getRejection(() => admit(createRequest('2001:db8::2'), { raw: new EventEmitter() }))).toEqual([429, 'too-many-requests'])
-    expect(getRejection(() => admit(createRequest('192.0.2.3'), { raw: new EventEmitter() }))).toEqual([503, 'overloaded'])
-    expect(getRejection(() => admit(createRequest('192.0.2.3', 'one'), { raw: new EventEmitter() }))).toBeUndefined()
+    expect(getRejection(() => limitRequest(createRequest('2001:db8::2'), { raw: new EventEmitter() }))).toEqual([429, 'too-many-requests'])
+    expect(getRejection(() => limitRequest(createRequest('192.0.2.3'), { raw: new EventEmitter() }))).toEqual([503, 'overloaded'])
+    expect(getRejection(() => limitRequest(createRequest('192.0.2.3', 'one'), { raw: new EventEmitter() }))).toBeUndefined()
   })
 })
 

@@ -107,7 +107,7 @@ const installAuthentication = (app: NestFastifyApplication, settings: Settings):
     session: app.get<SessionManager>(SESSION_MANAGER).authenticate,
     metrics: settings.metricsScope,
     docs: settings.docsScope,
-    admit: createRequestLimiter(),
+    limitRequest: createRequestLimiter(),
     onIdentified: erasureSync.isEnabled ? waitForErasures : undefined,
     accessLog: app.get(AccessRecorder),
   })

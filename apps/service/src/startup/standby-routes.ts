@@ -54,7 +54,7 @@ export const registerStandbyRoutes = async (
     // A session cannot be checked without the ledger's key, and a 401 would sign the user out.
     session: ({ headers }) => (headers.cookie === undefined ? undefined : rejectAsNotReady()),
     metrics: settings.metricsScope,
-    admit: createRequestLimiter(),
+    limitRequest: createRequestLimiter(),
   })
   gateway.auth.install(fastify)
   registerStrictJson(fastify)

@@ -1,6 +1,6 @@
 import { listErasedCallbackTimes } from '#room'
 import type { RecordedEvent } from '#store'
-import { getField, listNamedAccounts, matchesExportFilter, parseErasureRecord, type ExportFilter } from '../export/filter.js'
+import { getField, listFilterAccounts, matchesExportFilter, parseErasureRecord, type ExportFilter } from '../export/filter.js'
 import { restoresStream } from '../restores/restore-record.js'
 
 /** The conditions that the index resolves by key. A query can have at most one of them. */
@@ -27,7 +27,7 @@ const toErasedCallbackKey = (time: string): string => `t:${time}`
 
 /** Returns the keys under which the index lists an event. */
 export const listEventKeys = (event: RecordedEvent): readonly string[] => {
-  const keys = [...listNamedAccounts(event).map(toAccountKey), ...listErasedCallbackTimes(event).map(toErasedCallbackKey)]
+  const keys = [...listFilterAccounts(event).map(toAccountKey), ...listErasedCallbackTimes(event).map(toErasedCallbackKey)]
   const erasureRecord = parseErasureRecord(event)
   if (erasureRecord) {
     keys.push(toErasureKey(erasureRecord.erasureId))

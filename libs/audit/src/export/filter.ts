@@ -50,11 +50,11 @@ export const matchesExportFilter = (
   if (to !== undefined && !(typeof occurredAt === 'string' && occurredAt < to)) {
     return false
   }
-  return account === undefined || listNamedAccounts({ type, data, metadata }).includes(account)
+  return account === undefined || listFilterAccounts({ type, data, metadata }).includes(account)
 }
 
-/** Returns the accounts that `ExportFilter.account` matches. The list may contain duplicates. */
-export const listNamedAccounts = ({ type, data, metadata }: Pick<EventContent, 'type' | 'data' | 'metadata'>): readonly string[] => {
+/** Returns the accounts that `ExportFilter.account` matches. */
+export const listFilterAccounts = ({ type, data, metadata }: Pick<EventContent, 'type' | 'data' | 'metadata'>): readonly string[] => {
   const parameters = getField(data, 'parameters')
   const admins = getField(data, 'admins')
   const accounts: readonly unknown[] = [
@@ -69,7 +69,7 @@ export const listNamedAccounts = ({ type, data, metadata }: Pick<EventContent, '
     // The fields above match in events of any type. This adds the accounts that a fact has under other names.
     ...listAccountsOfFact({ type, data }),
   ]
-  return accounts.filter((account) => typeof account === 'string')
+  return [...new Set(accounts.filter((account) => typeof account === 'string'))]
 }
 
 /** Reads a field of a value that another program may have written, and that therefore may not be an object. */

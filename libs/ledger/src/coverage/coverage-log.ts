@@ -83,6 +83,11 @@ export class CoverageReader<Store extends EventLog = EventLog> {
     return this.requests.at(-1)?.revision ?? -1
   }
 
+  /** False if the store has lost this report, which it once took. */
+  hasReport({ id, until }: Pick<InstanceRun, 'id' | 'until'>): boolean {
+    return (this.findRun(id)?.until ?? -Infinity) >= until
+  }
+
   findRun(id: string): ReportedRun | undefined {
     return this.reports.get(id)?.run
   }

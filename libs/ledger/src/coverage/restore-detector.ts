@@ -26,7 +26,7 @@ export class RestoreDetector {
     const replacements = store.logReplacements?.count ?? 0
     const { lastReport } = tracker.takeSnapshot()
     const reportedAt = lastReport?.until ?? -Infinity
-    const isReportLost = lastReport !== undefined && (log.findRun(lastReport.id)?.until ?? -Infinity) < reportedAt
+    const isReportLost = lastReport !== undefined && !log.hasReport(lastReport)
     // A backup can be newer than the last report, and a new data directory knows of no report.
     const markedAt = this.isFirstCheck ? await this.findMarkAfter(reportedAt) : undefined
 

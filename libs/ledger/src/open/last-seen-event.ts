@@ -69,7 +69,7 @@ const findLostReport = async (log: EventLog, dataDir: string): Promise<string | 
   })
   const { id, until } = lastReport
   // A ledger without any report is new rather than restored.
-  if (reader.runs.length === 0 || (reader.findRun(id)?.until ?? -Infinity) >= until) {
+  if (reader.runs.length === 0 || reader.hasReport(lastReport)) {
     return undefined
   }
   const mark = await readLastRestoreMark(log)

@@ -121,7 +121,7 @@ export const createOperationRunner = (deps: OperationRunnerDeps) => {
     if (!('send' in plan)) {
       return plan
     }
-    const reservation = await live.admit(rateLimitedApis[request.kind])
+    const reservation = await live.reserveCall(rateLimitedApis[request.kind])
     if (!reservation.permit) {
       return { refused: 'by-vendor', failure: { outcome: 'held', cause: reservation.refused, retryAfterMs: reservation.retryAfterMs } }
     }

@@ -156,7 +156,7 @@ export const createVendorCaller = (settings: LiveEngineSettings) => {
     settings.onAttempt?.(command, result.outcome, performance.now() - startedAt)
     return result
   }
-  /** Reserves a slot in the rate limiter of this API. Unlike `admit`, this ignores the circuit breaker. */
+  /** Reserves a slot in the rate limiter of this API. Unlike `reserveCall`, this ignores the circuit breaker. */
   const reserve = (command: string, background: boolean): CallPermitResult => {
     const perSecond = command === restCommands.getRoomList ? Math.min(listCallsPerSecond, rateLimit) : rateLimit
     if (!limiters.has(command)) {
@@ -172,8 +172,8 @@ export const createVendorCaller = (settings: LiveEngineSettings) => {
       breaker.recordFailure(true)
     }
   }
-  /** Reserves a rate limiter slot for one call. See `LiveEngineClient.admit`. */
-  const admit = async (command: string, background = false): Promise<CallPermitResult> => {
+  /** Reserves a rate limiter slot for one call. See `LiveEngineClient.reserveCall`. */
+  const reserveCall = async (command: string, background = false): Promise<CallPermitResult> => {
     if (breaker.claimProbe()) {
       await withTimeout(maxProbeMs, () => probe(), { fallback: undefined })
     }
@@ -215,10 +215,10 @@ export const createVendorCaller = (settings: LiveEngineSettings) => {
   }
 
   return {
-    admit,
+    reserveCall,
     /** Calls one vendor API. Failures that are safe to retry are retried until the deadline. */
     call: async (command: string, body: object, options: CallOptions): Promise<RawVendorResult> => {
-      const reservation = options.permit ? { permit: options.permit } : await admit(command, options.background)
+      const reservation = options.permit ? { permit: options.permit } : await reserveCall(command, options.background)
       if (!reservation.permit) {
         return { outcome: 'held', cause: reservation.refused, retryAfterMs: reservation.retryAfterMs }
       }

@@ -45,7 +45,7 @@ export type WriteCommand = 'createRoom' | 'updateRoomInfo' | 'changeRoomOwner' |
 /** The result of a write. Only `destroyRoom` returns `statistics`, and older API versions omit them. */
 export type VendorCallResult = VendorResult<{ readonly statistics?: Statistics }>
 
-const createCalls = ({ call, admit, ...callerMethods }: VendorCaller, background: boolean) => {
+const createCalls = ({ call, reserveCall, ...callerMethods }: VendorCaller, background: boolean) => {
   const write = async (command: string, body: object, permit?: CallPermit): Promise<VendorCallResult> => {
     const result = await call(command, body, { isRead: false, permit })
     if (result.outcome !== 'ok') {
@@ -87,7 +87,7 @@ const createCalls = ({ call, admit, ...callerMethods }: VendorCaller, background
      * with a permit is sent after at most 2 s in the queue, even if the circuit breaker opens in the meantime. The caller must release an
      * unused permit.
      */
-    admit: (command: WriteCommand) => admit(restCommands[command]),
+    reserveCall: (command: WriteCommand) => reserveCall(restCommands[command]),
     createRoom: (
       { roomId, seatTemplate, owner, info }: { roomId: string; seatTemplate: string; owner?: string; info: NewRoomInfo },
       permit?: CallPermit,

@@ -24,7 +24,7 @@ export interface GuardRoutesOptions {
   /** Looks up the session of a request that has no other credential. */
   readonly session?: (request: AuthenticatedRequest, reply: FastifyReply) => Promise<Credential> | undefined
   /** Applies concurrency limits. It is awaited before a request is handled or rejected, except on routes marked `unbounded`. */
-  readonly admit?: (request: AuthenticatedRequest, reply: FastifyReply) => Promise<void> | void
+  readonly limitRequest?: (request: AuthenticatedRequest, reply: FastifyReply) => Promise<void> | void
   /** Called for a request with a valid credential, after it has passed the concurrency limits. The request waits for the result. */
   readonly onIdentified?: (() => Promise<void>) | undefined
   /**
@@ -106,7 +106,7 @@ export const guardRoutes = (fastify: FastifyInstance, authenticate: Authenticato
   ): Promise<void> => {
     const rejection = await tryAuthenticate(request, reply, requiredScopes, keyInQuery)
     if (!unbounded) {
-      await options.admit?.(request, reply)
+      await options.limitRequest?.(request, reply)
     }
     if (request.identified && (!rejection || rejection.status === 403)) {
       if (options.onIdentified) {
@@ -127,7 +127,7 @@ export const guardRoutes = (fastify: FastifyInstance, authenticate: Authenticato
     if (effectiveAccess !== 'public') {
       return guardProtectedRoute(request, reply, effectiveAccess, config)
     }
-    return unbounded ? undefined : options.admit?.(request, reply)
+    return unbounded ? undefined : options.limitRequest?.(request, reply)
   }
 
   // `preParsing` runs after all `onRequest` hooks, so rejections carry the CORS headers that a browser needs to read them.

@@ -17,7 +17,10 @@ const maxRevokedSessions = 100_000
 /** By default, nginx rejects a response with over 4 KB of headers. A longer refresh token is kept only by the `SessionRenewer`. */
 const maxRefreshTokenInCookie = 1_500
 
-/** The owner of a session, as stored in the cookie. It never contains an API key or an access token. */
+/**
+ * The owner of a session, as stored in the cookie. It never contains an API key or an access token. `proof` is the key's fingerprint, and
+ * keeps its name so that the cookies of every release stay valid.
+ */
 type SessionOwner =
   | { readonly kind: 'apiKey'; readonly id: string; readonly proof: string }
   | {

@@ -3,8 +3,10 @@ import { withTimeout } from '#async'
 import { getDroppedLines } from './non-blocking-output.js'
 
 export const metricsRegistry = new Registry()
-collectDefaultMetrics({ register: metricsRegistry })
-// `promtool check metrics` rejects these two default metrics, because their names contain their types.
+// `promtool check metrics` rejects two default metrics, because their names contain their types. Their sampler cannot be turned off, so it
+// gets the longest interval that a timer supports.
+const samplerOptions = { eventLoopUtilizationTimeout: 2 ** 31 - 1 }
+collectDefaultMetrics({ register: metricsRegistry, ...samplerOptions })
 metricsRegistry.removeSingleMetric('nodejs_eventloop_utilization_histogram')
 metricsRegistry.removeSingleMetric('nodejs_eventloop_utilization_summary')
 metricsRegistry.registerMetric(

@@ -50,19 +50,19 @@ export const describeCorruption = (error: unknown): string => {
 }
 
 const checkRows = (db: DatabaseSync, lacksChecksums: boolean): string | undefined => {
-  const proofSql = lacksChecksums ? 'json_valid(data) AND json_valid(metadata)' : 'checksum'
-  const columns = `position, stream, revision, id, type, data, metadata, ${proofSql} AS proof`
+  const checkSql = lacksChecksums ? 'json_valid(data) AND json_valid(metadata)' : 'checksum'
+  const columns = `position, stream, revision, id, type, data, metadata, ${checkSql} AS checkValue`
   // Read in batches, because one long read would keep SQLite from checkpointing the write-ahead log.
   const selectBatch = db.prepare(`SELECT ${columns} FROM events WHERE position > ? ORDER BY position LIMIT ${rowsPerBatch}`)
   let lastPosition = 0
   for (;;) {
     const batchStart = lastPosition
-    for (const row of selectBatch.iterate(batchStart) as Iterable<unknown> as Iterable<EventRow & { readonly proof: number }>) {
+    for (const row of selectBatch.iterate(batchStart) as Iterable<unknown> as Iterable<EventRow & { readonly checkValue: number }>) {
       if (row.position !== lastPosition + 1) {
         return `the event at position ${lastPosition + 1} is missing`
       }
       lastPosition = row.position
-      if (row.proof !== (lacksChecksums ? 1 : computeRowChecksum(row))) {
+      if (row.checkValue !== (lacksChecksums ? 1 : computeRowChecksum(row))) {
         return `the event at position ${lastPosition} is corrupt`
       }
     }
