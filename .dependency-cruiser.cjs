@@ -66,7 +66,7 @@ module.exports = {
     only('formats', []),
     only('outbound', []),
     only('store', ['formats']),
-    only('index', ['room', 'store']),
+    only('index', ['room', 'store', 'formats']),
     only('audit', ['room', 'store', 'index', 'formats']),
     only('live-engine', ['room', 'formats', 'outbound']),
     only('ledger', ['room', 'store', 'index', 'audit', 'live-engine', 'formats'], '/(open|checklist)/'),

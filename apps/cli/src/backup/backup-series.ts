@@ -1,6 +1,7 @@
 // The dated directories that `backup --keep` writes and prunes.
 import { readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
+import { sqliteFileSuffixes } from '#formats'
 import { formatCount, getErrorCode, print, printError, UserError } from '../run-command.js'
 import { removeInterruptedBackup } from './partial-backup.js'
 
@@ -16,7 +17,13 @@ interface SeriesMarker {
 
 const markerFileName = 'series.json'
 const datedName = /^\d{4}-\d\d-\d\dT\d{6}\.\d{3}Z$/
-const ownFileName = /^(\.gitignore|series\.json|audit-key\.pem(\.rotation)?|room-ledger\.db(-(wal|shm|head|seal|lock))?)$/
+const ownFileNames = new Set([
+  '.gitignore',
+  markerFileName,
+  'audit-key.pem',
+  'audit-key.pem.rotation',
+  ...sqliteFileSuffixes.map((suffix) => `room-ledger.db${suffix}`),
+])
 
 /** @throws UserError */
 export const parseKeepCount = (text: string): number => {
@@ -65,7 +72,7 @@ const inspectBackup = (directory: string, ledgerId: string): DatedBackup => {
       return { directory, sequence: 0, exemption: 'it belongs to another ledger' }
     }
     const backup = { directory, sequence: marker.sequence }
-    const addedFile = readdirSync(directory).find((name) => !ownFileName.test(name))
+    const addedFile = readdirSync(directory).find((name) => !ownFileNames.has(name))
     return addedFile === undefined ? backup : { ...backup, exemption: `${JSON.stringify(addedFile)} was added to it` }
   } catch {
     return { directory, sequence: 0, exemption: `its ${markerFileName} is missing or unreadable` }

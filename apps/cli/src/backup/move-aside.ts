@@ -1,5 +1,6 @@
 import { closeSync, cpSync, existsSync, fsyncSync, openSync, readdirSync, realpathSync, renameSync, rmSync, statSync } from 'node:fs'
 import { basename, dirname, join, resolve, sep } from 'node:path'
+import { sqliteContentSuffixes } from '#formats'
 import { checkDirectoryWritable, type Settings } from '#platform/settings'
 import { syncDirectory } from '#store/sqlite'
 import { getErrorCode, UserError } from '../run-command.js'
@@ -7,17 +8,12 @@ import { assertUnusedDirectory, createPrivateDirectory, getBackupFiles, transfer
 import { assertSpaceForCopy } from './copy-space.js'
 import { copySigningKey } from './signing-key.js'
 
-/**
- * The file name suffixes of the SQLite database and its companion files. The lock file is excluded, because the restore command is using
- * it.
- */
-const ledgerSuffixes = ['', '-wal', '-shm', '-journal', '-head', '-seal', '-new']
 /** Matches the read-model directory, and the read-model files that earlier releases stored directly in `DATA_DIR`. */
 const derivedNames = /^derived$|^(directory|audit|projections)\.db/
 
 /** Lists the ledger and read-model files that a restore replaces. Other files in `DATA_DIR`, such as the API keys file, are left alone. */
 const listExistingData = (dataDir: string, ledgerFile: string) => ({
-  suffixes: ledgerSuffixes.filter((suffix) => existsSync(ledgerFile + suffix)),
+  suffixes: sqliteContentSuffixes.filter((suffix) => existsSync(ledgerFile + suffix)),
   derived: readdirSync(dataDir).filter((name) => derivedNames.test(name) && !name.startsWith(basename(ledgerFile))),
 })
 

@@ -1,5 +1,6 @@
 import { constants, existsSync, statSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
+import { sqliteFileSuffixes } from '#formats'
 import { readKeyFile } from '#audit'
 import {
   openApiKeys,
@@ -110,6 +111,6 @@ const checkSqliteFiles = (path: string): CheckResult => {
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) {
     return `${path} is a directory, not a file`
   }
-  const files = ['', '-wal', '-shm', '-lock', '-head', '-seal'].map((suffix) => path + suffix)
+  const files = sqliteFileSuffixes.map((suffix) => path + suffix)
   return files.map((file) => checkFileAccess(file, undefined, `${resolve(path)}*`)).find((problem) => problem !== undefined)
 }

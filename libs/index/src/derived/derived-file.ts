@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, rmSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { isDeepStrictEqual } from 'node:util'
+import { sqliteContentSuffixes } from '#formats'
 import type { Logger } from 'pino'
 import type { RawEventLog } from '#store'
 import {
@@ -166,7 +167,7 @@ const checkAndMigrate = async (db: DatabaseSync, { file, store, logger }: ReadMo
 /** Creates a read-model database with empty tables, deleting any existing file at that path. */
 export const createReadModelFile = (file: string, { formatVersion, tables }: ReadModelSchema): DatabaseSync => {
   using _ = acquireFileSwapLock()
-  for (const suffix of ['', '-wal', '-shm', '-journal', '-seal']) {
+  for (const suffix of sqliteContentSuffixes) {
     rmSync(file + suffix, { force: true })
   }
   const db = new DatabaseSync(file)

@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, statSync, type Stats } from 'node:fs'
 import { join, resolve } from 'node:path'
+import { sqliteFileSuffixes } from '#formats'
 import type { Settings } from './load-settings.js'
 
 /** Matches the service's own files in the data directory. All other files there belong to the user. */
@@ -33,7 +34,7 @@ export const findExposedFiles = ({ dataDir, eventStore, audit }: Pick<Settings, 
   if (process.platform === 'win32') {
     return []
   }
-  const storeFiles = eventStore.kind === 'sqlite' ? ['', '-wal', '-shm', '-lock', '-head'].map((suffix) => eventStore.path + suffix) : []
+  const storeFiles = eventStore.kind === 'sqlite' ? sqliteFileSuffixes.map((suffix) => eventStore.path + suffix) : []
   const derivedDir = join(dataDir, 'derived')
   const sinkDir = audit.checkpointSink && resolve(audit.checkpointSink)
   // Ignore `lost+found` when checking whether the directory is shared, because the root of a mounted volume always contains it.

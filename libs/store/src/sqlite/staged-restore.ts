@@ -1,4 +1,5 @@
 import { rmSync } from 'node:fs'
+import { sqliteFileSuffixes } from '#formats'
 
 /** Returns the temporary path to which `room-ledger restore` copies a backup before it replaces the store. */
 export const getStagedRestorePath = (storePath: string): string => `${storePath}-restoring`
@@ -8,7 +9,7 @@ export const removeStagedRestore = (storePath: string): void => removeStoreFiles
 
 /** Deletes a temporary store and its companion files. */
 export const removeStoreFiles = (path: string): void => {
-  for (const suffix of ['', '-wal', '-shm', '-journal', '-head', '-seal', '-lock', '-new']) {
+  for (const suffix of sqliteFileSuffixes) {
     rmSync(path + suffix, { force: true })
   }
 }
