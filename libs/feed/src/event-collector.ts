@@ -1,5 +1,5 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
-import { KeyedMutex } from '#async'
+import { Mutex } from '#async'
 import { type EventStore, type RecordedEvent } from '#store'
 import { toCloudEvent, type CloudEvent } from './cloud-event.js'
 import type { CursorResolver, FeedLocation } from './cursor.js'
@@ -24,7 +24,7 @@ export interface ScanResult {
 
 /** Returns a factory for collectors. A collector scans the feed and serializes the matching events until it reaches a limit. */
 export const createEventCollectorFactory = (store: EventStore, cursors: CursorResolver, baseUrl: () => string) => {
-  const mutex = new KeyedMutex()
+  const mutex = new Mutex()
   return (filter: FeedFilter, { maxScanned, maxEvents, maxChars }: CollectorLimits, serialize: (event: CloudEvent) => string) => {
     const serializedEvents: string[] = []
     let totalChars = 0
@@ -57,7 +57,7 @@ export const createEventCollectorFactory = (store: EventStore, cursors: CursorRe
       /** @throws StoreUnavailableError */
       readStore: async (buffer: RingBuffer, from: FeedLocation): Promise<ScanResult> => {
         // Start only one scan per event loop iteration, however many readers there are, so that other work can run in between.
-        await mutex.runExclusive('read', yieldToEventLoop)
+        await mutex.runExclusive(yieldToEventLoop)
         // Note where the buffer ends before reading the store. If the read reaches the end of the log, the cursor can safely advance at
         // least to that point.
         const bufferEnd = buffer.last()

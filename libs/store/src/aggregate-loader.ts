@@ -1,4 +1,4 @@
-import { KeyedMutex } from '#async'
+import { KeyedMutex, Mutex } from '#async'
 import type { AggregateCache } from './aggregate-cache.js'
 import type { AggregateDefinition, Compaction, VersionedState } from './aggregate.js'
 import type { EventStore } from './event-store.js'
@@ -28,7 +28,7 @@ export class AggregateLoader<State> {
   /** Serializes the reads of each stream, so that concurrent callers find the first caller's result in the cache. */
   readonly #readMutex = new KeyedMutex()
   /** Allows only one uncached read of a whole stream at a time, because such a read uses memory in proportion to the stream's length. */
-  readonly #fullReadMutex = new KeyedMutex()
+  readonly #fullReadMutex = new Mutex()
   readonly #truncatedStreams = new Set<string>()
 
   constructor(cache: AggregateCache<State>, compaction: Compaction<State>, options: AggregateLoaderOptions<State>) {
@@ -62,7 +62,7 @@ export class AggregateLoader<State> {
     if (!this.#compaction.isCompacted(current.state)) {
       return current
     }
-    return this.#fullReadMutex.runExclusive('all streams', () => this.#readAfter(stream, this.empty))
+    return this.#fullReadMutex.runExclusive(() => this.#readAfter(stream, this.empty))
   }
 
   /** Applies one or more events to a state. */

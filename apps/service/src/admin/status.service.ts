@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs'
 import { Inject, Injectable } from '@nestjs/common'
-import { withTimeout } from '#async'
+import { singleFlight, withTimeout } from '#async'
 import type { AuditLog, CheckpointSigner } from '#audit'
 import type { RoomIndex } from '#index'
 import type { Reconciler } from '#ledger'
@@ -15,7 +15,6 @@ import { CallbackMonitor } from '../callbacks/callback-monitor.js'
 import { MissingCallbacksService } from '../callbacks/missing-callbacks.service.js'
 import { calculateReadModelLag, calculateLag } from '../common/lag.js'
 import { version } from '../common/package-files.js'
-import { singleFlight } from '../common/single-flight.js'
 import { DeliveryStatusService } from '../deliveries/delivery-status.service.js'
 import { ConsumerService } from '../feed/consumer.service.js'
 import { StoreHealthCheck } from '../health/store.health.js'
@@ -34,7 +33,7 @@ const maxStreamProblems = 100
 @Injectable()
 export class StatusService {
   /** Returns the status. Concurrent requests share the same result. */
-  readonly get = singleFlight(() => this.load())
+  readonly get = singleFlight(() => this.load(), { maxSharedMs: 1_000 })
   private readonly startedAt = new Date().toISOString()
 
   constructor(

@@ -1,9 +1,8 @@
 import { Inject, Injectable } from '@nestjs/common'
-import { withTimeout } from '#async'
+import { memoizeWithTtl, singleFlight, withTimeout } from '#async'
 import { CallbackArrival, Coverage, RunTracker, type ArrivalVerdict } from '#ledger/coverage'
 import { createLiveEngine, type CallbackConfigReading, type LiveEngineClient } from '#live-engine'
 import { LOGGER, registerCounter, registerGauge, type Logger, type Settings } from '#platform'
-import { memoizeWithTtl, singleFlight } from '../common/single-flight.js'
 import { Clock } from '../infrastructure/clock.js'
 import { countVendorCall } from '../infrastructure/live-engine.provider.js'
 import { SETTINGS } from '../infrastructure/tokens.js'
@@ -25,7 +24,7 @@ const checkTimeoutMs = 500
 export class ArrivalService {
   /** Brings the vendor's configuration up to date for a readiness check. With the default settings, it causes no extra vendor call. */
   readonly refreshConfig: () => Promise<void>
-  private readonly check = singleFlight(() => this.arrival.check())
+  private readonly check = singleFlight(() => this.arrival.check(), { maxSharedMs: 1_000 })
   /** A separate client, so that a failing poll cannot open the circuit breaker for commands. */
   private readonly vendor: LiveEngineClient
   private readonly arrival: CallbackArrival

@@ -1,4 +1,4 @@
-import { forEachConcurrent } from '#async'
+import { forEachConcurrent, singleFlight } from '#async'
 import {
   getConsumerOwner,
   type BacklogScanLimits,
@@ -14,7 +14,6 @@ import { decodeListCursor, encodeListCursor } from '#store'
 import { defaultPageSize } from '../common/dto/read.dto.js'
 import type { InMemoryPageDto } from '../common/dto/short-list.js'
 import type { ApiErrorResult } from '../common/errors/refusals.js'
-import { singleFlight } from '../common/single-flight.js'
 
 /** Consumers pull events, and webhooks receive them by push. Both kinds are stored in the same format, in separate streams. */
 export type SubscriberKind = 'consumer' | 'webhook'
@@ -49,7 +48,9 @@ const mapConcurrent = async <Item, Result>(items: readonly Item[], load: (item: 
 /** Wraps the storage for consumers or webhooks, adding access checks and lag calculation. Every method can throw `StoreUnavailableError`. */
 export abstract class SubscriberRegistry {
   /** Returns all subscribers with their lag. Concurrent callers share one result. */
-  readonly listAllWithLag: () => Promise<readonly ConsumerWithLag[]> = singleFlight(async () => this.withLagForEach(await this.list()))
+  readonly listAllWithLag: () => Promise<readonly ConsumerWithLag[]> = singleFlight(async () => this.withLagForEach(await this.list()), {
+    maxSharedMs: 1_000,
+  })
 
   protected constructor(
     private readonly kind: SubscriberKind,

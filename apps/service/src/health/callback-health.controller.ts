@@ -1,11 +1,10 @@
 import { Controller, Get } from '@nestjs/common'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
-import { withTimeout } from '#async'
+import { singleFlight, withTimeout } from '#async'
 import { RunTracker } from '#ledger/coverage'
 import { Inbox } from '#ledger/inbox'
 import { Public, RouteFlags } from '#platform'
 import { callbacksUnavailableProblem } from '../callbacks/callback-responses.js'
-import { singleFlight } from '../common/single-flight.js'
 import { StoreHealthCheck } from './store.health.js'
 
 const storeTimeoutMs = 1_000
@@ -14,7 +13,7 @@ const storeTimeoutMs = 1_000
 @Public()
 @Controller('health')
 export class CallbackHealthController {
-  private readonly checkStore = singleFlight(() => this.storeCheck.check())
+  private readonly checkStore = singleFlight(() => this.storeCheck.check(), { maxSharedMs: 1_000 })
 
   constructor(
     private readonly inbox: Inbox,

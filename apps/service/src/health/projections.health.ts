@@ -1,10 +1,9 @@
 import { Inject, Injectable } from '@nestjs/common'
-import { withTimeout } from '#async'
+import { singleFlight, withTimeout } from '#async'
 import type { HealthCheck, HealthResult } from '#platform'
 import { StoreUnavailableError } from '#store'
 import { findFaultedOutputStream, type Projections, type ProjectionStatus } from '#store/projections'
 import { calculateLag } from '../common/lag.js'
-import { singleFlight } from '../common/single-flight.js'
 import { PROJECTIONS } from '../infrastructure/tokens.js'
 
 const statusTimeoutMs = 2_000
@@ -17,7 +16,7 @@ const statusTimeoutMs = 2_000
 export class ProjectionsHealthCheck implements HealthCheck {
   readonly name = 'projections'
   readonly informational = true
-  private readonly loadStatuses = singleFlight(() => this.projections.status())
+  private readonly loadStatuses = singleFlight(() => this.projections.status(), { maxSharedMs: 1_000 })
 
   constructor(@Inject(PROJECTIONS) private readonly projections: Projections) {}
 

@@ -1,18 +1,18 @@
 import { Inject, Injectable, type OnModuleInit } from '@nestjs/common'
+import { singleFlight } from '#async'
 import { streamProblemKinds, type RoomIndex } from '#index'
 import { registerGauge, registerLabeledGauge } from '#platform'
 import type { EventStore } from '#store'
 import type { Projections, ProjectionStatus } from '#store/projections'
 import { registerSingleLabelGauge } from '../common/labeled-gauge.js'
 import { calculateReadModelLag, calculateLag } from '../common/lag.js'
-import { singleFlight } from '../common/single-flight.js'
 import { EVENT_STORE, PROJECTIONS, ROOM_INDEX } from '../infrastructure/tokens.js'
 import { ReadModelMonitor, readModelNames } from './read-model-monitor.js'
 
 /** Gauges for the progress of the projections and the room index. Their values are read on each scrape. */
 @Injectable()
 export class ReadModelMetrics implements OnModuleInit {
-  private readonly loadStatuses = singleFlight(() => this.projections.status())
+  private readonly loadStatuses = singleFlight(() => this.projections.status(), { maxSharedMs: 1_000 })
 
   constructor(
     @Inject(EVENT_STORE) private readonly store: EventStore,

@@ -1,7 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common'
+import { memoizeWithTtl } from '#async'
 import type { HealthCheck, HealthResult } from '#platform'
 import type { EventStore } from '#store'
-import { memoizeWithTtl } from '../common/single-flight.js'
 import { EVENT_STORE } from '../infrastructure/tokens.js'
 
 /** The result is cached, so that frequent health checks do not cause frequent writes. */

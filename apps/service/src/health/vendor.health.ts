@@ -1,8 +1,8 @@
 import { Inject, Injectable } from '@nestjs/common'
+import { memoizeWithTtl } from '#async'
 import type { LiveEngineClient } from '#live-engine'
 import type { HealthCheck, HealthResult } from '#platform'
 import { fingerprintCredentials, type Settings } from '#platform/settings'
-import { memoizeWithTtl } from '../common/single-flight.js'
 import { LIVE_ENGINE, SETTINGS } from '../infrastructure/tokens.js'
 
 /** The result is cached, so that frequent health checks do not cause frequent vendor calls. */

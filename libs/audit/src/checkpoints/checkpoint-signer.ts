@@ -1,6 +1,6 @@
 import type { KeyObject } from 'node:crypto'
 import type { Logger } from 'pino'
-import { KeyedMutex, PeriodicTask, withTimeout } from '#async'
+import { Mutex, PeriodicTask, withTimeout } from '#async'
 import { type EventStore } from '#store'
 import { readRegisteredSigningKeys } from '../keys/key-stream.js'
 import type { AuditLog } from '../log/audit-log.js'
@@ -186,10 +186,10 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
     }
     refused = next
   }
-  const mutex = new KeyedMutex()
+  const mutex = new Mutex()
   const firstAttempt = Promise.withResolvers<void>()
   const sign = (mode: SigningMode): Promise<SignedCheckpoint | undefined> =>
-    mutex.runExclusive('sign', async () => {
+    mutex.runExclusive(async () => {
       try {
         for (let attempt = 1; !(await trySign(mode)); attempt += 1) {
           if (attempt === maxAttempts) {
@@ -278,7 +278,7 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
         throw error
       }
     }
-    const restore = await mutex.runExclusive('sign', () => recordRestore(acknowledgment, declaration))
+    const restore = await mutex.runExclusive(() => recordRestore(acknowledgment, declaration))
     // The restore has been recorded, so a signing failure must not fail the request. Signing is retried at the next interval.
     await sign('now').catch(ignoreRefusal)
     return restore

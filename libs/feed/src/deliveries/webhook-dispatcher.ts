@@ -1,6 +1,6 @@
 import { createHash, randomUUID } from 'node:crypto'
 import type { Logger } from 'pino'
-import { KeyedMutex, PeriodicTask } from '#async'
+import { Mutex, PeriodicTask } from '#async'
 import type { ConsumerStore, Feed, ConsumerRegistration } from '#feed'
 import { toRoomStreamName } from '#room'
 import type { HttpPostResult, DeliveryClient } from './delivery-client.js'
@@ -173,13 +173,13 @@ export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
     await Promise.all([...loops.values()].map(({ done }) => done))
   }
 
-  const syncMutex = new KeyedMutex()
+  const syncMutex = new Mutex()
   const reportSyncError = (error: Error): void => {
     if (state !== 'stopped') {
       logger.warn({ err: error }, 'Could not reload the list of webhooks')
     }
   }
-  const sync = (): Promise<void> => syncMutex.runExclusive('sync', syncLoops).catch(reportSyncError)
+  const sync = (): Promise<void> => syncMutex.runExclusive(syncLoops).catch(reportSyncError)
   const periodicSync = new PeriodicTask({ intervalMs: syncIntervalMs, run: sync, onError: reportSyncError })
   const activate = (): void => {
     if (state === 'idle') {

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import type { DatabaseSync } from 'node:sqlite'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { Backoff, KeyedMutex } from '#async'
+import { Backoff, Mutex } from '#async'
 import {
   markErrorAsSensitive,
   LogReplacedError,
@@ -247,10 +247,10 @@ export const openProjector = async (
     following = follow(stopController.signal)
   }
   // Starting, stopping, and maintenance are serialized, so that no task writes rows while another task is discarding them.
-  const mutex = new KeyedMutex()
+  const mutex = new Mutex()
   /** Stops following the log after the current batch, runs the task, and then resumes. */
   const withFollowingPaused = (task: (wasFollowing: boolean) => void | Promise<void>): Promise<void> =>
-    mutex.runExclusive('', async () => {
+    mutex.runExclusive(async () => {
       if (isClosed) {
         return
       }
@@ -287,7 +287,7 @@ export const openProjector = async (
 
   return {
     start: () =>
-      mutex.runExclusive('', async () => {
+      mutex.runExclusive(async () => {
         if (!isClosed) {
           start()
         }

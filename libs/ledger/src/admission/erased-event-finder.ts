@@ -1,5 +1,5 @@
 import { LRUCache } from 'lru-cache'
-import { KeyedMutex, yieldIfBusy } from '#async'
+import { Mutex, yieldIfBusy } from '#async'
 import type { AuditLog } from '#audit'
 import { toUnixMs } from '#live-engine'
 import { listErasedCallbackTimes, maxVendorClockLeadMs, noCallbackTime } from '#room'
@@ -69,7 +69,7 @@ const scanTtlMs = 60_000
 export class ErasedEventFinder {
   readonly #log: EventLog
   readonly #index: EventIndex | undefined
-  readonly #mutex = new KeyedMutex()
+  readonly #mutex = new Mutex()
   readonly #scans = new LRUCache<'scan', { readonly erased: ErasedCallbacks; readonly version: number }>({
     max: 1,
     ttl: scanTtlMs,
@@ -96,7 +96,7 @@ export class ErasedEventFinder {
     if (areTimesPlausible && times.every((time) => (toUnixMs(time) ?? 0) > latestErasedMs)) {
       return found
     }
-    return { ...found, erased: await this.#mutex.runExclusive('scan', () => this.#scan()) }
+    return { ...found, erased: await this.#mutex.runExclusive(() => this.#scan()) }
   }
 
   /** Returns undefined if there is no index, or if it has not reached the erasure. */

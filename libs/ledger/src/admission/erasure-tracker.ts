@@ -1,4 +1,4 @@
-import { KeyedMutex } from '#async'
+import { Mutex } from '#async'
 import { maxTimestamp } from '#room'
 import { readLastOwnEvent, type EventLog, type RecordedEvent } from '#store'
 import { erasureJournalStream, resumedStream } from '../rewrite/erasure-journal.js'
@@ -16,7 +16,7 @@ export interface ErasureBounds {
 /** Follows the erasure journal. It reads the store once at first, and then only after events have been rewritten. */
 export class ErasureTracker {
   readonly #log: EventLog
-  readonly #mutex = new KeyedMutex()
+  readonly #mutex = new Mutex()
   readonly #startPositions = new Map<number, bigint>()
   #lastEntry: RecordedEvent | undefined
   #version = -1
@@ -33,7 +33,7 @@ export class ErasureTracker {
   async load(): Promise<ErasureBounds | undefined> {
     const { version } = this.#log.invalidation
     if (this.#version < version) {
-      await this.#mutex.runExclusive('refresh', async () => (this.#version < version ? this.#refresh() : undefined))
+      await this.#mutex.runExclusive(async () => (this.#version < version ? this.#refresh() : undefined))
     }
     return this.#bounds
   }

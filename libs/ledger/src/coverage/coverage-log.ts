@@ -1,4 +1,4 @@
-import { KeyedMutex } from '#async'
+import { Mutex } from '#async'
 import { findStartOfLoss, type CoverageCause, type GapSpan, type InstanceRun, type TimeSpan } from '#room'
 import { createNonRoomEvent, type EventLog, type EventStore, type JsonObject, type RecordedEvent } from '#store'
 import { coverageStream, heartbeatStream } from '../common/streams.js'
@@ -29,7 +29,7 @@ const toStoredGap = (gap: GapSpan): StoredGap =>
  * heartbeats, of which only the newest are ever read. All methods that use the store throw StoreUnavailableError.
  */
 export class CoverageReader<Store extends EventLog = EventLog> {
-  private readonly mutex = new KeyedMutex()
+  private readonly mutex = new Mutex()
   private readonly reports = new Map<string, { readonly run: ReportedRun; readonly position: bigint }>()
   private readonly lastEvents = new Map<string, RecordedEvent>()
   private requests: { readonly revision: number; readonly at: number }[] = []
@@ -98,7 +98,7 @@ export class CoverageReader<Store extends EventLog = EventLog> {
 
   /** Reads the new records, or all of them if the store was restored. */
   refresh(): Promise<void> {
-    return this.mutex.runExclusive(coverageStream, async () => {
+    return this.mutex.runExclusive(async () => {
       // Heartbeats are read first, so that the run of each is known.
       const heartbeats = this.lastEvents.has(coverageStream) ? await this.readNewEvents(heartbeatStream) : undefined
       const records = heartbeats && (await this.readNewEvents(coverageStream))

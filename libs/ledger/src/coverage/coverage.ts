@@ -1,5 +1,5 @@
 import type { Logger } from 'pino'
-import { KeyedMutex, PeriodicTask, withTimeout } from '#async'
+import { Mutex, PeriodicTask, withTimeout } from '#async'
 import {
   deriveCoverageGaps,
   isInstanceGone,
@@ -84,7 +84,7 @@ export class Coverage {
   private readonly log: CoverageLog
   private readonly authors: StatementAuthors
   private readonly restoreDetector: RestoreDetector
-  private readonly mutex = new KeyedMutex()
+  private readonly mutex = new Mutex()
   private readonly syncTask = new PeriodicTask({ intervalMs: syncIntervalMs, run: () => this.sync(), onError: () => undefined })
   /** Other instances are judged as of this time, so that an outage of the store does not make them look silent. */
   private refreshedAt: number | undefined
@@ -112,7 +112,7 @@ export class Coverage {
 
   /** Reads the other instances' reports, and makes this instance's report if one is due. A failure is logged, and the next call retries. */
   sync(): Promise<void> {
-    return this.mutex.runExclusive('sync', async () => {
+    return this.mutex.runExclusive(async () => {
       try {
         if (this.isShared || this.refreshedAt === undefined || this.hasSyncFailed) {
           await this.refresh()

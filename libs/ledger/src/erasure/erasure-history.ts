@@ -1,4 +1,4 @@
-import { KeyedMutex } from '#async'
+import { Mutex } from '#async'
 import type { Requester } from '#room'
 import { createDeduplicatingAppender, type DeduplicatingAppender, type EventStore, type JsonObject } from '#store'
 import type { SilentInstance } from '../common/silent-instance.js'
@@ -55,7 +55,7 @@ export class ErasureHistory {
   readonly #store: EventStore
   readonly #stamp: EnvelopeContext
   readonly #append: DeduplicatingAppender
-  readonly #mutex = new KeyedMutex()
+  readonly #mutex = new Mutex()
   /** The stream also has a hash of every event that retention has emptied, so remember where the erasures are. */
   readonly #revisions: number[] = []
   readonly #completedIds = new Set<unknown>()
@@ -70,7 +70,7 @@ export class ErasureHistory {
 
   /** Lists the erasures, oldest first. They are read each time, because a later erasure can change their reasons and requesters. */
   list(): Promise<readonly RecordedErasure[]> {
-    return this.#mutex.runExclusive('read', () => this.#readAll())
+    return this.#mutex.runExclusive(() => this.#readAll())
   }
 
   async #readAll(): Promise<readonly RecordedErasure[]> {

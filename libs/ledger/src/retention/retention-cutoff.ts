@@ -1,4 +1,4 @@
-import { KeyedMutex } from '#async'
+import { Mutex } from '#async'
 import { type EventLog, type RecordedEvent } from '#store'
 import { erasureJournalStream } from '../rewrite/erasure-journal.js'
 import { getRetentionCutoff } from './expired-data.js'
@@ -7,7 +7,7 @@ import { getRetentionCutoff } from './expired-data.js'
 export class RetentionCutoffTracker {
   readonly #log: EventLog
   readonly #days: number
-  readonly #mutex = new KeyedMutex()
+  readonly #mutex = new Mutex()
   #nextRevision = 0
   #version = 0
   #recorded: string | undefined
@@ -25,7 +25,7 @@ export class RetentionCutoffTracker {
 
   /** @throws StoreUnavailableError */
   refresh(): Promise<void> {
-    return this.#mutex.runExclusive('refresh', async () => {
+    return this.#mutex.runExclusive(async () => {
       // The server may have been restored, so that revisions repeat.
       if (this.#log.invalidation.listOutdated(this.#version) === 'all') {
         this.#nextRevision = 0

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import { KeyedMutex, PeriodicTask } from '#async'
+import { Mutex, PeriodicTask } from '#async'
 import type { RoomIndex } from '#index'
 import { livesEmptiedEventType, roomStreamPrefix } from '#room'
 import { pauseFor } from '#store'
@@ -80,7 +80,7 @@ export const createRetentionService = (deps: RetentionDeps, runner: RewriteRunne
   const { runLogTask = createTaskRunner(store, { planRoomExpiry }), readOldEvents = createOldEventScanner(store, stopping.signal) } = deps
   const journal = new ErasureJournal(store, stamp.now)
   const cutoffs = new RetentionCutoffTracker(store, days)
-  const mutex = new KeyedMutex()
+  const mutex = new Mutex()
   const recorder = new ErasureRecorder(store, stamp, livesEmptiedEventType)
   // The ledger's clock stays ahead for a while after the system clock has been set back.
   const getTime = (): string => new Date(Math.min(Date.parse(stamp.now()), Date.now())).toISOString()
@@ -257,7 +257,7 @@ export const createRetentionService = (deps: RetentionDeps, runner: RewriteRunne
   }
 
   const runOnce = (): Promise<void> =>
-    mutex.runExclusive('run', async () => {
+    mutex.runExclusive(async () => {
       const startedAt = getTime()
       const cutoff = getRetentionCutoff(startedAt, days)
       const wasWaiting = interruption === 'waiting'
@@ -330,7 +330,7 @@ export const createRetentionService = (deps: RetentionDeps, runner: RewriteRunne
       stopping.abort()
       void daily.stop()
       void recheck.stop()
-      await mutex.runExclusive('run', async () => undefined)
+      await mutex.runExclusive(async () => undefined)
     },
   }
 }

@@ -1,5 +1,5 @@
 import type { Logger } from 'pino'
-import { Backoff, KeyedMutex, PeriodicTask, type BackoffPolicy } from '#async'
+import { Backoff, Mutex, PeriodicTask, type BackoffPolicy } from '#async'
 import { isSharedStore, markErrorAsSensitive, StoreUnavailableError } from '#store'
 import type { ErasureRecorder, RewriteCounts } from './erasure-recorder.js'
 import type { JournalEntry } from './journal-entries.js'
@@ -47,7 +47,8 @@ export interface RewritePolicy {
 export class RewriteRunner {
   readonly #deps: RewriteRunnerDeps
   readonly #policies: RewritePolicy[] = []
-  readonly #mutex = new KeyedMutex()
+  readonly #rewriteMutex = new Mutex()
+  readonly #compactionMutex = new Mutex()
   readonly #backoff: Backoff
   /** The unfinished jobs that this process has worked on, by erasure ID. */
   readonly #jobs = new Map<string, RewriteJob>()
@@ -73,7 +74,7 @@ export class RewriteRunner {
   }
 
   withLock<Result>(task: () => Promise<Result>): Promise<Result> {
-    return this.#mutex.runExclusive('rewrite', task)
+    return this.#rewriteMutex.runExclusive(task)
   }
 
   /** Makes one attempt. The caller must hold the lock. @throws StoreUnavailableError */
@@ -130,7 +131,7 @@ export class RewriteRunner {
   }
 
   waitForCompaction(): Promise<void> {
-    return this.#mutex.runExclusive('compact', async () => undefined)
+    return this.#compactionMutex.runExclusive(async () => undefined)
   }
 
   scheduleRetry(failure: unknown): void {
@@ -164,7 +165,7 @@ export class RewriteRunner {
         await store.compact?.()
       }
     }
-    return this.#mutex.runExclusive('compact', () => policy.compact(compactFiles))
+    return this.#compactionMutex.runExclusive(() => policy.compact(compactFiles))
   }
 
   async #retry(): Promise<void> {

@@ -1,3 +1,4 @@
+import { singleFlight } from '#async'
 import { StreamAccessDeniedError, type CacheInvalidation, type LogReplacements, type RecordedEvent, type StreamRestrictions } from '#store'
 import type { EsdbReader } from './read.js'
 import type { ServerGuard } from './server-guard.js'
@@ -7,7 +8,7 @@ export class LogReplacementDetector implements LogReplacements {
   count = 0
   /** The end of the log at the last check. The newest event that was read is not enough, because it may be from after the restore. */
   private checkedHead: RecordedEvent | undefined
-  private checkInFlight: Promise<void> | undefined
+  readonly check = singleFlight(() => this.compareWithServer())
 
   constructor(
     private readonly reader: EsdbReader,
@@ -15,11 +16,6 @@ export class LogReplacementDetector implements LogReplacements {
     private readonly invalidation: CacheInvalidation,
     private readonly guard: ServerGuard,
   ) {}
-
-  check(): Promise<void> {
-    this.checkInFlight ??= this.compareWithServer().finally(() => (this.checkInFlight = undefined))
-    return this.checkInFlight
-  }
 
   private async compareWithServer(): Promise<void> {
     const knownEvents = [this.checkedHead, this.reader.getNewestRead()]

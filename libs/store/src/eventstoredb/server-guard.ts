@@ -1,3 +1,5 @@
+import { singleFlight } from '#async'
+
 /**
  * A check is repeated after this long, even if the connection has held. A restore waits as long for a running instance to report, so a
  * process that it has overlooked checks again before its next call.
@@ -10,7 +12,7 @@ const checkValidForMs = 5_000
  */
 export class ServerGuard {
   #check: (() => Promise<void>) | undefined
-  #checkInFlight: Promise<void> | undefined
+  readonly #runCheck = singleFlight(() => this.#run(this.#check!))
   #validUntil = -Infinity
   #failureCount = 0
 
@@ -29,7 +31,7 @@ export class ServerGuard {
   async verify(): Promise<void> {
     // A failure during a check makes its result invalid, so it can take several.
     while (this.#check && performance.now() >= this.#validUntil) {
-      await (this.#checkInFlight ??= this.#run(this.#check).finally(() => (this.#checkInFlight = undefined)))
+      await this.#runCheck()
     }
   }
 

@@ -3,7 +3,7 @@ import { resolve } from 'node:path'
 import { setImmediate as yieldToEventLoop, setTimeout as delay } from 'node:timers/promises'
 import { LRUCache } from 'lru-cache'
 import type { Logger } from 'pino'
-import { Backoff, KeyedMutex } from '#async'
+import { Backoff, Mutex } from '#async'
 import { createThrottle, createLogGrowthSignal, pauseFor, StoreUnavailableError, type RawEventStore, type EventReplacement } from '#store'
 import { assertFreeSpace, createCompactedCopy, measureUsedBytes } from '#store/sqlite-file'
 import type { IntegrityCheckLimits } from './assert-integrity.js'
@@ -83,7 +83,7 @@ export const createSqliteEventStore = (
     reader: createSqliteLogReader(file.db),
   })
   let connection = prepareConnection()
-  const mutex = new KeyedMutex()
+  const mutex = new Mutex()
   const streamLocks = new StreamLocks()
   let lastWriteAt = -Infinity
   /** Caches the latest revision of each stream that `revisionOf` was called for. */
@@ -245,7 +245,7 @@ export const createSqliteEventStore = (
       return groupCommit.append({ ...prepareAppend(stream, events, lastRevision < 0 ? 'noStream' : lastRevision), firstRevision })
     },
     rewrite: (replacements) =>
-      mutex.runExclusive('rewrite', async () => {
+      mutex.runExclusive(async () => {
         const head = BigInt(reader.head())
         if (replacements.some(({ after }) => after.position === head)) {
           throw new TypeError('The last event of the log cannot be rewritten')
@@ -260,7 +260,7 @@ export const createSqliteEventStore = (
     compact: async () => {
       try {
         // Release the mutex while waiting, so that another program's open transaction does not block later erasures.
-        while (!(await mutex.runExclusive('rewrite', tryCompact))) {
+        while (!(await mutex.runExclusive(tryCompact))) {
           await waitUntilReplaceable()
         }
       } catch (error) {
@@ -292,7 +292,7 @@ export const createSqliteEventStore = (
       commitChannel.close()
       await close(!corruptionError)
       // Wait until an interrupted compaction has deleted its copy.
-      await mutex.runExclusive('rewrite', async () => undefined)
+      await mutex.runExclusive(async () => undefined)
     },
   }
 }

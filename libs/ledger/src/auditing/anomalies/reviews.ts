@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
-import { KeyedMutex } from '#async'
+import { Mutex } from '#async'
 import { type EventStore, type JsonObject } from '#store'
 import { reviewEventType, toRoomStreamName, type Anomaly, type AnomalyKind, type Requester, type Review, type ReviewData } from '#room'
 import { createApiClientEventMetadata, type EnvelopeContext } from '../../common/envelope.js'
@@ -24,7 +24,7 @@ interface NewReview {
  * not change the room's state or appear in the feed. A repeated note, for example from a double click, is stored only once.
  */
 export const createReviewRecorder = (store: EventStore, sources: AnomalySources, { sdkAppId, now }: EnvelopeContext) => {
-  const mutex = new KeyedMutex()
+  const mutex = new Mutex()
 
   const review = async ({ events, kinds: selectedKinds, note, by, lateMs }: NewReview): Promise<readonly Review[] | Refusal> => {
     const reviewedIds = new Set(events.map(({ eventId }) => eventId))
@@ -57,6 +57,6 @@ export const createReviewRecorder = (store: EventStore, sources: AnomalySources,
     }
     return Promise.all(targets.map(write))
   }
-  return (request: NewReview) => mutex.runExclusive('reviews', () => review(request))
+  return (request: NewReview) => mutex.runExclusive(() => review(request))
 }
 export type ReviewRecorder = ReturnType<typeof createReviewRecorder>

@@ -1,5 +1,5 @@
 import type { Logger } from 'pino'
-import { KeyedMutex, PeriodicTask } from '#async'
+import { Mutex, PeriodicTask } from '#async'
 import { reportIntervalMs, type TimeSpan } from '#room'
 import { maxClockSkewMs } from '../coverage.js'
 import { findLastEvidence, toOutageKey, type ArrivalProblem, type Outage, type OutageFinding } from '../outage.js'
@@ -44,7 +44,7 @@ export class CallbackArrival {
   private readonly config: ConfigWatch
   private readonly probe: Probe | undefined
   private readonly tasks: readonly PeriodicTask[]
-  private readonly mutex = new KeyedMutex()
+  private readonly mutex = new Mutex()
   /** The outages that looked harmless, but in which reconciliation found a loss. */
   private readonly confirmedOutages = new Set<string>()
   private isRunning = false
@@ -100,7 +100,7 @@ export class CallbackArrival {
 
   /** Brings the verdict up to date with the evidence. It never rejects. */
   check(): Promise<void> {
-    return this.mutex.runExclusive('check', async () => (this.isRunning ? this.decide() : undefined)).catch(this.logFailure)
+    return this.mutex.runExclusive(async () => (this.isRunning ? this.decide() : undefined)).catch(this.logFailure)
   }
 
   private async decide(): Promise<void> {

@@ -1,6 +1,6 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import type { Logger } from 'pino'
-import { KeyedMutex } from '#async'
+import { Mutex, singleFlight } from '#async'
 import { UnreadableLedgerError, type RecordedEvent } from '#store'
 import { isSqliteBusyError } from '#store/sqlite-file'
 import { OverlayFile, OverlayFileError, transientLocations } from './overlay-file.js'
@@ -23,13 +23,13 @@ export class OverlayLoader {
   overlay = createRewriteOverlay()
   /** Implements `getNewestSeenRewrite`. */
   newestSeenPosition = -1n
-  private readonly mutex = new KeyedMutex()
+  private readonly mutex = new Mutex()
   /** The number of log replacements when the overlay was loaded, or -1 before the first load. */
   private loadedAtCount = -1
   private hasFileFailed = false
   /** True from the first new chunk until a sync has reached the end of the stream. */
   private hasBacklog = false
-  private backlogSync: Promise<bigint> | undefined
+  private readonly syncBacklog = singleFlight(() => this.sync())
 
   /** @param path The file that keeps the overlay for the next start. Default: a temporary file. */
   constructor(
@@ -45,7 +45,7 @@ export class OverlayLoader {
 
   /** Implements `syncRewrites`. */
   sync(): Promise<bigint> {
-    return this.mutex.runExclusive('sync', async () => {
+    return this.mutex.runExclusive(async () => {
       try {
         await this.update()
       } catch (error) {
@@ -63,13 +63,13 @@ export class OverlayLoader {
   /** Call this before a read, because the rest of a half-loaded backlog may erase its events. @throws StoreUnavailableError */
   async finishBacklog(): Promise<void> {
     if (this.hasBacklog) {
-      await (this.backlogSync ??= this.sync().finally(() => (this.backlogSync = undefined)))
+      await this.syncBacklog()
     }
   }
 
   /** Close the store first, which ends a load in flight. */
   close(): Promise<void> {
-    return this.mutex.runExclusive('sync', async () => this.overlay.file.close())
+    return this.mutex.runExclusive(async () => this.overlay.file.close())
   }
 
   private async update(): Promise<void> {

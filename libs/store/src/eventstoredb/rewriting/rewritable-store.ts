@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import type { Logger } from 'pino'
-import { KeyedMutex } from '#async'
+import { Mutex } from '#async'
 import {
   createNonRoomEvent,
   readMatchingFromLog,
@@ -43,7 +43,7 @@ const toServerRevision = ({ first, shift }: StreamSegment, expected: ExpectedRev
  */
 export const createRewritableStore = async (store: ServerStore, logger?: Logger, overlayPath?: string) => {
   const loader = new OverlayLoader(store, logger, overlayPath)
-  const mutex = new KeyedMutex()
+  const mutex = new Mutex()
   const hasRewrites = (): boolean => loader.newestSeenPosition >= 0n
   const syncRewrites = (): Promise<bigint> => loader.sync()
 
@@ -123,7 +123,7 @@ export const createRewritableStore = async (store: ServerStore, logger?: Logger,
   }
 
   const rewrite: RawEventStore['rewrite'] = (replacements) =>
-    mutex.runExclusive('rewrite', async () => {
+    mutex.runExclusive(async () => {
       if (replacements.length === 0) {
         return true
       }
