@@ -77,7 +77,7 @@ it('reports the age of the last backup in the checklist, doctor, and the metrics
   expect(await getItem()).toMatchObject({ ok: true })
   expect(await getMetric()).toBeGreaterThan(Date.parse(world.startedAt) / 1000)
 
-  writeLastBackupTime(world.directory, new Date(Date.now() - 27 * 3_600_000))
+  await writeLastBackupTime(world.directory, new Date(Date.now() - 27 * 3_600_000))
   expect((await run(['doctor'], { PORT: new URL(world.url).port })).stdout).toMatch(/^note .*last backup was taken 27 h ago/m)
 })
 

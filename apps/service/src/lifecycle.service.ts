@@ -156,10 +156,12 @@ export class LifecycleService {
       .catch(() => undefined)
     await finishBy(deadlinesMs.forwarding, forwardingStopped)
     this.erasureSync.stop()
-    this.gateway.receivedLog.stop()
 
     // 5. Report the stop and sign a final checkpoint, now that nothing else is written.
-    await finishBy(deadlinesMs.checkpoint, Promise.all([this.coverage.stop(), this.checkpointSigner.stop()]))
+    await finishBy(
+      deadlinesMs.checkpoint,
+      Promise.all([this.gateway.receivedLog.stop(), this.coverage.stop(), this.checkpointSigner.stop()]),
+    )
 
     // 6. Close the vendor client, the read models, and the store.
     await finishBy(deadlinesMs.close, Promise.all([this.tracing?.close(), this.liveEngine.close(), this.resources.close()]))

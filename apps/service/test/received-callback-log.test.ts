@@ -45,12 +45,12 @@ describe('ReceivedCallbackLog', () => {
     expect(log.report().minutes.map(({ at }) => at)).toEqual(['2026-03-26T16:31:00.000Z'])
   })
 
-  it('keeps the counts and the last 50 callbacks across a restart, newest first', () => {
+  it('keeps the counts and the last 50 callbacks across a restart, newest first', async () => {
     const log = openLog()
     for (let delayMs = 0; delayMs < 60; delayMs += 1) {
       log.add(createArrival('17:29:00', delayMs))
     }
-    log.stop()
+    await log.stop()
     const { minutes, recent } = openLog().report()
     expect(minutes).toMatchObject([{ results: { recorded: 60 } }])
     expect([recent.length, recent[0]!.delayMs, recent.at(-1)!.delayMs]).toEqual([50, 59, 10])

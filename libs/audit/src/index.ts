@@ -42,4 +42,3 @@ export {
 } from './restores/scan-log.js'
 export * from './verify/index.js'
 export { getBucketUrl } from './checkpoints/sinks/s3-client.js'
-export { replaceFileAtomically } from './replace-file.js'

@@ -21,6 +21,7 @@ export { createCallbackImporter, type CallbackImporter, type ImportResult } from
 export { createQuarantine, type Quarantine, type QuarantinedCallback, type ReplayResult } from './callbacks/quarantine.js'
 export { createCallbackReceiver, type CallbackReceiver } from './callbacks/receive-callbacks.js'
 export { createApiClientEventMetadata, encodeRoomPosition, decodePosition, encodePosition } from './common/envelope.js'
+export { StateFile } from './common/state-file.js'
 export type { Mention } from './erasure/eraser.js'
 export { mentionPolicies, type MentionCounts, type MentionPolicy } from './rewrite/journal-entries.js'
 export { getParameterKind } from './stored-events/event-fields.js'

@@ -60,7 +60,7 @@ const recordBackupTime = async ({ dataDir }: Settings, source: BackupSource, sta
     .announce?.(startedAt)
     .catch((error: Error) => printError(`Warning: the other instances will not know of this backup: ${error.message}`))
   try {
-    writeLastBackupTime(dataDir, startedAt)
+    await writeLastBackupTime(dataDir, startedAt)
   } catch (error) {
     if (!source.announce) {
       printError(

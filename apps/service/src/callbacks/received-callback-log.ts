@@ -1,7 +1,5 @@
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
-import { dirname } from 'node:path'
 import { PeriodicTask } from '#async'
-import { decodePosition } from '#ledger'
+import { decodePosition, StateFile } from '#ledger'
 import { getRoomIdOfStream } from '#room'
 
 /** A log entry for an authenticated callback. */
@@ -47,11 +45,13 @@ export class ReceivedCallbackLog {
   private readonly recent: Arrival[]
   /** The position of each recorded event. A position contains a room ID, which can be personal data, so it is never saved to disk. */
   private positions = new WeakMap<Arrival, string>()
-  private isDirty = false
+  /** It has no logger, because losing these statistics is harmless. */
+  private readonly file: StateFile
   private readonly saveTask = new PeriodicTask({ intervalMs: saveIntervalMs, run: () => this.save(), onError: () => undefined })
 
-  constructor(private readonly file: string) {
-    const { minutes, recent } = readSavedReport(file)
+  constructor(path: string) {
+    this.file = new StateFile(path)
+    const { minutes, recent } = this.file.tryRead<ArrivalReport>(JSON.parse) ?? { minutes: [], recent: [] }
     this.minutes = minutes
     this.recent = recent
   }
@@ -73,7 +73,6 @@ export class ReceivedCallbackLog {
     }
     this.recent.unshift(arrival)
     this.recent.splice(maxRecent)
-    this.isDirty = true
   }
 
   report(): ArrivalReport {
@@ -88,9 +87,8 @@ export class ReceivedCallbackLog {
     this.saveTask.start()
   }
 
-  stop(): void {
-    void this.saveTask.stop()
-    this.save()
+  async stop(): Promise<void> {
+    await Promise.all([this.saveTask.stop(), this.save()])
   }
 
   private withRoomId(arrival: Arrival): Arrival {
@@ -105,26 +103,9 @@ export class ReceivedCallbackLog {
     return this.minutes.filter(({ at }) => at > oneHourAgo)
   }
 
-  private save(): void {
-    if (!this.isDirty) {
-      return
+  private async save(): Promise<void> {
+    if (this.recent.length > 0) {
+      await this.file.save(() => JSON.stringify({ minutes: this.minutes, recent: this.recent }))
     }
-    const temporaryFile = `${this.file}.draft`
-    try {
-      mkdirSync(dirname(this.file), { recursive: true, mode: 0o700 })
-      writeFileSync(temporaryFile, JSON.stringify({ minutes: this.minutes, recent: this.recent }), { mode: 0o600 })
-      renameSync(temporaryFile, this.file)
-      this.isDirty = false
-    } catch {
-      // Ignore write errors, such as a full disk, because these statistics are not critical. The next save tries again.
-    }
-  }
-}
-
-const readSavedReport = (file: string): ArrivalReport => {
-  try {
-    return JSON.parse(readFileSync(file, 'utf8')) as ArrivalReport
-  } catch {
-    return { minutes: [], recent: [] }
   }
 }

@@ -65,7 +65,7 @@ export const openResources = async (
       startReadSide({ eventStore, dataDir }, store.raw, logger.child({ context: 'read-side' })),
       whileWaiting(),
     ])
-    saveLastUsedPrefix(settings)
+    await saveLastUsedPrefix(settings)
     // The service can do without this file, for example on a full disk.
     await saveOwnLedger(settings, store).catch((err: unknown) => logger.warn({ err }, 'Could not record which ledger DATA_DIR belongs to'))
     const { roomIndex, auditLog, runLogTask } = readSide

@@ -2,9 +2,9 @@ import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject 
 import { existsSync, linkSync, lstatSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { decodeText } from '#formats'
+import { replaceFileAtomically } from '#store'
 import { signRotationStatement } from '../notes/sign.js'
 import { createNoteVerifier } from '../notes/verifier.js'
-import { replaceFileAtomically } from '../replace-file.js'
 
 /**
  * Reads an unencrypted Ed25519 private key in PKCS#8 PEM format.

@@ -1,8 +1,8 @@
-import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { withTimeout } from '#async'
 import type { ChecklistItem, Settings } from '#platform/settings'
 import { createNonRoomEvent, isSharedStore, readLastOwnEvent, type EventLog, type EventStore } from '#store'
+import { StateFile } from '../common/state-file.js'
 import { backupsStream } from '../common/streams.js'
 
 const hourMs = 3_600_000
@@ -11,10 +11,10 @@ const maxAgeHours = 26
 const storeTimeoutMs = 1_000
 
 /** The time is in a file, because `backup` cannot write to the SQLite ledger of a running service. */
-const getLastBackupFile = (dataDir: string): string => join(dataDir, 'last-backup')
+const openLastBackupFile = (dataDir: string): StateFile => new StateFile(join(dataDir, 'last-backup'))
 
-export const writeLastBackupTime = (dataDir: string, time: Date): void =>
-  writeFileSync(getLastBackupFile(dataDir), `${time.toISOString()}\n`, { mode: 0o600 })
+export const writeLastBackupTime = (dataDir: string, time: Date): Promise<void> =>
+  openLastBackupFile(dataDir).write(() => `${time.toISOString()}\n`)
 
 /** Tells the instances on other machines. @throws StoreUnavailableError */
 export const shareLastBackupTime = async (store: EventStore, time: Date): Promise<void> => {
@@ -25,13 +25,8 @@ export const shareLastBackupTime = async (store: EventStore, time: Date): Promis
   )
 }
 
-const readLocalTime = (dataDir: string): number | undefined => {
-  try {
-    return Date.parse(readFileSync(getLastBackupFile(dataDir), 'utf8').trim()) || undefined
-  } catch {
-    return undefined
-  }
-}
+const readLocalTime = (dataDir: string): number | undefined =>
+  openLastBackupFile(dataDir).tryRead((text) => Date.parse(text.trim())) || undefined
 
 const readSharedTime = async (log: EventLog): Promise<number | undefined> => {
   const event = await withTimeout(storeTimeoutMs, () => readLastOwnEvent(log, backupsStream).catch(() => undefined), {

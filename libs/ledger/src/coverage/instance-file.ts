@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fieldChecks, type GapSpan, type InstanceRun } from '#room'
+import { StateFile } from '../common/state-file.js'
 import { outageStatuses, type ArrivalEvidence, type Outage } from './outage.js'
 import type { SignedRefusal } from './signatures.js'
 
@@ -85,10 +85,6 @@ export const getInstancePath = (dataDir: string): string => join(dataDir, 'insta
 
 /** Returns undefined if the file is missing or damaged. The time that only the file knew about then counts as a gap. */
 export const readInstanceFile = (dataDir: string): InstanceState | undefined => {
-  try {
-    const state: unknown = JSON.parse(readFileSync(getInstancePath(dataDir), 'utf8'))
-    return isInstanceState(state) ? (state as InstanceState) : undefined
-  } catch {
-    return undefined
-  }
+  const state: unknown = new StateFile(getInstancePath(dataDir)).tryRead(JSON.parse)
+  return isInstanceState(state) ? (state as InstanceState) : undefined
 }

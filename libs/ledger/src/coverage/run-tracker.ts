@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto'
 import { hostname, uptime } from 'node:os'
 import type { Logger } from 'pino'
-import { KeyedMutex, PeriodicTask } from '#async'
-import { replaceFileAtomically } from '#audit'
+import { PeriodicTask } from '#async'
 import { mergeSpans, type GapSpan, type InstanceRun, type TimeSpan } from '#room'
+import { StateFile } from '../common/state-file.js'
 import type { Inbox } from '../inbox/inbox.js'
 import { ArrivalNotes } from './arrival-notes.js'
 import { getInstancePath, readInstanceFile, type InstanceState } from './instance-file.js'
@@ -33,15 +33,15 @@ export class RunTracker {
   readonly arrival: ArrivalNotes
   private readonly state: InstanceState
   private readonly signatures = new SeenSignatures()
-  private readonly mutex = new KeyedMutex()
+  private readonly file: StateFile
   private readonly saveTask = new PeriodicTask({ intervalMs: saveIntervalMs, run: () => this.save(), onError: () => undefined })
   private readonly steadyNow: () => number
   private lastSteadyTime = 0
-  private hasSaveFailed = false
   /** True if the clock was behind the previous run when this one began, as on a machine that has not set its clock yet. */
   private isStartDoubtful = false
 
   constructor(private readonly deps: RunTrackerDeps) {
+    this.file = new StateFile(getInstancePath(deps.dataDir), deps.logger)
     this.steadyNow = deps.steadyNow ?? (() => uptime() * 1000)
     this.state = readInstanceFile(deps.dataDir) ?? { instance: createId(), runs: [], rejections: [] }
     this.state.arrival ??= { evidence: {}, proofs: [], faultsSince: {}, outages: [], refusals: [] }
@@ -134,18 +134,7 @@ export class RunTracker {
 
   /** Never rejects. If the file stays behind, the gap after a crash is only longer. */
   save(): Promise<void> {
-    const path = getInstancePath(this.deps.dataDir)
-    return this.mutex.runExclusive(path, async () => {
-      try {
-        await replaceFileAtomically(path, JSON.stringify(this.takeSnapshot()))
-        this.hasSaveFailed = false
-      } catch (err) {
-        if (!this.hasSaveFailed) {
-          this.deps.logger.warn({ err, file: path }, `${path} cannot be written. Check its disk and permissions`)
-        }
-        this.hasSaveFailed = true
-      }
-    })
+    return this.file.save(() => JSON.stringify(this.takeSnapshot()))
   }
 
   private get openRun(): InstanceRun | undefined {

@@ -1,21 +1,20 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import type { Settings } from '#platform/settings'
+import { StateFile } from '../common/state-file.js'
 
 /** This file is outside `derived/`, so that deleting the read models does not hide a changed prefix. */
 export const getPrefixFilePath = (dataDir: string): string => resolve(dataDir, 'event-store-prefix')
 
 /** Returns the `EVENT_STORE_PREFIX` that the service last ran with, an empty string if it had none, or undefined if that is unknown. */
-export const readLastUsedPrefix = (dataDir: string): string | undefined =>
-  existsSync(getPrefixFilePath(dataDir)) ? readFileSync(getPrefixFilePath(dataDir), 'utf8').trim() : undefined
+export const readLastUsedPrefix = (dataDir: string): string | undefined => new StateFile(getPrefixFilePath(dataDir)).read()?.trim()
 
-export const saveLastUsedPrefix = ({ dataDir, eventStore }: Pick<Settings, 'dataDir' | 'eventStore'>): void => {
+export const saveLastUsedPrefix = async ({ dataDir, eventStore }: Pick<Settings, 'dataDir' | 'eventStore'>): Promise<void> => {
   if (eventStore.kind !== 'eventstoredb') {
     return
   }
   const { prefix = '' } = eventStore
   if (readLastUsedPrefix(dataDir) !== prefix) {
-    writeFileSync(getPrefixFilePath(dataDir), `${prefix}\n`, { mode: 0o600 })
+    await new StateFile(getPrefixFilePath(dataDir)).write(() => `${prefix}\n`)
   }
 }
 

@@ -1,10 +1,10 @@
-import { readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Logger } from 'pino'
-import { KeyedMutex, mapWithoutBlocking, PeriodicTask, yieldIfBusy } from '#async'
-import { replaceFileAtomically } from '#audit'
+import { mapWithoutBlocking, PeriodicTask, yieldIfBusy } from '#async'
 import type { RoomIndex } from '#index'
 import { fieldChecks } from '#room'
+import { StateFile } from '../common/state-file.js'
 import type { RoomChecks, UnchangedRoomCache } from '../rooms/unchanged-checks.js'
 
 const { arrayOf, isString, isTime, objectWith, optional } = fieldChecks
@@ -36,8 +36,7 @@ const areSavedRooms = arrayOf(objectWith({ key: isString, room: optional(isCheck
  * to its last check. The file is not in `derived/`, because the log cannot rebuild it.
  */
 export class CheckFile {
-  private readonly path: string
-  private readonly mutex = new KeyedMutex()
+  private readonly file: StateFile
   private readonly saveTask = new PeriodicTask({ intervalMs: saveIntervalMs, run: () => this.save(), onError: () => undefined })
   /** A failed run only leaves some ended rooms in the file until the next run. */
   private readonly pruneTask = new PeriodicTask({
@@ -45,12 +44,10 @@ export class CheckFile {
     run: (signal) => this.prune(signal),
     onError: () => undefined,
   })
-  private savedText = '[]'
-  private hasSaveFailed = false
 
   /** Loads the file into the cache. */
   constructor(private readonly deps: CheckFileDeps) {
-    this.path = join(deps.dataDir, 'checks.json')
+    this.file = new StateFile(join(deps.dataDir, 'checks.json'), deps.logger)
     for (const { key, ...checks } of this.read()) {
       deps.cache.checksByRoomKey.set(key, checks)
     }
@@ -68,39 +65,25 @@ export class CheckFile {
   }
 
   private read(): readonly SavedRoom[] {
-    try {
-      this.savedText = readFileSync(this.path, 'utf8')
-      const rooms: unknown = JSON.parse(this.savedText)
-      if (areSavedRooms(rooms)) {
-        return rooms as readonly SavedRoom[]
-      }
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'ENOENT') {
-        return []
-      }
+    const { path } = this.file
+    const rooms: unknown = this.file.tryRead(JSON.parse)
+    if (areSavedRooms(rooms)) {
+      return rooms as readonly SavedRoom[]
     }
-    this.deps.logger.warn({ file: this.path }, `${this.path} cannot be read, so the next changes that checks find get wider time bounds`)
+    if (existsSync(path)) {
+      this.deps.logger.warn({ file: path }, `${path} cannot be read, so the next changes that checks find get wider time bounds`)
+    }
     return []
   }
 
-  private save(): Promise<void> {
-    const { path } = this
-    return this.mutex.runExclusive(path, async () => {
-      const rooms = await mapWithoutBlocking([...this.deps.cache.checksByRoomKey], ([key, checks]) => JSON.stringify({ key, ...checks }))
-      const text = `[${rooms.join(',\n')}]`
-      if (text === this.savedText) {
-        return
-      }
-      try {
-        await replaceFileAtomically(path, text)
-        this.savedText = text
-        this.hasSaveFailed = false
-      } catch (err) {
-        if (!this.hasSaveFailed) {
-          this.deps.logger.warn({ err, file: path }, `${path} cannot be written. Check its disk and permissions`)
-        }
-        this.hasSaveFailed = true
-      }
+  private async save(): Promise<void> {
+    const { checksByRoomKey } = this.deps.cache
+    if (checksByRoomKey.size === 0 && !existsSync(this.file.path)) {
+      return
+    }
+    await this.file.save(async () => {
+      const rooms = await mapWithoutBlocking([...checksByRoomKey], ([key, checks]) => JSON.stringify({ key, ...checks }))
+      return `[${rooms.join(',\n')}]`
     })
   }
 
