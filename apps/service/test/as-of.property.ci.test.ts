@@ -16,7 +16,6 @@ import { GetOwnerTrailHandler, GetOwnerTrailQuery } from '../src/rooms/queries/g
 import { GetRoomHistoryHandler, GetRoomHistoryQuery } from '../src/rooms/queries/get-room-history.handler.js'
 import { GetRoomHandler, GetRoomQuery } from '../src/rooms/queries/get-room.handler.js'
 import { ListOwnershipsHandler, ListOwnershipsQuery } from '../src/rooms/queries/list-ownerships.handler.js'
-import { readConsistencyStub } from './read-consistency-stub.js'
 import { generateRandomLedgers, type RandomLedger } from './random-ledgers.js'
 import { withRawView } from '../../../test/support/raw-view.js'
 
@@ -86,7 +85,7 @@ describe('a point-in-time query on 1,000 random ledgers', () => {
   }
 
   it('returns the same room as the reference model', async () => {
-    const handler = new GetRoomHandler(ledger, readConsistencyStub)
+    const handler = new GetRoomHandler(ledger)
     await checkEverySample(async (sample) => {
       const result = await unwrap(handler.execute(new GetRoomQuery(sample.roomId, sample.asOf)))
       const expected = referenceRoom(getKnownFacts(sample), sample.asOf.at)
@@ -98,7 +97,7 @@ describe('a point-in-time query on 1,000 random ledgers', () => {
   })
 
   it('returns the same owner trail as the reference model', async () => {
-    const handler = new GetOwnerTrailHandler(projections, ledger, createPageCache(), readConsistencyStub)
+    const handler = new GetOwnerTrailHandler(projections, ledger, createPageCache())
     await checkEverySample(async (sample) => {
       const result = await unwrap(handler.execute(new GetOwnerTrailQuery(sample.roomId, sample.asOf)).then(parseResult))
       const { items, gaps } = referenceTrail(getKnownFacts(sample), sample.asOf.at)
@@ -107,7 +106,7 @@ describe('a point-in-time query on 1,000 random ledgers', () => {
   })
 
   it('returns the same history as the reference model, in recorded order', async () => {
-    const handler = new GetRoomHistoryHandler(projections, ledger, createPageCache(), readConsistencyStub)
+    const handler = new GetRoomHistoryHandler(projections, ledger, createPageCache())
     const readAll = async (roomId: string, params: object) => {
       const items: object[] = []
       let cursor: string | null = null

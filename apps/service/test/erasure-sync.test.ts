@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { Deadline } from '#async'
 import { createLogger } from '#platform/logging'
 import { CacheInvalidation } from '#store'
 import { ErasureSync } from '../src/erasure/erasure-sync.service.js'
@@ -16,11 +17,11 @@ it.each([
   const erasureSync = new ErasureSync(store, readModel, readModel, createLogger('silent'))
   await vi.advanceTimersByTimeAsync(3_000)
 
-  const request = erasureSync.waitUntilCurrent()
+  const request = erasureSync.waitUntilCurrent(new Deadline(5_000))
   await vi.advanceTimersByTimeAsync(10_000)
   expect(await request).toBe(isCurrent)
 
   sync.resolve(newestSeenRewrite)
   await vi.advanceTimersByTimeAsync(0)
-  expect(await erasureSync.waitUntilCurrent()).toBe(true)
+  expect(await erasureSync.waitUntilCurrent(new Deadline(5_000))).toBe(true)
 })

@@ -4,6 +4,7 @@
  */
 export { Backoff, backoffDelay, type BackoffPolicy } from './backoff.js'
 export { ConcurrencyLimiter, type ConcurrencyLimits, type LimitReachedResult, type ConcurrencySlot } from './concurrency-limiter.js'
+export { Deadline } from './deadline.js'
 export { waitForEndOfIteration } from './end-of-iteration.js'
 export { forEachConcurrent } from './for-each-concurrent.js'
 export { createKeyedBatcher } from './keyed-batcher.js'

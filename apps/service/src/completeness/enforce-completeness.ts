@@ -1,22 +1,14 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest, onSendHookHandler, preHandlerAsyncHookHandler } from 'fastify'
 import type { RetentionService } from '#ledger'
 import { assertIndexComplete, expiredBeforeHeader, type CompletenessMarks } from '../common/completeness.js'
-import { unwrapOrThrow } from '../common/errors/refusals.js'
-import type { ErasureSync } from '../erasure/erasure-sync.service.js'
 import type { ReadConsistencyService } from '../infrastructure/read-consistency.service.js'
 import { findCoverageMarks, type CoverageMarkDeps } from './coverage-marks.js'
-import {
-  findCompletenessRules,
-  findResponseContent,
-  reachesBefore,
-  readQueryTime,
-  type CompletenessRules,
-  type RawQuery,
-} from './route-rules.js'
+import type { QueryGate } from './query-gate.js'
+import { findCompletenessRules, findResponseContent, reachesBefore, type CompletenessRules, type RawQuery } from './route-rules.js'
 
 export interface CompletenessDeps extends CoverageMarkDeps {
   readonly readConsistency: ReadConsistencyService
-  readonly erasureSync: Pick<ErasureSync, 'guardQuery'>
+  readonly gate: QueryGate
   readonly retention: Pick<RetentionService, 'expiredBefore'>
 }
 
@@ -39,7 +31,7 @@ export const enforceCompleteness = (fastify: FastifyInstance, deps: Completeness
 }
 
 const createHooks = (route: string, rules: CompletenessRules, deps: CompletenessDeps) => {
-  const { readConsistency, erasureSync, retention } = deps
+  const { readConsistency, gate, retention } = deps
   const findExpiredBefore = (request: FastifyRequest, { statusCode }: FastifyReply): string | undefined => {
     const cutoff = rules.canExpire ? retention.expiredBefore() : undefined
     // A record that was not found may have expired.
@@ -48,12 +40,7 @@ const createHooks = (route: string, rules: CompletenessRules, deps: Completeness
   }
 
   const preHandler: preHandlerAsyncHookHandler = async (request, reply) => {
-    const query = request.query as RawQuery
-    const content = findResponseContent(rules, query)
-    const minPosition = query['minPosition']?.toString()
-    const isPoll = readQueryTime(query, 'recordedSince') !== null
-    await erasureSync.guardQuery(rules.worksWithoutStore)
-    const read = unwrapOrThrow(await readConsistency.beginRead({ readsIndex: rules.readsIndex, content, minPosition, isPoll }))
+    const read = await gate.waitForData(request, rules)
     const inboxBacklog = rules.dependsOnInbox ? read.inboxBacklog : undefined
     const { coverageGaps, resolvedGaps, coveredSince, negligibleGaps, interval } = await findCoverageMarks(request, rules, deps)
     request.getCompletenessMarks = () => ({

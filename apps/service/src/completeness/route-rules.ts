@@ -5,6 +5,8 @@ import type { ResponseContent } from '../infrastructure/read-consistency.service
 export interface CompletenessRules {
   /** The response depends on the room index, which can be behind the event log. */
   readonly readsIndex: boolean
+  /** The route finds its record in the room index, but then reads it from the event log. */
+  readonly looksUpInIndex: boolean
   /** The response covers data that retention can empty. */
   readonly canExpire: boolean
   /** Without a time parameter, the response describes only the present. */
@@ -95,6 +97,7 @@ export const findCompletenessRules = (route: string): CompletenessRules | undefi
   }
   return {
     readsIndex: !isOneOf(eventLogPaths),
+    looksUpInIndex: path === '/v1/operations/{}',
     canExpire: !isOneOf(monitoringPaths),
     isCurrentByDefault: isOneOf(singleRecordPaths),
     // The feed delivers the waiting callbacks after its cursor, so its reader misses nothing.

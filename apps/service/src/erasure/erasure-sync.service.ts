@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { Inject, Injectable } from '@nestjs/common'
-import { PeriodicTask, withTimeout } from '#async'
+import { PeriodicTask, singleFlight, withTimeout, type Deadline } from '#async'
 import type { AuditLog } from '#audit'
 import type { RoomIndex } from '#index'
 import type { Projector } from '#index/derived'
@@ -19,8 +19,6 @@ const pollValidForMs = 2_000
 const pollTimeoutMs = 1_000
 /** An erasure gives the other instances this long to poll, so an older poll may have missed a finished erasure. */
 const maxPollAgeMs = pollValidForMs + pollTimeoutMs
-/** How long a request waits for an overdue poll, or for the read models to remove erased data. */
-const catchUpTimeoutMs = 5_000
 /** An erasure fails, and is retried, if the read models make no progress for this long. */
 const stallTimeoutMs = 30_000
 /** An erasure is considered complete when no events have been rewritten for this long. */
@@ -50,7 +48,7 @@ export class ErasureSync {
   private lastPolledAt = performance.now()
   private isStoreUnavailable = false
   /** Shared by the waiting queries, so that polls do not pile up during an outage. */
-  private overduePoll: Promise<void> | undefined
+  private readonly runOverduePoll = singleFlight(() => this.poll())
   private isCatchingUp = false
   private caughtUp = Promise.resolve()
   /** When this instance last detected an erasure. Reset to undefined once compaction has removed the erased data from its disk. */
@@ -126,8 +124,8 @@ export class ErasureSync {
     void this.pollTask.stop()
   }
 
-  /** Waits until this instance has applied all erasures. Returns false if some erasures have still not been applied after the timeout. */
-  async waitUntilCurrent(): Promise<boolean> {
+  /** Waits until this instance has applied all erasures. Returns false if some erasures are still not applied at the deadline. */
+  async waitUntilCurrent(deadline: Deadline): Promise<boolean> {
     if (!this.isStoreUnavailable && performance.now() - this.lastPolledAt > pollValidForMs) {
       const pollSucceeded = this.poll().then(
         () => true,
@@ -139,7 +137,7 @@ export class ErasureSync {
     if (this.isStoreUnavailable && this.store.getNewestSeenRewrite!() > this.lastRewrite) {
       return false
     }
-    return !this.isCatchingUp || withTimeout(catchUpTimeoutMs, () => this.caughtUp.then(() => true), { fallback: false })
+    return !this.isCatchingUp || withTimeout(deadline.remainingMs, () => this.caughtUp.then(() => true), { fallback: false })
   }
 
   /**
@@ -147,7 +145,7 @@ export class ErasureSync {
    * @param worksWithoutStore True for the callback report, which then omits its room IDs instead of failing.
    * @throws StoreUnavailableError
    */
-  async guardQuery(worksWithoutStore: boolean): Promise<void> {
+  async assertRecentPoll(worksWithoutStore: boolean, deadline: Deadline): Promise<void> {
     const oldestValidPoll = performance.now() - maxPollAgeMs
     if (!this.isEnabled || this.lastPolledAt >= oldestValidPoll || this.isOnlyInstance) {
       return
@@ -156,9 +154,8 @@ export class ErasureSync {
       this.receivedCallbacks.forgetRooms()
       return
     }
-    const poll = (this.overduePoll ??= this.poll().finally(() => (this.overduePoll = undefined)))
-    await withTimeout(catchUpTimeoutMs, () => poll, { fallback: undefined })
-    if (this.lastPolledAt < oldestValidPoll || !(await this.waitUntilCurrent())) {
+    await withTimeout(deadline.remainingMs, this.runOverduePoll, { fallback: undefined })
+    if (this.lastPolledAt < oldestValidPoll || !(await this.waitUntilCurrent(deadline))) {
       throw new StoreUnavailableError('This instance cannot check for erasures by other instances')
     }
   }

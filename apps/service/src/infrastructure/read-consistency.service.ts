@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common'
-import { withTimeout } from '#async'
+import { Deadline, withTimeout } from '#async'
 import type { RoomIndex } from '#index'
 import { createReadConsistencyBarrier, maxCatchUpWaitMs, type ReadConsistencyBarrier, type Refusal, type RoomLedger } from '#ledger'
 import { CallbackIntake, Inbox } from '#ledger/inbox'
@@ -30,6 +30,8 @@ export type ResponseContent = 'records' | 'totals' | 'file'
 
 export interface ReadOptions {
   readonly readsIndex: boolean
+  /** The result comes from the event log, so it has no lag, but it is found through the index. */
+  readonly looksUpInIndex?: boolean
   readonly content: ResponseContent
   readonly minPosition: string | undefined
   /** A poll with `recordedSince` waits for every event in the log, so it has no lag to report. */
@@ -62,16 +64,6 @@ export class ReadConsistencyService {
     this.waitForPosition = createReadConsistencyBarrier({ store, ledger, roomIndex, ownWritesWaitMs })
   }
 
-  /** Waits until the store has reached `minPosition`. Returns an error result if the position is invalid or is not reached in time. */
-  waitForLedger(minPosition: string | undefined): Promise<Refusal | undefined> {
-    return this.waitForPosition('ledger', minPosition)
-  }
-
-  /** Waits until the room index has reached `minPosition`. By default, it waits briefly for this instance's own writes to be indexed. */
-  waitForIndex(minPosition: string | undefined): Promise<Refusal | undefined> {
-    return this.waitForPosition('roomIndex', minPosition)
-  }
-
   /** True while the room index has not reached the end of the log since it was opened or reset. */
   get isIndexRebuilding(): boolean {
     return !this.roomIndex.status().caughtUp
@@ -81,23 +73,23 @@ export class ReadConsistencyService {
    * Waits for the data that a response needs, and measures what is still missing. It measures before the query, because an index or an inbox
    * that catches up during the query does not make the result complete.
    */
-  async beginRead({ readsIndex, content, minPosition, isPoll = false }: ReadOptions): Promise<ReadShortfall | Refusal> {
-    const deadline = performance.now() + maxCatchUpWaitMs
+  async beginRead(options: ReadOptions, deadline = new Deadline(maxCatchUpWaitMs)): Promise<ReadShortfall | Refusal> {
+    const { readsIndex, looksUpInIndex, content, minPosition, isPoll = false } = options
     const isFile = content === 'file'
-    if (isFile && !(await this.waitForInbox())) {
+    if (isFile && !(await this.waitForInbox(deadline))) {
       return { refused: 'inbox-backlog' }
     }
     const inboxBacklog = isFile ? undefined : this.inbox.backlog.waiting || undefined
-    if (!readsIndex) {
-      return { inboxBacklog, getLag: () => undefined }
-    }
     const lastWrittenPosition = this.ledger.lastWrittenPosition()
-    const refusal = await this.waitForIndex(minPosition)
+    const refusal = await this.waitForPosition(readsIndex || looksUpInIndex ? 'roomIndex' : 'ledger', minPosition, deadline)
     if (refusal) {
       return refusal
     }
+    if (!readsIndex) {
+      return { inboxBacklog, getLag: () => undefined }
+    }
     const needsWholeLog = isFile || isPoll || (content === 'totals' && this.isIndexRebuilding)
-    if (needsWholeLog && !(await this.roomIndex.catchUp(Math.max(1, Math.ceil(deadline - performance.now()))))) {
+    if (needsWholeLog && !(await this.roomIndex.catchUp(deadline.remainingMs))) {
       return { refused: 'not-caught-up' }
     }
     const startPosition = this.roomIndex.position()
@@ -107,9 +99,9 @@ export class ReadConsistencyService {
   }
 
   /** Waits until the callbacks in the inbox are recorded. Returns false if that fails or takes too long. */
-  private async waitForInbox(): Promise<boolean> {
+  private async waitForInbox(deadline: Deadline): Promise<boolean> {
     try {
-      await withTimeout(maxCatchUpWaitMs, () => this.intake.flush())
+      await withTimeout(deadline.remainingMs, () => this.intake.flush())
       return true
     } catch {
       return false
@@ -132,16 +124,9 @@ export class ReadConsistencyService {
 
   /**
    * Returns the `recordedUntil` timestamp for a list response. Call this before querying the list, so that the client's next poll
-   * includes any changes made during the query.
+   * includes any changes made during the query. `beginRead` has waited for the index, so that poll misses no earlier event either.
    */
-  async recordedUntil(recordedSince: string | undefined): Promise<RecordedUntil | Refusal> {
-    if (recordedSince === undefined) {
-      return {}
-    }
-    // Wait for the index to catch up. Otherwise, the client's next poll would miss the events that are not indexed yet.
-    if (!(await this.roomIndex.catchUp(maxCatchUpWaitMs))) {
-      return { refused: 'not-caught-up' }
-    }
-    return { recordedUntil: this.roomIndex.recordedUntil() ?? recordedSince }
+  recordedUntil(recordedSince: string | undefined): RecordedUntil {
+    return recordedSince === undefined ? {} : { recordedUntil: this.roomIndex.recordedUntil() ?? recordedSince }
   }
 }

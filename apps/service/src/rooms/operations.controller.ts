@@ -26,10 +26,10 @@ export class OperationsController {
   @ApiOperation({ summary: 'Get an operation and its outcome' })
   async getOperation(
     @Param('operationId') operationId: string,
-    @Query() { minPosition }: MinPositionDto,
+    @Query() _options: MinPositionDto,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<PresentedOperation> {
-    const operation = unwrapOrThrow(await this.queryBus.execute(new GetOperationQuery(operationId, minPosition)))
+    const operation = unwrapOrThrow(await this.queryBus.execute(new GetOperationQuery(operationId)))
     void reply.header('Ledger-Position', operation.position)
     return operation
   }

@@ -21,9 +21,9 @@ import { AppModule } from '../app.module.js'
 import { AccessRecorder } from '../audit/access-recorder.service.js'
 import { CREDENTIAL_RESOLVER, SESSION_MANAGER } from '../auth/tokens.js'
 import { CallbackAuth } from '../callbacks/callback-auth.js'
-import { unwrapOrThrow } from '../common/errors/refusals.js'
 import { consoleDirectory, readApiDocument } from '../common/package-files.js'
 import { enforceCompleteness } from '../completeness/enforce-completeness.js'
+import { QueryGate } from '../completeness/query-gate.js'
 import { createConsolePlugin, createConsoleNotFoundHook } from '../console/console.plugin.js'
 import { ErasureSync } from '../erasure/erasure-sync.service.js'
 import { RETENTION } from '../erasure/tokens.js'
@@ -61,10 +61,11 @@ export const createApp = async (options: Omit<InfrastructureOptions, 'clock'>, p
   if (basePath !== '') {
     useAbsoluteLocationHeaders(fastify, settings.publicUrl!)
   }
-  installAuthentication(app, settings)
+  const gate = new QueryGate(app.get(ErasureSync), app.get(ReadConsistencyService))
+  installAuthentication(app, settings, gate)
   enforceCompleteness(fastify, {
     readConsistency: app.get(ReadConsistencyService),
-    erasureSync: app.get(ErasureSync),
+    gate,
     retention: app.get(RETENTION),
     coverage: app.get(Coverage),
     ledger: app.get(ROOM_LEDGER),
@@ -95,20 +96,14 @@ export const createApp = async (options: Omit<InfrastructureOptions, 'clock'>, p
 }
 
 /** Authentication uses Fastify hooks instead of Nest guards, so that a request is rejected before its body is read. */
-const installAuthentication = (app: NestFastifyApplication, settings: Settings): void => {
+const installAuthentication = (app: NestFastifyApplication, settings: Settings, gate: QueryGate): void => {
   const fastify = app.getHttpAdapter().getInstance()
-  const erasureSync = app.get(ErasureSync)
-  const waitForErasures = async (): Promise<void> => {
-    if (!(await erasureSync.waitUntilCurrent())) {
-      unwrapOrThrow({ refused: 'not-caught-up' } as const)
-    }
-  }
   guardRoutes(fastify, createAuthenticator(app.get<CredentialResolver>(CREDENTIAL_RESOLVER)), {
     session: app.get<SessionManager>(SESSION_MANAGER).authenticate,
     metrics: settings.metricsScope,
     docs: settings.docsScope,
     limitRequest: createRequestLimiter(),
-    onIdentified: erasureSync.isEnabled ? waitForErasures : undefined,
+    onIdentified: app.get(ErasureSync).isEnabled ? (request) => gate.waitForErasures(request) : undefined,
     accessLog: app.get(AccessRecorder),
   })
   app.get(CallbackAuth).install(fastify)

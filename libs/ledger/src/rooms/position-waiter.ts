@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import { Deadline } from '#async'
 import type { RoomIndex } from '#index'
 import { readFirstOwnEvent, type EventStore } from '#store'
 import { decodePosition } from '../common/envelope.js'
@@ -26,7 +27,7 @@ const pollIntervalMs = 50
 
 /**
  * Provides read-your-writes consistency. The returned function resolves when the read model has reached `minPosition`, a `position` from
- * an earlier response. It returns a `Refusal` if the position is invalid or is not reached within 5 s. Without `minPosition`, it waits up
+ * an earlier response. It returns a `Refusal` if the position is invalid or is not reached by the deadline. Without `minPosition`, it waits up
  * to `ownWritesWaitMs` for this instance's own writes, and then lets the read proceed.
  */
 export const createReadConsistencyBarrier = ({ store, ledger, roomIndex, ownWritesWaitMs = 500 }: ReadConsistencyBarrierDeps) => {
@@ -35,8 +36,8 @@ export const createReadConsistencyBarrier = ({ store, ledger, roomIndex, ownWrit
    * found. Such positions are treated as already reached.
    */
   const hasAnyErasure = async (): Promise<boolean> => (await readFirstOwnEvent(store, erasuresStream)) !== undefined
-  const findInLog = async (stream: string, revision: number, deadline: number): Promise<bigint | undefined> => {
-    const erasureCheckAt = deadline - maxCatchUpWaitMs + erasureCheckDelayMs
+  const findInLog = async (stream: string, revision: number, deadline: Deadline): Promise<bigint | undefined> => {
+    const erasureCheckAt = performance.now() + erasureCheckDelayMs
     do {
       for await (const event of store.raw.readStream(stream, { from: revision, limit: 1 })) {
         return event.position
@@ -45,32 +46,31 @@ export const createReadConsistencyBarrier = ({ store, ledger, roomIndex, ownWrit
         return -1n
       }
       await sleep(pollIntervalMs)
-    } while (performance.now() < deadline)
+    } while (!deadline.hasPassed)
     return undefined
   }
 
-  const waitForModel = async (model: ReadModel, position: bigint, deadline: number): Promise<boolean> => {
+  const waitForModel = async (model: ReadModel, position: bigint, timeoutMs: number): Promise<boolean> => {
     if (model === 'ledger' || roomIndex.status().position >= position) {
       return true
     }
-    return roomIndex.waitFor(position, Math.max(0, Math.ceil(deadline - performance.now())))
+    return roomIndex.waitFor(position, timeoutMs)
   }
 
-  return async (model: ReadModel, minPosition?: string): Promise<Refusal | undefined> => {
+  return async (model: ReadModel, minPosition?: string, deadline = new Deadline(maxCatchUpWaitMs)): Promise<Refusal | undefined> => {
     if (minPosition === undefined) {
       if (model === 'ledger') {
         return undefined
       }
-      await waitForModel(model, ledger.lastWrittenPosition(), performance.now() + ownWritesWaitMs)
+      await waitForModel(model, ledger.lastWrittenPosition(), Math.min(ownWritesWaitMs, deadline.remainingMs))
       return undefined
     }
     const target = decodePosition(minPosition)
     if (!target) {
       return { refused: 'bad-position' }
     }
-    const deadline = performance.now() + maxCatchUpWaitMs
     const position = await findInLog(target.stream, target.revision, deadline)
-    return position !== undefined && (await waitForModel(model, position, deadline)) ? undefined : { refused: 'not-caught-up' }
+    return position !== undefined && (await waitForModel(model, position, deadline.remainingMs)) ? undefined : { refused: 'not-caught-up' }
   }
 }
 export type ReadConsistencyBarrier = ReturnType<typeof createReadConsistencyBarrier>

@@ -26,7 +26,7 @@ export interface GuardRoutesOptions {
   /** Applies concurrency limits. It is awaited before a request is handled or rejected, except on routes marked `unbounded`. */
   readonly limitRequest?: (request: AuthenticatedRequest, reply: FastifyReply) => Promise<void> | void
   /** Called for a request with a valid credential, after it has passed the concurrency limits. The request waits for the result. */
-  readonly onIdentified?: (() => Promise<void>) | undefined
+  readonly onIdentified?: ((request: AuthenticatedRequest) => Promise<void>) | undefined
   /**
    * Logs requests to routes that require one of `scopes`. The guard awaits `record` after `onIdentified`, and passes it the 403 problem if
    * the request is denied.
@@ -110,7 +110,7 @@ export const guardRoutes = (fastify: FastifyInstance, authenticate: Authenticato
     }
     if (request.identified && (!rejection || rejection.status === 403)) {
       if (options.onIdentified) {
-        await options.onIdentified()
+        await options.onIdentified(request)
       }
       if (isRecorded || (recordsCsv && (request.query as { readonly format?: unknown }).format === 'csv')) {
         await options.accessLog?.record(request, rejection)

@@ -47,10 +47,7 @@ export class ListBroadcastsHandler implements IQueryHandler<ListBroadcastsQuery>
     if (refusal) {
       return refusal
     }
-    const recordedUntil = await this.readConsistency.recordedUntil(filter.recordedSince)
-    if (isRefusal(recordedUntil)) {
-      return recordedUntil
-    }
+    const recordedUntil = this.readConsistency.recordedUntil(filter.recordedSince)
     await this.roomIndex.loadBroadcasts()
     const page = this.roomIndex.listBroadcasts({ limit, ...filter })
     if (isRefusal(page)) {

@@ -2,7 +2,6 @@ import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import type { RoomIndex } from '#index'
 import type { Refusal, RoomLedger } from '#ledger'
-import { ReadConsistencyService } from '../../infrastructure/read-consistency.service.js'
 import { ROOM_INDEX, ROOM_LEDGER } from '../../infrastructure/tokens.js'
 import { presentOperation, type PresentedOperation } from '../operation.presenter.js'
 
@@ -10,10 +9,7 @@ import { presentOperation, type PresentedOperation } from '../operation.presente
 const catchUpTimeoutMs = 2000
 
 export class GetOperationQuery extends Query<PresentedOperation | Refusal> {
-  constructor(
-    readonly operationId: string,
-    readonly minPosition: string | undefined,
-  ) {
+  constructor(readonly operationId: string) {
     super()
   }
 }
@@ -24,14 +20,9 @@ export class GetOperationHandler implements IQueryHandler<GetOperationQuery> {
   constructor(
     @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
     @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
-    private readonly readConsistency: ReadConsistencyService,
   ) {}
 
-  async execute({ operationId, minPosition }: GetOperationQuery): Promise<PresentedOperation | Refusal> {
-    const refusal = await this.readConsistency.waitForIndex(minPosition)
-    if (refusal) {
-      return refusal
-    }
+  async execute({ operationId }: GetOperationQuery): Promise<PresentedOperation | Refusal> {
     let indexed = this.roomIndex.findOperation(operationId)
     if (!indexed) {
       // While the index is being rebuilt, a missing entry does not prove that the operation does not exist.

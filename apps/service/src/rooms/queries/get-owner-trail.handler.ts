@@ -4,7 +4,6 @@ import type { SerializedJson } from '#formats'
 import { readOwnerPage, type OwnersPage, type PageCache, type Refusal, type RoomLedger } from '#ledger'
 import type { Projections } from '#store/projections'
 import { toRoomStreamName } from '#room'
-import { ReadConsistencyService } from '../../infrastructure/read-consistency.service.js'
 import { PROJECTIONS, ROOM_LEDGER } from '../../infrastructure/tokens.js'
 import type { PointInTimePageDto } from '../dto/page-as-of.dto.js'
 import { PAGE_CACHE } from '../tokens.js'
@@ -25,14 +24,12 @@ export class GetOwnerTrailHandler implements IQueryHandler<GetOwnerTrailQuery> {
     @Inject(PROJECTIONS) private readonly projections: Projections,
     @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
     @Inject(PAGE_CACHE) private readonly pageCache: PageCache,
-    private readonly readConsistency: ReadConsistencyService,
   ) {}
 
-  async execute({ roomId, options: { minPosition, ...options } }: GetOwnerTrailQuery): Promise<SerializedJson<OwnersPage> | Refusal> {
-    const refusal = await this.readConsistency.waitForLedger(minPosition)
-    if (refusal) {
-      return refusal
-    }
+  async execute({
+    roomId,
+    options: { minPosition: _awaited, ...options },
+  }: GetOwnerTrailQuery): Promise<SerializedJson<OwnersPage> | Refusal> {
     const revision = await this.ledger.revisionOf(roomId)
     return this.pageCache.getOrLoad(['owners', roomId, options], revision, () => this.readPage(roomId, options), toRoomStreamName(roomId))
   }

@@ -5,7 +5,6 @@ import { readHistoryPage, type PageCache, type Refusal, type RoomLedger } from '
 import type { Projections } from '#store/projections'
 import { toRoomStreamName } from '#room'
 import { defaultPageSize } from '../../common/dto/read.dto.js'
-import { ReadConsistencyService } from '../../infrastructure/read-consistency.service.js'
 import { PROJECTIONS, ROOM_LEDGER } from '../../infrastructure/tokens.js'
 import type { GetRoomHistoryDto } from '../dto/get-room-history.dto.js'
 import { PAGE_CACHE } from '../tokens.js'
@@ -28,14 +27,12 @@ export class GetRoomHistoryHandler implements IQueryHandler<GetRoomHistoryQuery>
     @Inject(PROJECTIONS) private readonly projections: Projections,
     @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
     @Inject(PAGE_CACHE) private readonly pageCache: PageCache,
-    private readonly readConsistency: ReadConsistencyService,
   ) {}
 
-  async execute({ roomId, options: { minPosition, ...options } }: GetRoomHistoryQuery): Promise<SerializedJson<HistoryPage> | Refusal> {
-    const refusal = await this.readConsistency.waitForLedger(minPosition)
-    if (refusal) {
-      return refusal
-    }
+  async execute({
+    roomId,
+    options: { minPosition: _awaited, ...options },
+  }: GetRoomHistoryQuery): Promise<SerializedJson<HistoryPage> | Refusal> {
     const revision = await this.ledger.revisionOf(roomId)
     return this.pageCache.getOrLoad(['history', roomId, options], revision, () => this.readPage(roomId, options), toRoomStreamName(roomId))
   }

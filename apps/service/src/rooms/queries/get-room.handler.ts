@@ -1,7 +1,6 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import type { Refusal, RoomLedger } from '#ledger'
-import { ReadConsistencyService } from '../../infrastructure/read-consistency.service.js'
 import { ROOM_LEDGER } from '../../infrastructure/tokens.js'
 import type { GetRoomDto } from '../dto/get-room.dto.js'
 import { presentRoom, presentRoomAsOf, type PresentedRoom } from '../../common/room.presenter.js'
@@ -18,16 +17,9 @@ export class GetRoomQuery extends Query<PresentedRoom | Refusal> {
 /** Reads a room directly from its event stream, so the result is always up to date. */
 @QueryHandler(GetRoomQuery)
 export class GetRoomHandler implements IQueryHandler<GetRoomQuery> {
-  constructor(
-    @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
-    private readonly readConsistency: ReadConsistencyService,
-  ) {}
+  constructor(@Inject(ROOM_LEDGER) private readonly ledger: RoomLedger) {}
 
   async execute({ roomId, options }: GetRoomQuery): Promise<PresentedRoom | Refusal> {
-    const refusal = await this.readConsistency.waitForLedger(options.minPosition)
-    if (refusal) {
-      return refusal
-    }
     if (options.at === undefined && options.knownAt === undefined) {
       return presentRoom(roomId, await this.ledger.loadCurrent(roomId)) ?? this.ledger.unknownRoomRefusal(roomId)
     }

@@ -32,10 +32,7 @@ export class ListRoomsHandler implements IQueryHandler<ListRoomsQuery> {
 
   async execute({ options }: ListRoomsQuery): Promise<SerializedJson<RoomsPage> | Refusal> {
     const { minPosition: _awaited, limit = defaultPageSize, ...filter } = options
-    const recordedUntil = await this.readConsistency.recordedUntil(filter.recordedSince)
-    if (isRefusal(recordedUntil)) {
-      return recordedUntil
-    }
+    const recordedUntil = this.readConsistency.recordedUntil(filter.recordedSince)
 
     const indexVersion = `${this.roomIndex.fileId()} ${this.roomIndex.status().position}`
     return this.pageCache.getOrLoad(['rooms', limit, filter, recordedUntil], indexVersion, async () =>

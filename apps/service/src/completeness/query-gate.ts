@@ -1,0 +1,49 @@
+import type { FastifyRequest } from 'fastify'
+import { Deadline } from '#async'
+import { maxCatchUpWaitMs } from '#ledger'
+import { unwrapOrThrow } from '../common/errors/refusals.js'
+import type { ErasureSync } from '../erasure/erasure-sync.service.js'
+import type { ReadConsistencyService, ReadShortfall } from '../infrastructure/read-consistency.service.js'
+import { findResponseContent, readQueryTime, type CompletenessRules, type RawQuery } from './route-rules.js'
+
+/** Does all the waiting of a request before its handler runs. The waits of one request share one deadline. */
+export class QueryGate {
+  readonly #deadlines = new WeakMap<FastifyRequest, Deadline>()
+
+  constructor(
+    private readonly erasureSync: Pick<ErasureSync, 'waitUntilCurrent' | 'assertRecentPoll'>,
+    private readonly readConsistency: ReadConsistencyService,
+  ) {}
+
+  /**
+   * Waits until this instance has applied the erasures of the others. It runs for every authenticated request, and before the access log,
+   * whose entry could otherwise name an erased account.
+   * @throws Problem 503
+   */
+  async waitForErasures(request: FastifyRequest): Promise<void> {
+    const deadline = new Deadline(maxCatchUpWaitMs)
+    this.#deadlines.set(request, deadline)
+    if (!(await this.erasureSync.waitUntilCurrent(deadline))) {
+      unwrapOrThrow({ refused: 'not-caught-up' } as const)
+    }
+  }
+
+  /**
+   * Waits for the data that a query needs, and returns what is still missing.
+   * @throws Problem 400 for an invalid `minPosition`, or 503
+   * @throws StoreUnavailableError if this instance may have missed an erasure
+   */
+  async waitForData(request: FastifyRequest, rules: CompletenessRules): Promise<ReadShortfall> {
+    const deadline = this.#deadlines.get(request) ?? new Deadline(maxCatchUpWaitMs)
+    const query = request.query as RawQuery
+    await this.erasureSync.assertRecentPoll(rules.worksWithoutStore, deadline)
+    const options = {
+      readsIndex: rules.readsIndex,
+      looksUpInIndex: rules.looksUpInIndex,
+      content: findResponseContent(rules, query),
+      minPosition: query['minPosition']?.toString(),
+      isPoll: readQueryTime(query, 'recordedSince') !== null,
+    }
+    return unwrapOrThrow(await this.readConsistency.beginRead(options, deadline))
+  }
+}
