@@ -18,7 +18,7 @@ const controllers = [
 ]
 /** Pages of events are sent as pre-serialized JSON, so their type cannot be inferred from the controller. */
 const eventsPage = ['apps/service/src/feed/events-page.ts', 'EventsPage'] as const
-const ownerChangesPage = ['apps/service/src/audit/queries/list-owner-changes.handler.ts', 'OwnerChangesPage'] as const
+const ownerChangesPage = ['apps/service/src/audit/owners/list-owner-changes.handler.ts', 'OwnerChangesPage'] as const
 
 /** Lists the controller methods whose DTO declares `static readonly isOptional = true`. Nest describes every body as required. */
 const findMethodsWithOptionalBody = (modules: ModulesContainer): readonly string[] =>
@@ -43,7 +43,7 @@ export const generateOpenApiDocument = async (): Promise<object> => {
     listAccesses: ['libs/ledger/src/auditing/access-log.ts', 'AccessPage'],
     listOwnerChanges: ownerChangesPage,
     listAuditOwnerChanges: ownerChangesPage,
-    listActivity: ['apps/service/src/audit/queries/list-activity.handler.ts', 'ActivityPage'],
+    listActivity: ['apps/service/src/audit/activity/list-activity.handler.ts', 'ActivityPage'],
     listBroadcasts: ['apps/service/src/broadcasts/queries/list-broadcasts.handler.ts', 'BroadcastsPage'],
     sumBroadcasts: ['apps/service/src/broadcasts/queries/summarize-broadcasts.handler.ts', 'BroadcastSummary'],
   })

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { AuthenticatedRequest } from '#platform'
-import { describeAccess } from '../src/audit/describe-access.js'
+import { describeAccess } from '../src/audit/access-log/describe-access.js'
 
 const createRequest = (query: Readonly<Record<string, string>>, overrides: object = {}) =>
   ({

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { describeOwner } from '../src/audit/owner-sentence.js'
+import { describeOwner } from '../src/audit/owners/owner-sentence.js'
 
 it.each([
   ['en', null, 'The owner of room r is anna, since noon or earlier.'],

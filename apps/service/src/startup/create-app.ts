@@ -18,7 +18,7 @@ import {
   type Settings,
 } from '#platform'
 import { AppModule } from '../app.module.js'
-import { AccessRecorder } from '../audit/access-recorder.service.js'
+import { AccessRecorder } from '../audit/access-log/access-recorder.service.js'
 import { CREDENTIAL_RESOLVER, SESSION_MANAGER } from '../auth/tokens.js'
 import { CallbackAuth } from '../callbacks/callback-auth.js'
 import { consoleDirectory, readApiDocument } from '../common/package-files.js'

@@ -1,0 +1,104 @@
+import { Inject, Injectable } from '@nestjs/common'
+import type { AccessLog } from '#ledger'
+import {
+  type AuthenticatedRequest,
+  createFailedAuthLimiter,
+  type FailedAuthLimiter,
+  LOGGER,
+  type Logger,
+  type Problem,
+  type GuardRoutesOptions,
+  type Scope,
+} from '#platform'
+import { ErasedIdentifierDetector } from '../../erasure/erased-names.service.js'
+import { describeAccess, maskErasedIdentifiers, roomAndAccountParameters } from './describe-access.js'
+import { ACCESS_LOG } from '../tokens.js'
+
+/** These status routes are not logged. They expose no room or account, and the console polls them often enough to flood the log. */
+const unrecordedRoutes = ['/v1/status', '/v1/callbacks', '/v1/audit/anomalies/open']
+
+/** The routes that the console calls automatically when a page loads. */
+const consolePageRoutes = [
+  '/v1/audit/anomalies',
+  '/v1/audit/checkpoints',
+  '/v1/audit/proofs/consistency',
+  '/v1/audit/public-keys',
+  '/v1/audit/restores',
+  '/v1/callbacks/missing',
+  '/v1/drift',
+  '/v1/erasures',
+  '/v1/erasures/:erasureId',
+  '/v1/keys',
+  '/v1/legal-holds',
+  '/v1/projections',
+  '/v1/quarantine',
+]
+
+/**
+ * Writes an access log entry for every request that requires the `audit:read`, `audit:hold`, or `admin` scope, and for CSV downloads of
+ * broadcasts. Called by the route guard.
+ */
+@Injectable()
+export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog']> {
+  readonly scopes: readonly Scope[] = ['audit:read', 'audit:hold', 'admin']
+  private readonly rejectedAttempts: FailedAuthLimiter
+
+  constructor(
+    @Inject(ACCESS_LOG) private readonly accessLog: AccessLog,
+    private readonly erasedNames: ErasedIdentifierDetector,
+    @Inject(LOGGER) rootLogger: Logger,
+  ) {
+    const logger = rootLogger.child({ context: 'audit' })
+    this.rejectedAttempts = createFailedAuthLimiter({
+      onTooMany: (credential) =>
+        logger.warn(
+          { credential },
+          'A client keeps calling routes without the required scope. Further attempts will not be logged for the rest of this minute',
+        ),
+    })
+  }
+
+  /**
+   * Writes a request to the access log. A read is logged with its status just before the response is sent, and any other request is
+   * logged before it is handled. If logging fails, no data is returned or changed.
+   * @param rejection Set if the credential is valid but lacks the scope. Because entries are permanent, at most 100 rejections are logged
+   * per credential per minute.
+   */
+  async record(request: AuthenticatedRequest, rejection?: Problem): Promise<void> {
+    if (!rejection && unrecordedRoutes.includes(request.routeOptions.url!)) {
+      return
+    }
+    const requester = request.requester ?? request.identified!
+    // Stop logging rejections once the rate limit is reached. `recordFailure` signals this by returning an error other than the one it was
+    // given.
+    if (rejection && this.rejectedAttempts.recordFailure(`${requester.kind} ${requester.id}`, rejection) !== rejection) {
+      return
+    }
+    const access = {
+      requestId: request.id,
+      ...(await maskErasedIdentifiers(describeAccess(request), (parameter, value) =>
+        this.erasedNames.mayBeErased(parameter, value, this.accessLog),
+      )),
+      ...(isAutomaticRead(request) && { automatic: true }),
+      requestedBy: { ...requester },
+    }
+    if (rejection || !isRead(request)) {
+      return this.accessLog.record(access, rejection?.status)
+    }
+    request.recordResponse = (status) => {
+      // If recording fails, the resulting error response must not try to record the access again.
+      delete request.recordResponse
+      return this.accessLog.record(access, status)
+    }
+  }
+}
+
+const isRead = ({ method }: AuthenticatedRequest): boolean => method === 'GET' || method === 'HEAD'
+
+/** Returns true if the console sent the request automatically. Requests that filter by room or account are treated as user actions. */
+const isAutomaticRead = (request: AuthenticatedRequest): boolean => {
+  // An authenticated request without an Authorization header must have used the console's session cookie.
+  const isFromConsole = request.headers.authorization === undefined
+  const isFiltered = roomAndAccountParameters.some((name) => name in (request.query as object))
+  return isRead(request) && isFromConsole && consolePageRoutes.includes(request.routeOptions.url!) && !isFiltered
+}

@@ -1,0 +1,56 @@
+import { Inject, Injectable } from '@nestjs/common'
+import { PeriodicTask } from '#async'
+import type { AccessLog } from '#ledger'
+import { LOGGER, type ApiKeys, type Logger } from '#platform'
+import { API_KEYS } from '../../infrastructure/tokens.js'
+import { ACCESS_LOG } from '../tokens.js'
+
+const pollIntervalMs = 1_000
+const retryIntervalMs = 5_000
+
+/** Records the versions of `API_KEYS_FILE` in the access log. Revoking a key must not wait for the store, so they queue up during an outage. */
+@Injectable()
+export class KeyChangeRecorder {
+  private readonly backlog: ReturnType<ApiKeys['takeNewVersions']>
+  private readonly task = new PeriodicTask({
+    intervalMs: () => (this.backlog.length > 0 ? retryIntervalMs : pollIntervalMs),
+    run: () => this.flush(),
+    onError: (error) => this.reportError(error),
+  })
+
+  constructor(
+    @Inject(API_KEYS) private readonly apiKeys: ApiKeys | undefined,
+    @Inject(LOGGER) private readonly logger: Logger,
+    @Inject(ACCESS_LOG) private readonly accessLog: AccessLog,
+  ) {
+    // Unsetting API_KEYS_FILE removes all keys.
+    this.backlog = apiKeys ? [] : [[]]
+  }
+
+  /** Records the keys once, and only logs a failure. Do not call it between `start` and `stop`. */
+  async recordNow(): Promise<void> {
+    await this.flush().catch((error: Error) => this.reportError(error))
+  }
+
+  start(): void {
+    this.task.start()
+  }
+
+  async stop(): Promise<void> {
+    await this.task.stop()
+    await this.recordNow()
+  }
+
+  private async flush(): Promise<void> {
+    this.backlog.push(...(this.apiKeys?.takeNewVersions() ?? []))
+    while (this.backlog[0]) {
+      const keys = this.backlog[0].map(({ credential: { id, scopes, mayActFor }, fingerprint }) => ({ id, scopes, mayActFor, fingerprint }))
+      await this.accessLog.keyChanges.record(keys)
+      this.backlog.shift()
+    }
+  }
+
+  private reportError({ message }: Error): void {
+    this.logger.warn({ context: 'audit' }, `The API keys are not in the access log yet: ${message}`)
+  }
+}
