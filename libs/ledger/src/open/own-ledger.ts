@@ -1,9 +1,9 @@
 // The one rule for whether a store has the ledger that an instance belongs to. It applies at startup and while the instance runs.
-import { readFileSync, rmSync } from 'node:fs'
+import { rmSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { replaceFileAtomically } from '#audit'
 import { describeEventStore, type SettingProblem, type Settings } from '#platform/settings'
 import { ledgerStreamName, readFirstOwnEvent, readVisibleEventAt, StoreUnavailableError, type EventLog } from '#store'
+import { StateFile } from '../common/state-file.js'
 import { readInboxBacklog } from '../inbox/inbox-file.js'
 import { assertNoRestoreMark, wasRestoredSinceLastRun } from './restore-progress.js'
 
@@ -91,12 +91,8 @@ const hasBacklog = (dataDir: string): boolean => {
 
 /** Returns undefined if the file is missing, as in the `DATA_DIR` of an earlier release, or damaged. */
 const readOwnLedger = (dataDir: string): OwnLedger | undefined => {
-  try {
-    const { id, revision, location } = JSON.parse(readFileSync(getOwnLedgerPath(dataDir), 'utf8')) as OwnLedger
-    return typeof id === 'string' && Number.isInteger(revision) ? { id, revision, location } : undefined
-  } catch {
-    return undefined
-  }
+  const { id, revision, location } = Object(new StateFile(getOwnLedgerPath(dataDir)).tryRead(JSON.parse)) as OwnLedger
+  return typeof id === 'string' && Number.isInteger(revision) ? { id, revision, location } : undefined
 }
 
 /** Records that `DATA_DIR` belongs to this ledger. */
@@ -104,7 +100,7 @@ export const saveOwnLedger = async ({ dataDir, eventStore }: LedgerSettings, log
   const ledger = await readLedgerReference(log)
   const content = JSON.stringify({ ...ledger, location: describeEventStore(eventStore) })
   if (ledger && content !== JSON.stringify(readOwnLedger(dataDir))) {
-    await replaceFileAtomically(getOwnLedgerPath(dataDir), `${content}\n`)
+    await new StateFile(getOwnLedgerPath(dataDir)).write(() => `${content}\n`)
   }
 }
 
