@@ -17,42 +17,49 @@ const eventStoreDb = {
 }
 const sqlite = { env: { TEST_ENGINE: 'sqlite' } }
 
-/** Matches the test files with a suffix. Suffixes combine: `a.isolated.ci.test.ts` has two. CONTRIBUTING.md lists them. */
-const withSuffix = (suffix: string): string[] => [`{apps,libs,test}/**/*.${suffix}.{test,*.test}.ts`]
+const inDirectories = (...directories: string[]): string[] => directories.map((directory) => `${directory}/**/*.test.ts`)
 
-const allTests = ['{apps,libs}/*/test/**/*.test.ts', 'test/**/*.test.ts']
-/** Tests that take more than a few seconds, or start a browser or other programs. */
-const ciTests = [...withSuffix('ci'), 'test/{browser,deploy,e2e/documented}/**/*.test.ts', 'test/chaos/*.test.ts']
-/** Tests that take too long for every push. `npm run test:all` runs the load tests last, without coverage. */
-const releaseTests = [...withSuffix('release'), ...withSuffix('load')]
-
-/** The main flow, which the default tier runs on both stores. */
-const mainFlowTest = 'test/e2e/rooms/room-lifecycle.test.ts'
-/** Tests whose result can depend on the store. The rest (HTTP, the vendor, processes, files) run on SQLite only. */
-const bothStoresTests = ['test/e2e/{admin,audit,callbacks,commands,feed,rooms,webhooks}/*.test.ts', 'test/chaos/*.test.ts']
-const eventStoreDbChaosTests = ['test/chaos/eventstoredb/*.test.ts']
-/** With a real server, these tests move from the SQLite projects, where they start the double, to a serialized project. */
-const realServerTests = real ? ['test/e2e/eventstoredb/*.test.ts'] : []
-const notOnSqlite = [...eventStoreDbChaosTests, ...realServerTests]
 /** An isolated test counts everything in its store or injects faults, so it cannot use the shared real server. */
-const notOnRealServer = real ? withSuffix('isolated') : []
+const notOnRealServer = real ? ['**/*.isolated.test.ts'] : []
+/** These tests choose EventStoreDB themselves. With a real server, they must run one at a time. */
+const serverTests = real ? eventStoreDb : sqlite
 
-/** The three tiers: default (`npm test`), CI (`.ci/run`), and release (`npm run test:all`). Two also run files on EventStoreDB. */
+/**
+ * A file's directory decides its kind, and `scripts/test-all.js` runs the projects in parts. CONTRIBUTING.md describes them. A name that ends
+ * in `:eventstoredb` repeats the tests whose result can depend on the store.
+ */
 const projects = [
-  { name: 'default', include: allTests, exclude: [...ciTests, ...releaseTests, ...notOnSqlite], ...sqlite },
-  { name: 'default:eventstoredb', include: [mainFlowTest, ...realServerTests], exclude: notOnRealServer, ...eventStoreDb },
-  { name: 'ci', include: ciTests, exclude: [...releaseTests, ...notOnSqlite], ...sqlite },
-  { name: 'release', include: releaseTests, exclude: notOnSqlite, ...sqlite },
   {
-    name: 'release:eventstoredb',
-    include: [...bothStoresTests, ...eventStoreDbChaosTests],
-    exclude: [mainFlowTest, ...notOnRealServer],
+    name: 'unit',
+    include: inDirectories('{apps,libs}/*/test', 'test/{architecture,double,support}'),
+    exclude: inDirectories('apps/cli/test', 'libs/store/test/eventstoredb'),
+    ...sqlite,
+  },
+  { name: 'flows', include: inDirectories('test/e2e/flows'), ...sqlite },
+  { name: 'flows:eventstoredb', include: inDirectories('test/e2e/flows'), ...eventStoreDb },
+  {
+    name: 'service',
+    include: inDirectories('test/e2e', 'test/equality'),
+    exclude: inDirectories('test/e2e/{documented,eventstoredb,flows,process,warehouse}'),
+    ...sqlite,
+  },
+  {
+    name: 'service:eventstoredb',
+    include: inDirectories('test/e2e/{admin,audit,callbacks,commands,feed,rooms,webhooks}'),
+    exclude: notOnRealServer,
     ...eventStoreDb,
   },
-].map((test) => ({
-  extends: true as const,
-  test: { ...test, exclude: [...test.exclude, 'test/containers/**'], globalSetup: 'test/browser/build-console.ts' },
-}))
+  { name: 'adapter', include: inDirectories('libs/store/test/eventstoredb'), ...sqlite },
+  { name: 'instances', include: inDirectories('test/e2e/eventstoredb'), exclude: notOnRealServer, ...serverTests },
+  { name: 'programs', include: inDirectories('apps/cli/test', 'test/e2e/{process,warehouse}', 'test/released'), ...sqlite },
+  { name: 'manual', include: inDirectories('test/e2e/documented', 'test/deploy'), ...sqlite },
+  { name: 'browser', include: inDirectories('test/browser'), ...sqlite },
+  { name: 'robustness', include: inDirectories('test/robustness'), ...sqlite },
+  { name: 'chaos', include: ['test/chaos/*.test.ts', ...inDirectories('test/chaos/sqlite')], ...sqlite },
+  { name: 'chaos:eventstoredb', include: ['test/chaos/*.test.ts', ...inDirectories('test/chaos/eventstoredb')], ...eventStoreDb },
+  // A load test measures latency, so it runs alone.
+  { name: 'load', include: inDirectories('test/chaos/load'), maxWorkers: 1, sequence: { groupOrder: 2 }, ...sqlite },
+].map((test) => ({ extends: true as const, test: { ...test, globalSetup: 'test/browser/build-console.ts' } }))
 
 /** Test files that start services, programs, or servers. */
 const slow = /^(test|apps\/cli|libs\/store\/test\/eventstoredb)\//

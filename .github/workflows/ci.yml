@@ -10,10 +10,14 @@ permissions:
 
 jobs:
   test:
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [check, unit, service, eventstoredb, 'service:eventstoredb', programs, manual, browser, robustness, chaos, load]
     runs-on: ubuntu-latest
-    timeout-minutes: 60
-    # .ci/run installs the programs that the tests need, which requires Debian and root. The image has no micromamba, so the tests
-    # that need Caddy, DuckDB, Helm, or MinIO are reported as not run.
+    timeout-minutes: 30
+    # The scripts in .ci install the programs that the tests need, which requires Debian and root. The image has no micromamba, so the
+    # tests that need Caddy, DuckDB, Helm, or MinIO are reported as not run.
     container:
       image: node:24-bookworm
       # The tests kill processes, and their orphans must be reaped.
@@ -24,7 +28,12 @@ jobs:
           persist-credentials: false
       # The workspace belongs to the runner's user, and Git rejects a repository that another user owns.
       - run: chown -R root .
-      - run: .ci/run
+      - run: .ci/install-compose && .ci/install-programs
+      - run: npm ci
+      - run: npm run test:all -- ${{ matrix.part }}
+        env:
+          # With a fixed seed, a rare random case cannot block unrelated work.
+          TEST_SEED: '1'
 
   eventstoredb:
     runs-on: ubuntu-latest

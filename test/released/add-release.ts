@@ -15,7 +15,7 @@ import { parseMetrics } from './parse-metrics.js'
 import { buildReleaseSettings } from './release-settings.js'
 
 /**
- * Adds a release fixture for `released.ci.test.ts`: the release's public interface, and a data directory that the release wrote.
+ * Adds a release fixture for `released.test.ts`: the release's public interface, and a data directory that the release wrote.
  *
  *   npm run add-release -- CHECKOUT
  *

@@ -1,10 +1,8 @@
 import { configureGlobal } from 'fast-check'
 import { afterEach } from 'vitest'
-import { isFullTestRun } from './random-cases.js'
+import { testSeed } from './random-cases.js'
 
-if (!isFullTestRun) {
-  configureGlobal({ seed: 1 })
-}
+configureGlobal({ seed: testSeed })
 
 // This module runs before each test file. Test files share a process, so globals are patched only once.
 const processState = globalThis as { foreignAddresses?: string[]; originalSetTimeout?: typeof setTimeout }

@@ -36,7 +36,7 @@ withRequiredPrograms(['curl'], 'the rehearsal in the production guide', () => {
     const { run, url } = await openShell()
     const commands = (await readCodeBlock(guide, 'init --sandbox')).trim().split('\n')
     expect(commands).toHaveLength(5)
-    // test/deploy/installed.release.test.ts covers the installation.
+    // test/deploy/installed.test.ts covers the installation.
     const [, initCommand, sandboxCommand, serveCommand, connectCommand] = commands
 
     const init = run(initCommand)

@@ -1,4 +1,4 @@
-import { isFullTestRun } from '../random-cases.js'
+import { testSeed } from '../random-cases.js'
 
 /** `npm run chaos` runs the suites at full size, and `npm test` runs a small sample of each. */
 export const isFullSize = process.env['CHAOS_SIZE'] === 'full'
@@ -10,4 +10,4 @@ export const sized = <Size>({ sample, full }: { readonly sample: Size; readonly 
 export const numberFromEnv = (variable: string, defaultValue: number): number => Number(process.env[variable] ?? defaultValue)
 
 /** The random seed. Set CHAOS_SEED to repeat the random choices of an earlier run. */
-export const seed = numberFromEnv('CHAOS_SEED', isFullSize || isFullTestRun ? Date.now() % 1_000_000 : 1)
+export const seed = numberFromEnv('CHAOS_SEED', isFullSize ? Date.now() % 1_000_000 : testSeed)

@@ -1,4 +1,4 @@
-// defects.release.test.ts runs this script as a child process, which must exit by itself once the store is closed.
+// defects.test.ts runs this script as a child process, which must exit by itself once the store is closed.
 import { openEsdbStoreWithoutProjections } from '../../../src/eventstoredb/index.js'
 import { flattenBatches } from '../../store-fixture.js'
 

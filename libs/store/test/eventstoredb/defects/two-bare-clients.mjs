@@ -1,4 +1,4 @@
-// defects.release.test.ts runs this script as a child process, because it shows how the raw client crashes a process.
+// defects.test.ts runs this script as a child process, because it shows how the raw client crashes a process.
 // One of two clients loses its server while both have appends in flight.
 import { EventStoreDBClient, jsonEvent } from '@eventstore/db-client'
 

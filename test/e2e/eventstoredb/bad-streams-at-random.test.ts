@@ -1,10 +1,10 @@
 import { jsonEvent } from '@eventstore/db-client'
 import { expect, it, onTestFinished } from 'vitest'
 import { createSeededRandom } from '../../double/seeded-random.js'
-import { isFullTestRun } from '../../support/random-cases.js'
+import { isFullTestRun, testSeed } from '../../support/random-cases.js'
 import { foreignEvents, startSharedServer, type SharedServer } from '../../support/shared-server.js'
 
-const seed = Number(process.env['CHAOS_SEED'] ?? (isFullTestRun ? Date.now() % 1_000_000 : 48))
+const seed = Number(process.env['CHAOS_SEED'] ?? (isFullTestRun ? testSeed : 48))
 const rounds = 4
 const interventionsPerRound = 6
 const createIds = (prefix: string, count: number): string[] => Array.from({ length: count }, (_, index) => `${prefix}${index}`)

@@ -43,6 +43,7 @@ import { eventually } from '../../support/eventually.js'
 import { readCodeBlock, startExternalProgram } from '../../support/documented-programs.js'
 import { withRequiredPrograms } from '../../support/required-programs.js'
 import { startPostgres, type Postgres } from '../../support/postgres.js'
+import { testSeed } from '../../support/random-cases.js'
 
 const iso = (ms: number): string => new Date(ms).toISOString()
 const page = 'test/released/copied-programs.md'
@@ -50,7 +51,7 @@ const page = 'test/released/copied-programs.md'
 const now = Date.UTC(2026, 3, 2)
 const freezeNow = (sql: string): string => sql.replaceAll('now()', `TIMESTAMPTZ '${iso(now)}'`)
 const views = freezeNow(readFileSync('docs/warehouse-views.sql', 'utf8'))
-const seed = Date.now() % 2 ** 31
+const seed = testSeed
 const start = Date.UTC(2026, 2, 26, 17)
 
 const withTimes = (event: RoomEvent, occurredAt: string, recordedAt: string): RoomEvent =>

@@ -6,7 +6,7 @@ import { roomIndexSchema } from '../../../libs/index/src/schema.js'
 import { arbitraryLedgers, withStatistics } from '../../../libs/room/test/ledgers.js'
 import { arbitraryOnAirEvents } from '../../../libs/room/test/on-air-events.js'
 import { referenceBroadcasts, referenceTotals } from '../../../libs/room/test/reference/broadcasts.js'
-import { scaleCaseCount, isFullTestRun } from '../../../test/support/random-cases.js'
+import { scaleCaseCount, isFullTestRun, testSeed } from '../../../test/support/random-cases.js'
 import { createReadModelFile } from '#index/derived'
 import type { BroadcastTotals, RoomIndex } from '#index'
 import { replayOnAirEvents, foldRoom, getKnownOnAirInterval, maxVendorClockLeadMs, type RecordedFact } from '#room'
@@ -84,7 +84,7 @@ describe('the broadcast summary', () => {
 
   it.each(parts)('matches the reference model on random ledgers, for every grouping and filter (part %i)', async (part) => {
     // Each part needs its own seed, or the parts would repeat the same cases. Read the clock before it is frozen.
-    const seed = isFullTestRun ? Date.now() % 2 ** 30 : part
+    const seed = isFullTestRun ? testSeed + part : part
     const now = start + 100 * day
     vi.useFakeTimers({ now, toFake: ['Date'] })
     await fc.assert(

@@ -8,10 +8,10 @@ import {
   referenceTimeOnAir,
   type ReferencePeriod,
 } from '../../../libs/room/test/reference/on-air.js'
-import { scaleCaseCount, isFullTestRun } from '../../../test/support/random-cases.js'
+import { scaleCaseCount, testSeed } from '../../../test/support/random-cases.js'
 import { indexBroadcasts } from './indexed-broadcasts.js'
 
-const firstSeed = isFullTestRun ? Date.now() % 2 ** 30 : 1
+const firstSeed = testSeed
 /** A failure names the room, and the room ID contains the seed that reproduces it. */
 const rooms = Array.from({ length: scaleCaseCount(2000) }, (_, index) => {
   const room = simulateRoom(firstSeed + index)

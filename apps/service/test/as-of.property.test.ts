@@ -18,9 +18,10 @@ import { GetRoomHandler, GetRoomQuery } from '../src/rooms/queries/get-room.hand
 import { ListOwnershipsHandler, ListOwnershipsQuery } from '../src/rooms/queries/list-ownerships.handler.js'
 import { generateRandomLedgers, type RandomLedger } from './random-ledgers.js'
 import { withRawView } from '../../../test/support/raw-view.js'
+import { testSeed } from '../../../test/support/random-cases.js'
 
 describe('a point-in-time query on 1,000 random ledgers', () => {
-  const seed = Date.now() % 2 ** 31
+  const seed = testSeed
   const samples = generateRandomLedgers(1000, seed)
   let tempDir: string
   let store: EventStore
