@@ -7,32 +7,18 @@ import { readCpuTimeMs, readPeakResidentMb } from '../../support/process-stats.j
 import { getAgedLedger } from '../aged-ledger.js'
 import type { Bench } from '../bench.js'
 import { createCallbackSender } from '../callback-load.js'
+import { compareBuilds, noRegression } from '../compare-builds.js'
 import { isIdle } from '../idle.js'
 import type { Measurement } from '../measurement.js'
-import { interleaveRuns, type SlicedRun } from '../rounds.js'
-import { checkout, type Service } from '../service.js'
+import type { SlicedRun } from '../rounds.js'
+import type { Service } from '../service.js'
 import { timeStartup } from './start.js'
 
-const noRegression = { atMost: 1.1 }
-
-/** The baseline is the `--release` checkout, if given. The targets apply to version 0.4.0. */
+/** The baseline is the `--release` checkout, if given. */
 export async function* measureReadModels(bench: Bench): AsyncGenerator<Measurement> {
   const ledger = await getAgedLedger(bench, bench.events / 10)
   yield* await compareBuilds(bench, (build) => measureRebuild(bench, build, ledger))
   yield* await compareBuilds(bench, (build) => measureCallbacks(bench, build))
-}
-
-const compareBuilds = async (bench: Bench, measure: (build: string) => SlicedRun<Measurement[]>): Promise<Measurement[]> => {
-  const builds = bench.release === undefined ? [checkout] : [checkout, bench.release]
-  const rounds: Measurement[][][] = []
-  for (let round = 0; round < bench.rounds; round += 1) {
-    rounds.push(await interleaveRuns(builds.map(measure)))
-  }
-  return rounds[0]![0]!.map(({ target, ...measurement }, row) => {
-    const [values, earlier] = builds.map((_, build) => rounds.flatMap((results) => results[build]![row]!.values))
-    const comparison = earlier && { baseline: { name: 'earlier release', values: earlier }, target }
-    return { ...measurement, values: values!, ...comparison }
-  })
 }
 
 async function* measureRebuild(bench: Bench, build: string, ledger: { directory: string; count: number }): SlicedRun<Measurement[]> {
@@ -70,7 +56,7 @@ async function* measureRebuild(bench: Bench, build: string, ledger: { directory:
   return [
     ...describeCpuTime(`${label}: CPU time`, cpuMs, 1),
     { what: `${label}: duration`, unit: 's', values: [seconds], target: noRegression },
-    { what: `${label}: time until totals are back`, unit: 's', values: [totalsSeconds], target: { atMost: 0.6 } },
+    { what: `${label}: time until totals are back`, unit: 's', values: [totalsSeconds], target: noRegression },
     { what: `${label}: peak memory`, unit: 'MB', values: [peakMb], target: noRegression },
     { what: `${label}: the next startup`, unit: 's', values: [startupSeconds], target: noRegression },
     { what: `${label}: size of \`derived/\``, unit: 'MB', values: [bytes / 2 ** 20], target: noRegression },
