@@ -15,7 +15,7 @@ const plantedViolations = [
   ['room-is-pure', 'libs/room/src/planted.ts', 'node:fs'],
   ['async-has-no-dependencies', 'libs/async/src/planted.ts', '#store'],
   ['store-imports-only-formats', 'libs/store/src/planted.ts', '#room'],
-  ['index-imports-only-room-store', 'libs/index/src/planted.ts', '#audit'],
+  ['index-imports-only-room-store-formats', 'libs/index/src/planted.ts', '#audit'],
   ['rewrite-imports-no-higher-layer', 'libs/ledger/src/rewrite/planted.ts', '../erasure/eraser.js'],
   ['on-air-imports-no-higher-layer', 'libs/ledger/src/on-air/planted.ts', '../callbacks/append-facts.js'],
   ['ledger-directories-have-a-layer', 'libs/ledger/src/unlisted/planted.ts', '../common/streams.js'],
