@@ -9,11 +9,11 @@ const destroy = (live: LiveEngineClient) => live.destroyRoom({ roomId: 'r' })
 const times = <Value>(count: number, createValue: (n: number) => Value): Value[] => Array.from({ length: count }, (_, n) => createValue(n))
 
 /**
- * Measures the rate at the vendor, where a busy machine can make calls arrive in bunches. The rate limiter's tests check the exact
- * limit.
+ * Expects that no call reached the vendor before its turn. A busy machine can delay calls and make them arrive in bunches, but it cannot
+ * make one early. The rate limiter's tests check the exact limit.
  */
-const maxPerSecond = (calls: readonly { readonly at: number }[]): number =>
-  Math.max(...calls.map(({ at: from }) => calls.filter(({ at }) => at >= from && at < from + 1000).length))
+const expectRate = (calls: readonly { readonly at: number }[], perSecond: number, startedAt: number): void =>
+  expect(calls.filter(({ at }, n) => at - startedAt < (n * 1000) / perSecond)).toEqual([])
 
 /** Starts a client whose vendor is down until `recover` is called. */
 const startWithVendorDown = async (behavior: VendorBehavior = gatewayDown) => {
@@ -32,6 +32,7 @@ describe('client rate limiting', () => {
       rateLimit: 10,
       onNotSent: (command, cause) => void notSent.push(`${command} ${cause}`),
     })
+    const startedAt = performance.now()
     const results = await Promise.all(times(30, () => destroy(live)))
     const succeeded = results.filter(({ outcome }) => outcome === 'ok')
     expect(succeeded.length).toBeGreaterThanOrEqual(19)
@@ -39,7 +40,7 @@ describe('client rate limiting', () => {
     expect(results.find(({ outcome }) => outcome === 'held')).toMatchObject({ cause: 'busy', retryAfterMs: expect.any(Number) })
     expect(notSent).toEqual(times(30 - succeeded.length, () => 'destroy_room busy'))
     expect(vendor.calls).toHaveLength(succeeded.length)
-    expect(maxPerSecond(vendor.calls)).toBeLessThanOrEqual(12)
+    expectRate(vendor.calls, 10, startedAt)
   })
 
   it('keeps a separate queue for each API', async () => {
@@ -60,16 +61,18 @@ describe('client rate limiting', () => {
 
   it('applies the rate limit to retries', async () => {
     const { live, vendor } = await startClient([fail(60007), ok()], { rateLimit: 1 })
+    const startedAt = performance.now()
     expect(await destroy(live)).toMatchObject({ outcome: 'ok' })
-    // Allow slightly less than a second, because the first call may take longer to arrive than the second.
-    expect(vendor.calls[1]!.at - vendor.calls[0]!.at).toBeGreaterThanOrEqual(800)
+    expect(vendor.calls).toHaveLength(2)
+    expectRate(vendor.calls, 1, startedAt)
   })
 
   it('limits the room list to ten calls per second even if rateLimit is higher', async () => {
     const { live, vendor } = await startClient([ok({ RoomList: [] })], { rateLimit: 200 })
+    const startedAt = performance.now()
     await Promise.all(times(15, () => live.getRoomList({ next: '', count: 20 })))
     expect(vendor.calls).toHaveLength(15)
-    expect(maxPerSecond(vendor.calls)).toBeLessThanOrEqual(12)
+    expectRate(vendor.calls, 10, startedAt)
   })
 
   it('sends a foreground read before queued background reads', async () => {
