@@ -1695,8 +1695,7 @@ var buildRow = (change, wording) => {
 		remarks.filter(Boolean).join(" ")
 	];
 };
-/** The actor of an unreported change only revealed it. */
-var getOperator = ({ actor, sinceWithin }) => sinceWithin || actor?.kind === "system" ? void 0 : actor?.id;
+var getOperator = ({ actor }) => actor?.kind === "system" ? void 0 : actor?.id;
 var describeAuthor = (change, { say }) => {
 	if (!change.request) return getOperator(change) ?? say("unknown");
 	const { onBehalfOf } = change.request.requestedBy;
@@ -3286,17 +3285,17 @@ var matchesExportFilter = ({ roomId, account, from, to, types }, { stream, type,
 	const occurredAt = getField(metadata, "occurredAt");
 	if (from !== void 0 && !(typeof occurredAt === "string" && occurredAt >= from)) return false;
 	if (to !== void 0 && !(typeof occurredAt === "string" && occurredAt < to)) return false;
-	return account === void 0 || listNamedAccounts({
+	return account === void 0 || listFilterAccounts({
 		type,
 		data,
 		metadata
 	}).includes(account);
 };
-/** Returns the accounts that `ExportFilter.account` matches. The list may contain duplicates. */
-var listNamedAccounts = ({ type, data, metadata }) => {
+/** Returns the accounts that `ExportFilter.account` matches. */
+var listFilterAccounts = ({ type, data, metadata }) => {
 	const parameters = getField(data, "parameters");
 	const admins = getField(data, "admins");
-	return [
+	const accounts = [
 		getField(data, "owner"),
 		getField(data, "from"),
 		getField(data, "to"),
@@ -3309,7 +3308,8 @@ var listNamedAccounts = ({ type, data, metadata }) => {
 			type,
 			data
 		})
-	].filter((account) => typeof account === "string");
+	];
+	return [...new Set(accounts.filter((account) => typeof account === "string"))];
 };
 /** Reads a field of a value that another program may have written, and that therefore may not be an object. */
 var getField = (value, name) => value?.[name];

@@ -2,12 +2,6 @@ import type { ReadModelSchema } from '#index/derived'
 
 const operations = `*, view ->> '$.requestedBy.name'`
 
-/** The columns of an owner change's requester, which are null where `isRevealedOwner` is true. */
-const selectRequester = (view: string): string =>
-  ['id', 'onBehalfOf', 'name']
-    .map((field) => `iif(from_account IS NULL AND ${view} ->> 'source' = 'callback', NULL, ${view} ->> '$.requestedBy.${field}')`)
-    .join()
-
 /** Earlier versions did not keep whether an operation without a reason lost it to an erasure. Only the events tell. */
 export const unmigratableRowsSql = `SELECT 1 FROM operations WHERE folded_reason IS NULL AND instr(view, 'erased:')`
 
@@ -17,8 +11,8 @@ export const migrations: ReadModelSchema['migrations'] = {
     rooms: `room_id, status, pack_time(created_at), pack_time(updated_at), owner, activity_status, is_public_visible, categories,
       folded_id, folded_name`,
     ownerships: `account, pack_time(since), room_id, pack_id(event_id), view ->> 'life', view ->> 'link' = 'first', pack_json(view)`,
-    owner_changes: `room_id, pack_time(at), sequence, life, view ->> 'revision', from_account, to_account, actor,
-      ${selectRequester('view')}, pack_json(view)`,
+    owner_changes: `room_id, pack_time(at), sequence, life, view ->> 'revision', from_account, to_account, actor, requested_by,
+      on_behalf_of, view ->> '$.requestedBy.name', pack_json(view)`,
     operations,
     actions: `room_id, revision, person, pack_time(at), operation_id, pack_json(json_array(type, event_id, role, is_imported))`,
     broadcasts: `id, room_id, life, end_ms, view -> 'roomName', pack_json(view)`,
@@ -32,6 +26,7 @@ export const migrations: ReadModelSchema['migrations'] = {
   // Versions 0.4.0 and 0.5.0 had the requester's name only in the views.
   27: {
     operations,
-    owner_changes: `room_id, at, sequence, life, revision, from_account, to_account, actor, ${selectRequester('unpack_json(view)')}, view`,
+    owner_changes: `room_id, at, sequence, life, revision, from_account, to_account, actor, requested_by, on_behalf_of,
+      unpack_json(view) ->> '$.requestedBy.name', view`,
   },
 }

@@ -1,6 +1,6 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { packJson, packTime } from '#index/derived'
-import { isRevealedOwner, selectOwnerChanges, type Operation, type OwnerChange, type OwnerTrailItem } from '#room'
+import { selectOwnerChanges, type Operation, type OwnerChange, type OwnerTrailItem } from '#room'
 import { parseViewColumn } from './paging.js'
 import type { RoomChange } from './room-change.js'
 
@@ -29,8 +29,7 @@ export const createOwnerChangesWriter = (db: DatabaseSync) => {
     const requestedBy = operation?.requestedBy
     const { reason, reasonErased } = operation ?? {}
     const view = packJson({ roomId, roomName: null, ...change, requestedBy, reason: reason ?? undefined, reasonErased })
-    const author = isRevealedOwner(change) ? undefined : requestedBy
-    const people = [from, to, actor.id, author?.id ?? null, author?.onBehalfOf ?? null, author?.name ?? null]
+    const people = [from, to, actor.id, requestedBy?.id ?? null, requestedBy?.onBehalfOf ?? null, requestedBy?.name ?? null]
     const columns = [roomId, packTime(at), sequence, life, revision, ...people]
     if (!hasRow || updateView.run(view, ...columns).changes === 0) {
       upsertRow.run(...columns, view)

@@ -81,9 +81,7 @@ it('keeps the owner changes and the activity equal to a full fold while late fac
       const list = (filter: object) => readAllPages((cursor) => index.listOwnerChanges({ limit: 3, cursor, ...filter }))
       const listActivity = (person: string) => readAllPages((cursor) => index.listActivity({ person, limit: 3, cursor }))
       expect(list({ order: 'asc' })).toEqual(changes)
-      expect(list({ by: 'dashboard' })).toEqual(
-        changes.filter(({ requestedBy, since, source }) => requestedBy && (since !== null || source !== 'callback')).toReversed(),
-      )
+      expect(list({ by: 'dashboard' })).toEqual(changes.filter(({ requestedBy }) => requestedBy).toReversed())
       expect(list({ by: 'anna' })).toEqual(changes.filter(({ actor, since }) => since && actor.id === 'anna').toReversed())
       expect(list({ account: 'anna' })).toEqual(
         changes.filter(({ from, to, lastKnownOwner }) => [from, to, lastKnownOwner].includes('anna')).toReversed(),

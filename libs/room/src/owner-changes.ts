@@ -9,10 +9,3 @@ export interface OwnerChange extends OwnerTrailItem {
 /** Returns the items of an owner trail, in order, except the first owner of each broadcast. */
 export const selectOwnerChanges = (trail: readonly OwnerTrailItem[]): readonly OwnerChange[] =>
   trail.filter(({ life }, index) => trail[index - 1]?.life === life).map((item) => ({ at: item.since ?? item.sinceWithin!.by, ...item }))
-
-/**
- * True if a callback about something else revealed the owner, as a destroy's `lastInfo` can. The item's actor and operation are those of that
- * callback, and did not make this account the owner.
- */
-export const isRevealedOwner = ({ since, source }: { readonly since: string | null; readonly source: string }): boolean =>
-  since === null && source === 'callback'

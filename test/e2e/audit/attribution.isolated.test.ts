@@ -93,21 +93,6 @@ describe('who acted, and why', () => {
     expect(destroy.changes.filter(({ after }) => after === null)).toEqual([])
   })
 
-  it('does not name the person who destroyed a room as the author of a change that the destroy revealed', async () => {
-    const steps = createRoomSteps(world)
-    await createRoom('revealed')
-    await steps.setFaults({ drop: 1 })
-    await steps.actAtVendor('transferOwner', 'revealed', { newOwner: 'ben' })
-    await steps.setFaults()
-    const send = await signIn(agent.id, agent.name, 'rooms:command')
-    const { position } = (await send('delete', '/v1/rooms/revealed').set('Prefer', 'wait=30').expect(200)).body
-
-    expect((await audit(`owner-changes?roomId=revealed&minPosition=${position}`)).body.items).toMatchObject([{ to: 'ben', since: null }])
-    expect((await audit(`owner-changes?roomId=revealed&by=${agent.id}`)).body.items).toEqual([])
-    const rows = (await audit('report?roomId=revealed')).text.split('<tr>')
-    expect(rows.filter((row) => row.includes(agent.name))).toEqual([expect.stringContaining('Room destroyed')])
-  })
-
   it('raises an anomaly for a change without a callback, but not for a command that changed nothing', async () => {
     const steps = createRoomSteps(world)
     const listAnomalies = async (roomId: string) => (await audit(`anomalies?roomId=${roomId}&routine=false`)).body.items

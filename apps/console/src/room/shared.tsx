@@ -1,4 +1,4 @@
-import { formatCredential, isRevealedOwner } from '#room'
+import { formatCredential } from '#room'
 import type { Schemas } from '../api/client.js'
 import type { paths } from '../api/schema.js'
 import { useFilters } from '../components/filters.js'
@@ -52,8 +52,7 @@ export const SystemActor = ({ id, source }: { readonly id: string; readonly sour
 /** Shows who made an owner change. Without an exact time, only a command that a check confirmed has a known author. */
 export const ChangedBy = ({ change }: { readonly change: ActorLabelProps & { readonly since: string | null } }) => {
   const texts = useUiStrings().actor
-  const isUnknown = isRevealedOwner(change) || (change.since === null && !change.requestedBy)
-  return isUnknown ? <span className="unsure">{texts.notReported}</span> : <ActorLabel {...change} />
+  return change.since === null && !change.requestedBy ? <span className="unsure">{texts.notReported}</span> : <ActorLabel {...change} />
 }
 
 interface ActorLabelProps {

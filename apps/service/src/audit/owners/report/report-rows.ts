@@ -1,12 +1,5 @@
 import type { OwnersPage } from '#ledger'
-import {
-  describeTimeBounds,
-  defaultLateCallbackMs,
-  formatCredential,
-  isRevealedOwner,
-  type RoomEventMetadata,
-  type TimeBounds,
-} from '#room'
+import { describeTimeBounds, defaultLateCallbackMs, formatCredential, type RoomEventMetadata, type TimeBounds } from '#room'
 import { html, type Html } from '../../../common/html.js'
 import type { TimeFormatter } from '../time-formatter.js'
 
@@ -40,7 +33,7 @@ export const renderOwnerRow = (item: OwnerRow, formatTimes: TimeFormatter): Html
 ${(from !== null || link === 'first') && html`<small>${from === null ? 'first known owner' : html`after <bdi>${from}</bdi>`}</small>`}
 ${(link === 'gap' || isInferred) && html`<mark>${link}</mark>`}</th>
 <td>from: ${markUpTimes(formatTimes(startText))}<br>${endText === undefined ? 'still owner' : html`until: ${markUpTimes(formatTimes(endText))}`}</td>
-<td>${renderOwnerAttribution(item)}</td>
+<td>${isInferred ? 'Not reported. A later event names this account as the previous owner.' : renderAttribution(item)}</td>
 <td>${renderEvidence(item, since, formatTimes)}</td>
 </tr>
 `
@@ -60,13 +53,6 @@ export const renderRoomDestroyedRow = ({ end, destroyed }: RoomDestroyedRow, for
 /** Wraps each UTC timestamp in `<time>`, which the stylesheet keeps on one line. */
 const markUpTimes = (text: string): readonly Html[] =>
   text.split(/(\S+Z)/).map((part, index) => (index % 2 === 0 ? html`${part}` : html`<time>${part}</time>`))
-
-const renderOwnerAttribution = (item: OwnerRow): Html | string => {
-  if (item.link === 'inferred') {
-    return 'Not reported. A later event names this account as the previous owner.'
-  }
-  return isRevealedOwner(item) ? 'Not reported. A later event names this account as the owner.' : renderAttribution(item)
-}
 
 const renderAttribution = (evidence: Evidence): Html => {
   const { requestedBy, attribution } = evidence

@@ -34,9 +34,7 @@ const buildRow = (change: ListedOwnerChange, wording: Wording): readonly string[
   ]
 }
 
-/** The actor of an unreported change only revealed it. */
-const getOperator = ({ actor, sinceWithin }: ListedOwnerChange): string | undefined =>
-  sinceWithin || actor?.kind === 'system' ? undefined : actor?.id
+const getOperator = ({ actor }: ListedOwnerChange): string | undefined => (actor?.kind === 'system' ? undefined : actor?.id)
 
 const describeAuthor = (change: ListedOwnerChange, { say }: Wording): string => {
   if (!change.request) {
