@@ -22,7 +22,7 @@ const fixedProxySeeds = { sqlite: '1-5', eventstoredb: '1' }
 const fixedCheckSeeds = { sqlite: '1-5', eventstoredb: '1' }
 const fixedCommandSeeds = { sqlite: '1-6', eventstoredb: '1-2' }
 const fixedLostServerSeeds = '1-2'
-const fixedResolutionSeeds = { sqlite: '1,3-5', eventstoredb: '1' }
+const fixedResolutionSeeds = { sqlite: '1-5', eventstoredb: '1' }
 const fixedNameSeeds = { sqlite: '1-4', eventstoredb: '1' }
 /** Each attempt is a whole lifetime, and one fault usually fails many seeds, so only a run of chosen seeds shrinks at length. */
 const maxShrinks = Number(ROBUSTNESS_SHRINKS ?? (ROBUSTNESS_SEEDS ? 60 : 5))

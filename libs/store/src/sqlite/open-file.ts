@@ -112,6 +112,7 @@ const lockAndOpen = async (configuredPath: string, limits: IntegrityCheckLimits 
       if (!truncateWriteAheadLog(db)) {
         return false
       }
+      enableWriteAheadLog(copyPath)
       using _ = acquireFileSwapLock()
       try {
         replaceAndFreeLater(path, () => renameSync(copyPath, path))
@@ -123,8 +124,6 @@ const lockAndOpen = async (configuredPath: string, limits: IntegrityCheckLimits 
       } finally {
         db.close()
         db = openDatabase(path)
-        // The first read creates the new write-ahead log.
-        queryHead(db)
         inode = statSync(path).ino
       }
       return true
@@ -167,15 +166,25 @@ const pragmas = `
   PRAGMA cache_size = ${-8 * 1024};
 `
 
+/** Another program that opens the file at the same moment locks it briefly, and the store cannot continue without a connection. */
+const openTimeoutMs = 5_000
+
 const openDatabase = (path: string): DatabaseSync => {
-  const db = new DatabaseSync(path, { timeout: busyTimeoutMs })
+  const db = new DatabaseSync(path, { timeout: openTimeoutMs })
   try {
-    db.exec(pragmas)
+    // The first read creates the write-ahead log.
+    db.exec(`${pragmas} SELECT count(*) FROM sqlite_schema; PRAGMA busy_timeout = ${busyTimeoutMs}`)
     return db
   } catch (error) {
     db.close()
     throw error
   }
+}
+
+/** Call this before the copy gets the store's name. From then on, a backup may be reading it, which prevents a change of journal mode. */
+const enableWriteAheadLog = (copyPath: string): void => {
+  using copy = new DatabaseSync(copyPath)
+  copy.exec('PRAGMA journal_mode = WAL')
 }
 
 /** Checkpoints and empties the write-ahead log. Returns false if another connection has a transaction open. */
