@@ -2517,25 +2517,6 @@ export interface components {
       /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
       indexLag?: number
     }
-    ListedCheckpoint: {
-      /** @description The number of events that the checkpoint covers. */
-      size: number
-      /** @description The root hash of the Merkle tree, in base64. */
-      root: string
-      /** Format: date-time */
-      createdAt: string
-      /** @description The checkpoint in the C2SP signed note format. */
-      note: string
-    }
-    CheckpointsPage: {
-      /** @description The download path of the export verifier, and its SHA-256 hash in hex. The verifier file in this release's source code has the same hash. */
-      verifier: {
-        path: string
-        sha256: string
-      }
-      items: components['schemas']['ListedCheckpoint'][]
-      nextCursor: string | null
-    }
     /** @description An item of a room's owner trail, other than the first owner of a broadcast. */
     OwnerChangesItem: {
       position: string
@@ -2747,6 +2728,25 @@ export interface components {
        * @description When coverage was first recorded. Present if `from` or `at` is earlier, because the result may lack anything before this time.
        */
       coveredSince?: string
+    }
+    ListedCheckpoint: {
+      /** @description The number of events that the checkpoint covers. */
+      size: number
+      /** @description The root hash of the Merkle tree, in base64. */
+      root: string
+      /** Format: date-time */
+      createdAt: string
+      /** @description The checkpoint in the C2SP signed note format. */
+      note: string
+    }
+    CheckpointsPage: {
+      /** @description The download path of the export verifier, and its SHA-256 hash in hex. The verifier file in this release's source code has the same hash. */
+      verifier: {
+        path: string
+        sha256: string
+      }
+      items: components['schemas']['ListedCheckpoint'][]
+      nextCursor: string | null
     }
     /** @description An RFC 6962 inclusion proof. Hashes are in base64. */
     InclusionProof: {
