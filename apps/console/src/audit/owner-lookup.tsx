@@ -107,13 +107,14 @@ interface LookupProps {
 /** Shows the statement that the API and the printable report also use. */
 const Result = ({ lookup }: LookupProps) => {
   const texts = useUiStrings().audit
-  const { owner, roomName, sentence, evidence, owners, imported } = lookup
+  const { owner, candidates = [], roomId, roomName, sentence, evidence, owners, imported } = lookup
+  const names = [roomId, ...(owner === null ? candidates : [owner])]
   return (
     <div className="stack divided">
       <div role="status" className="lead">
         {owner !== null && <Avatar account={owner} />}
         <div>
-          <OwnerStatement sentence={sentence} owner={owner} />
+          <OwnerStatement sentence={sentence} owner={owner} names={names} />
           {roomName && <p className="quiet small">{texts.roomNameThen(roomName)}</p>}
           {evidence.length === 0 && <p className="quiet small">{texts.checkRoomId}</p>}
           {imported && <p className="unsure small">{texts.importedEvidence}</p>}
