@@ -33,11 +33,16 @@ export class LossDetector implements LossSource {
     return toMs(this.roomIndex.summarizeUnreported(new Date().toISOString()).callbackAt)
   }
 
+  /** Examines every change, because any number of attributes may have differed since a loss. It runs once for an outage. */
   async hasLossIn({ from, to }: TimeSpan): Promise<boolean> {
-    const changes = this.roomIndex.listUnreported(new Date(from).toISOString(), maxExamined)
-    const periods = await Array.fromAsync(changes, (change) => this.findPeriod(change))
+    for (const change of this.roomIndex.listUnreported(new Date(from).toISOString(), Number.MAX_SAFE_INTEGER)) {
+      const period = await this.findPeriod(change)
+      if (period !== null && period.from < to) {
+        return true
+      }
+    }
     const { lostCreate = -Infinity } = this.coverage.evidence
-    return lostCreate + createTimePrecisionMs > from || periods.some((period) => period !== null && period.from < to)
+    return lostCreate + createTimePrecisionMs > from
   }
 
   async findOutages(): Promise<readonly OutageFinding[]> {
