@@ -68,6 +68,16 @@ describe('the CLI, when backing up or restoring a ledger', () => {
     expect(await run(['backup', 'data-copy'])).toMatchObject({ code: 0, stderr: '' })
   })
 
+  it('warns that the service will not know of the backup if DATA_DIR does not exist, and does not create it', async () => {
+    const result = await run(['backup', 'second'], {
+      DATA_DIR: pathTo('absent'),
+      EVENT_STORE_URL: `sqlite:${pathTo('data', 'room-ledger.db')}`,
+    })
+
+    expect(result).toMatchObject({ code: 0, stderr: expect.stringContaining('will not know of this backup') })
+    expect(existsSync(pathTo('absent'))).toBe(false)
+  })
+
   it('leaves no backup behind if the signing key is missing', async () => {
     rmSync(pathTo('data', 'audit-key.pem'))
 

@@ -1,3 +1,5 @@
+import { mkdir } from 'node:fs/promises'
+import { dirname } from 'node:path'
 import { PeriodicTask } from '#async'
 import { decodePosition, StateFile } from '#ledger'
 import { getRoomIdOfStream } from '#room'
@@ -105,6 +107,8 @@ export class ReceivedCallbackLog {
 
   private async save(): Promise<void> {
     if (this.recent.length > 0) {
+      // With `--inbox-only`, nothing else creates the directory.
+      await mkdir(dirname(this.file.path), { recursive: true, mode: 0o700 }).catch(() => undefined)
       await this.file.save(() => JSON.stringify({ minutes: this.minutes, recent: this.recent }))
     }
   }

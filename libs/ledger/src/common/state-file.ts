@@ -1,6 +1,4 @@
 import { readFileSync } from 'node:fs'
-import { mkdir } from 'node:fs/promises'
-import { dirname } from 'node:path'
 import type { Logger } from 'pino'
 import { Mutex } from '#async'
 import { replaceFileAtomically } from '#store'
@@ -52,7 +50,6 @@ export class StateFile {
     return this.#mutex.runExclusive(async () => {
       const text = await getText()
       if (text !== this.#savedText) {
-        await mkdir(dirname(this.path), { recursive: true, mode: 0o700 })
         await replaceFileAtomically(this.path, text)
         this.#savedText = text
       }
