@@ -25,6 +25,7 @@ it.each([
   [['serve', '--inbox-only'], 'run --rm --detach --service-ports --name room-ledger-inbox service serve --inbox-only'],
   [['erase', 'zoe', '--reason', "Zoe's request"], `run --rm service erase zoe --reason 'Zoe'\\''s request'`],
   [['erase', '--file', 'people.csv', '--reason', 'Asked'], 'run --rm -v HERE:HERE service erase --file HERE/people.csv --reason Asked'],
+  [['erase', '--file=people.csv', '--reason=Asked'], 'run --rm -v HERE:HERE service erase --file HERE/people.csv --reason=Asked'],
   [['adopt', 'rooms.txt'], 'run --rm -v HERE:HERE service adopt HERE/rooms.txt'],
   [['import', 'logs/a.json'], 'run --rm -v HERE/logs:HERE/logs service import HERE/logs/a.json'],
   [['backup', 'backup', '--keep', '7'], 'run --rm -v HERE/backup:HERE/backup service backup HERE/backup --keep 7'],

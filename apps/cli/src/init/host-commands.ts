@@ -95,7 +95,8 @@ const listContainerCommands = (command: Command, args: readonly string[]): reado
   )
   const directories = new Set(paths.map((path) => (name === 'backup' ? resolve(path) : dirname(resolve(path)))))
   const mounts = [...directories].flatMap((directory) => ['-v', `${directory}:${directory}`])
-  const containerArgs = args.map((word, index) => (index > 0 && paths.includes(word) ? resolve(word) : word))
+  const words = args.flatMap((word) => /^(--file|--move-to)=(.*)$/s.exec(word)?.slice(1) ?? word)
+  const containerArgs = words.map((word, index) => (index > 0 && paths.includes(word) ? resolve(word) : word))
   const run = `${compose} run --rm ${[...mounts, 'service', ...containerArgs].map(quote).join(' ')}`
   return name === 'backup' ? [run] : [`${compose} stop service`, run, `${compose} up --wait`]
 }
