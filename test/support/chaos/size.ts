@@ -1,6 +1,6 @@
 import { testSeed } from '../random-cases.js'
 
-/** `npm run chaos` runs the suites at full size, and `npm test` runs a small sample of each. */
+/** `npm run chaos` runs the suites at full size, and `npm run test:all` runs a small sample of each. */
 export const isFullSize = process.env['CHAOS_SIZE'] === 'full'
 
 /** Selects the sample or full-size parameters for a suite. */
