@@ -46,7 +46,7 @@ export const downloadReplacedLedger = async (settings: Settings, path: string): 
     return { position: await downloadLedger(server, path, settings), runIds: (await readLatestRuns(server)).map(({ id }) => id) }
   } catch (error) {
     throw new UserError(
-      `Nothing was restored, because the configured ledger could not be copied: ${(error as Error).message}\nTo restore without its decisions, set EVENT_STORE_URL and EVENT_STORE_PREFIX to the target.`,
+      `Nothing was restored, because the configured ledger could not be copied: ${(error as Error).message}\nTo restore without its decisions, set EVENT_STORE_URL and EVENT_STORE_PREFIX to the target. The configured ledger is then not marked as replaced, so change every instance and backup job.`,
       { cause: error },
     )
   }
