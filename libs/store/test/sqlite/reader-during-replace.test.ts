@@ -3,10 +3,7 @@ import { dirname } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { openStoreFile } from '../../src/sqlite/open-file.js'
-import { markFileAsReplaced } from '../../src/sqlite/replaced-file.js'
 import { createFilledStore } from './filled-store.js'
-
-vi.mock('../../src/sqlite/replaced-file.js', { spy: true })
 
 describe('a backup that starts while the database file is being replaced', () => {
   it('reads the new file, and does not keep the store from reopening it', async () => {
@@ -15,8 +12,10 @@ describe('a backup that starts while the database file is being replaced', () =>
     onTestFinished(() => file.close(true))
     file.db.prepare('VACUUM INTO ?').run(`${path}-new`)
     using backup = new DatabaseSync(path, { readOnly: true, open: false })
-    // This runs after the rename, and before the store opens the new file.
-    vi.mocked(markFileAsReplaced).mockImplementationOnce(() => {
+    const oldConnection = file.db
+    // The store closes it after the rename, and just before it opens the new file.
+    vi.spyOn(oldConnection, 'close').mockImplementationOnce(() => {
+      oldConnection.close()
       backup.open()
       backup.exec('BEGIN; SELECT count(*) FROM events')
     })
