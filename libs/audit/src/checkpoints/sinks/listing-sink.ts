@@ -63,7 +63,7 @@ export const createListingSink = (storage: SinkStorage): CheckpointSink => {
         await storage.assertExists?.()
       }
       const content = await storage.read(latestFileName)
-      const copy = content !== undefined && (await mayBePartlyWritten(storage, content, listedRestore)) ? undefined : content
+      const copy = content !== undefined && (await mayBePartlyWritten(storage, content, listedRestore, origin)) ? undefined : content
       if (mayUseCache && cache && copy === cache.copy) {
         return cache.note
       }
@@ -108,8 +108,9 @@ const getSize = (note = ''): number => parseUnverifiedCheckpoint(note)?.size ?? 
  * Without atomic writes, a reader can find `latest.txt` cut short, or mixed with its previous content. Its broken signature would look like
  * a loss of events.
  */
-const mayBePartlyWritten = async (storage: SinkStorage, copy: string, restore: number): Promise<boolean> => {
-  if (storage.hasAtomicWrites) {
+const mayBePartlyWritten = async (storage: SinkStorage, copy: string, restore: number, origin?: string): Promise<boolean> => {
+  const isForeign = origin !== undefined && !`${origin}\n`.startsWith(copy.slice(0, origin.length + 1))
+  if (storage.hasAtomicWrites || isForeign) {
     return false
   }
   if (!/\n\n(— .+\n)+$/.test(copy)) {
