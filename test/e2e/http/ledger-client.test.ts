@@ -22,7 +22,9 @@ describe('room-ledger/client', () => {
   it('has one method for each OpenAPI operation, and no helper methods whose names conflict with those methods', () => {
     const operationIds = Object.values(document.paths).flatMap((path) => Object.values(path).map(({ operationId }) => operationId))
 
-    expect(Object.keys(ledger).toSorted()).toEqual([...operationIds, 'followEvents', 'http', 'pages', 'paginate'].toSorted())
+    expect(Object.keys(ledger).toSorted()).toEqual(
+      [...operationIds, 'followEvents', 'getRoomWithEtag', 'http', 'pages', 'paginate'].toSorted(),
+    )
   })
 
   it('puts each parameter where it belongs: in the path, the query string, or the body', async () => {
