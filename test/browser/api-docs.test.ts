@@ -12,7 +12,7 @@ withRequiredPrograms(['chromium'], 'the API documentation page', () => {
       await page.getByText('listRooms', { exact: true }).waitFor()
 
       expect(await page.locator('[data-tag][data-is-open=true] > a').allTextContents()).toEqual(['commands', 'queries'])
-      expect(await page.locator('[data-tag=OwnerChanges]').count()).toBe(0)
+      expect(await page.locator('[data-tag=OwnerChanges][data-is-open=false]').count()).toBe(1)
       expect(await page.locator('.info').textContent()).toContain('room-ledger-client')
     })
   })
