@@ -18,6 +18,10 @@ import { findFilesContaining } from '../../support/file-search.js'
 import { createInstance } from '../../support/rewrite-fixture.js'
 import { withRawView } from '../../support/raw-view.js'
 
+/** A search blocks the event loop, which the job also needs, so the pauses between searches are long. */
+const expectNoFileContains = (directory: string, account: string) =>
+  expect.poll(() => findFilesContaining(directory, account), { interval: 500 }).toEqual([])
+
 describe('the retention job', () => {
   /** @param roomIds the destroyed rooms that the index lists, oldest first */
   const startRetention = (store: EventStore, { dependencies }: ErasureFixture, roomIds: readonly string[], scope?: 'all') => {
@@ -45,9 +49,8 @@ describe('the retention job', () => {
         }
         const { faultyStore, hasFailed } = withWriteFault(fixture.store, fault)
         const retention = startRetention(faultyStore, fixture, roomIds)
-        await expect
-          .poll(() => [retention.status()?.rooms, derivedFileCalls.isCompacted, findFilesContaining(directory, account)], pollOptions)
-          .toEqual([2, true, []])
+        await expect.poll(() => [retention.status()?.rooms, derivedFileCalls.isCompacted], pollOptions).toEqual([2, true])
+        await expectNoFileContains(directory, account)
         await retention.stop()
 
         const events = await fixture.events()
@@ -74,9 +77,8 @@ describe('the retention job', () => {
         await fillRoomInUse(fixture)
         const { faultyStore, hasFailed } = withWriteFault(fixture.store, fault)
         const retention = startRetention(faultyStore, fixture, [], 'all')
-        await expect
-          .poll(() => [fixture.derivedFileCalls.isCompacted, findFilesContaining(fixture.directory, fixture.account)], pollOptions)
-          .toEqual([true, []])
+        await expect.poll(() => fixture.derivedFileCalls.isCompacted, pollOptions).toBe(true)
+        await expectNoFileContains(fixture.directory, fixture.account)
         await retention.stop()
 
         const events = await fixture.events()
