@@ -19,8 +19,9 @@ import { createInstance } from '../../support/rewrite-fixture.js'
 import { withRawView } from '../../support/raw-view.js'
 
 /** A search blocks the event loop, which the job also needs, so the pauses between searches are long. */
-const expectNoFileContains = (directory: string, account: string) =>
-  expect.poll(() => findFilesContaining(directory, account), { interval: 500 }).toEqual([])
+const expectNoFileContains = async (directory: string, account: string) => {
+  await expect.poll(() => findFilesContaining(directory, account), { interval: 500 }).toEqual([])
+}
 
 describe('the retention job', () => {
   /** @param roomIds the destroyed rooms that the index lists, oldest first */
