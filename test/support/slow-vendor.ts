@@ -8,6 +8,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 export const createSlowVendor = async (delayMs: number) => {
   const inFlightByRoom = new Map<string, number>()
   const calls: { readonly roomId: string; readonly command: string; readonly together: number }[] = []
+  const closing = new AbortController()
   let vendorUrl = ''
   const server = createServer((request, response) => {
     void (async () => {
@@ -17,11 +18,11 @@ export const createSlowVendor = async (delayMs: number) => {
       const inFlightCount = (inFlightByRoom.get(roomId) ?? 0) + 1
       inFlightByRoom.set(roomId, inFlightCount)
       calls.push({ roomId, command: new URL(request.url!, vendorUrl).pathname.split('/').at(-1)!, together: inFlightCount })
-      await delay(delayMs)
+      await delay(delayMs, undefined, { signal: closing.signal })
       const vendorResponse = await fetch(vendorUrl + request.url!, { method: 'POST', body })
       inFlightByRoom.set(roomId, inFlightByRoom.get(roomId)! - 1)
       response.writeHead(vendorResponse.status, { 'Content-Type': 'application/json' }).end(await vendorResponse.text())
-    })()
+    })().catch(() => response.destroy())
   })
   server.listen(0, '127.0.0.1')
   await once(server, 'listening')
@@ -33,6 +34,7 @@ export const createSlowVendor = async (delayMs: number) => {
     /** Returns a room's calls in arrival order. `together` is the number of its calls in flight on arrival, including that call. */
     listCalls: (roomId: string) => calls.filter((call) => call.roomId === roomId),
     close: (): Promise<unknown> => {
+      closing.abort()
       server.closeAllConnections()
       return once(server.close(), 'close')
     },
