@@ -24,9 +24,10 @@ withRequiredPrograms(['chromium'], 'company sign-in', () => {
     const setup = setUpBrowserAndService()
     let provider: Awaited<ReturnType<typeof startIdentityProvider>>
     const restart = (env: Record<string, string>) => setup.world.restart({ PORT: new URL(setup.world.url).port, ...provider.env, ...env })
+    const settings = { OIDC_PERMISSIONS_CLAIM: 'roles', OIDC_SCOPE: 'profile offline_access admin' }
     beforeAll(async () => {
       provider = await startIdentityProvider(setup.world.url, [agent, colleague, outsider])
-      await restart({ OIDC_PERMISSIONS_CLAIM: 'roles', OIDC_SCOPE: 'profile offline_access admin' })
+      await restart(settings)
     })
     afterAll(() => provider.close())
 
@@ -79,6 +80,9 @@ withRequiredPrograms(['chromium'], 'company sign-in', () => {
     })
 
     it('asks who is signing in after Sign out, and records the next person', async () => {
+      // With `offline_access`, the provider shows its page at every sign-in, to ask for consent.
+      await restart({ ...settings, OIDC_SCOPE: 'profile' })
+      onTestFinished(() => restart(settings))
       await createRoomSteps(setup.world).prepare('change-owner', 'shared-computer')
       await using page = await signIn(agent, '/rooms/shared-computer')
       await page.getByRole('button', { name: /^Signed in as/ }).click()
