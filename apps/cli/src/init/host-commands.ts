@@ -16,7 +16,7 @@ const compose = 'docker compose -f docker-compose.production.yml'
 
 /** Stops a command that would open the store on the host, and prints the command for the container. */
 export const guardHostCommand = (command: Command, args: readonly string[]): void => {
-  // The image sets both variables. Whoever sets one on the host has chosen a ledger.
+  // The image sets both variables. A user who sets one on the host has chosen a ledger.
   if (!usesConfiguredLedger(command) || isVariableSet(process.env, 'DATA_DIR') || isVariableSet(process.env, 'EVENT_STORE_URL')) {
     return
   }

@@ -82,7 +82,7 @@ export class BeforeHookService {
       throw invalidCallbackProblem(hook.why)
     }
 
-    // The backend has answered the original of a mirror's copy, and nobody reads the response to the copy.
+    // A mirror sends only a copy. The backend responds to the original, and nobody reads this response.
     const forward = async () => (isMirrorCopy(original) ? undefined : this.relay.send(original))
     // The vendor has blocked the action if it stopped waiting, so the backend must not charge for it.
     const relayed = (await hasSenderLeft(isDisconnected)) ? 'disconnected' : ((await forward()) ?? approval)
