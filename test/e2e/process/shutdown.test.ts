@@ -1,10 +1,12 @@
 import { once } from 'node:events'
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
 import { join } from 'node:path'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { setTimeout as delay } from 'node:timers/promises'
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import { buildLoadCallback, createCallbackClient } from '../../support/vendor-load.js'
 import { createDirectoryTestSink, type TestCheckpointSink } from '../../support/checkpoint-sinks.js'
 import { buildTestSettings, writeKey } from '../../support/test-settings.js'
+import { readStoreEvents } from '../../support/test-store.js'
 import { waitForUrl } from '../../support/program.js'
 import { setUpServiceProcesses } from '../../support/service-processes.js'
 import { connectStubbornClient } from '../../support/stubborn-client.js'
@@ -61,6 +63,35 @@ describe('the service at shutdown', () => {
     const [, size] = (await sink.read('latest.txt'))!.split('\n')
     expect(Number(size)).toBeGreaterThanOrEqual(20)
     expect(program.stderr()).toBe('')
+  })
+
+  it('exits with code 0 and a warning if the machine stalls until the time limit, and keeps every event', async () => {
+    const { secret } = await writeKey(getDirectory())
+    const program = start({ ...buildTestSettings(getDirectory()), ...sink.env })
+    const url = await waitForUrl(program)
+    const vendor = createCallbackClient(url, 1)
+    onTestFinished(vendor.close)
+    // A client that does not read its responses keeps the shutdown in its first step.
+    const request = `GET /openapi.json HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer ${secret}\r\n\r\n`
+    const { socket } = await connectStubbornClient(url, request.repeat(1_000), '')
+    socket.pause()
+    onTestFinished(() => void socket.destroy())
+    // The service alternates between the connections, so the client's buffers fill up meanwhile.
+    for (let n = 0; n < 100; n += 1) {
+      await vendor.send(buildLoadCallback(5, n, 1_700_000_000_000).body)
+    }
+    program.kill('SIGTERM')
+    await expect.poll(async () => (await fetch(`${url}/v1/rooms`)).status).toBe(503)
+
+    program.kill('SIGSTOP')
+    await delay(9_000)
+    program.kill('SIGCONT')
+
+    expect(await program.ended).toMatchObject({ code: 0, signal: null })
+    expect(program.stderr()).toContain('The shutdown reached its time limit')
+    await waitForUrl(start({ ...buildTestSettings(getDirectory()), ...sink.env }))
+    const events = await readStoreEvents(`sqlite:${join(getDirectory(), 'room-ledger.db')}`, 'room-')
+    expect(events.filter(({ metadata }) => metadata['source'] === 'callback')).toHaveLength(100)
   })
 
   it('exits with code 0 if it is stopped while it is still waiting for the store to become available', async () => {

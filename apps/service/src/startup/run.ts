@@ -11,6 +11,14 @@ const fail = (error: unknown): never => {
   process.exit(getStartupExitCode(error))
 }
 
+/** A slow disk or store can use up the time. That is not a failure, because the next startup continues as it would after a crash. */
+const abandonShutdown = (): never => {
+  process.stderr.write(
+    'The shutdown reached its time limit and skipped its last steps. Keep DATA_DIR, because the inbox may have a backlog.\n',
+  )
+  process.exit(0)
+}
+
 /** Runs the service as a process. Handles signals and exit codes, and prints a single message if startup fails. */
 export const run = async (env: Environment, options: StartOptions = {}): Promise<RunningService> => {
   makeOutputNonBlocking()
@@ -26,7 +34,7 @@ export const run = async (env: Environment, options: StartOptions = {}): Promise
     }
     isStopping = true
     // Shutdown is documented to take at most ten seconds, so force an exit before then.
-    setTimeout(() => process.exit(1), shutdownTimeoutMs).unref()
+    setTimeout(abandonShutdown, shutdownTimeoutMs).unref()
     void stopService().then(() => process.exit(0), fail)
   }
   // Register the signal handlers first, because the service can respond to requests, and be told to stop, before `start` returns.
