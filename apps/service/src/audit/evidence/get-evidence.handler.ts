@@ -15,8 +15,7 @@ import type { GetEvidenceDto } from './get-evidence.dto.js'
 import { writeInstructions } from './instructions.js'
 import { invalidFieldError } from '../validation.js'
 import { ExportEventsQuery, type EventExportStream } from '../exports/export-events.handler.js'
-
-const catchUpTimeoutMs = 10_000
+import { CheckpointsService } from '../proofs/checkpoints.service.js'
 
 export interface Evidence extends EventExportStream {
   /** The content of each file that accompanies the export, by name. */
@@ -36,6 +35,7 @@ export class GetEvidenceHandler implements IQueryHandler<GetEvidenceQuery> {
     @Inject(AUDIT_LOG) private readonly auditLog: AuditLog,
     @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
     private readonly readConsistency: ReadConsistencyService,
+    private readonly checkpoints: CheckpointsService,
     private readonly queryBus: QueryBus,
   ) {}
 
@@ -122,8 +122,9 @@ export class GetEvidenceHandler implements IQueryHandler<GetEvidenceQuery> {
       return invalidFieldError('checkpoint', 'was not signed by this ledger, or has been altered')
     }
     const { size, root } = checkpoint
-    if (this.auditLog.status().size < size && !(await this.auditLog.catchUp(catchUpTimeoutMs))) {
-      return { refused: 'tree-behind' }
+    const refusal = await this.checkpoints.waitForTree(size)
+    if (refusal) {
+      return refusal
     }
     if (this.auditLog.status().size < size || !this.auditLog.root(size).equals(root)) {
       return invalidFieldError(
