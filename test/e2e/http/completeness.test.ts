@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { NestFactory } from '@nestjs/core'
 import { BlobReader, TextWriter, ZipReader } from '@zip.js/zip.js'
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
+import { Deadline } from '#async'
 import type { RoomIndex } from '#index'
 import { AUDIT_LOG, ROOM_INDEX } from '../../../apps/service/src/infrastructure/tokens.js'
 import { buildCreateCallback, buildDestroyCallback, buildSeatsCallback, sendCallbacks } from '../../support/on-air-steps.js'
@@ -82,7 +83,7 @@ describe('while the room index is being rebuilt', () => {
     await world.restart({}, () => rm(join(world.directory, 'derived'), { recursive: true }))
     spy.mockRestore()
     const release = () => Promise.all(readModels.map((model) => model.start().then(() => model.catchUp(120_000))))
-    return { roomIndex: readModels[0]!, release }
+    return { roomIndex: readModels[0]!, readModels, release }
   }
 
   /** Returns one request for each GET operation and format. */
@@ -163,6 +164,23 @@ describe('while the room index is being rebuilt', () => {
       expect.soft(early.isFlagged ? complete : early).toEqual(complete)
     }
     expect(earlyResponses.filter(({ isFlagged }) => isFlagged).length).toBeGreaterThan(10)
+  })
+
+  it.each([
+    ['/v1/operations/', 'operationId', ROOM_INDEX],
+    ['/v1/audit/events/', 'eventId', AUDIT_LOG],
+    ['/v1/audit/proofs/inclusion?eventId=', 'eventId', AUDIT_LOG],
+  ])("the lookup %s{%s} waits only for the rest of the request's deadline", async (path, idName, token) => {
+    const { readModels, release } = await restartWithout(token)
+    const catchUp = vi.spyOn(readModels[0]!, 'catchUp')
+    const remainingMs = vi.spyOn(Deadline.prototype, 'remainingMs', 'get').mockReturnValue(37)
+
+    await world.api('get', path + examples[idName]).expect(503)
+
+    expect(catchUp).toHaveBeenCalledWith(37)
+    remainingMs.mockRestore()
+    await release()
+    await world.api('get', path + examples[idName]).expect(200)
   })
 
   it('marks a result even if the index catches up before the response is sent', async () => {

@@ -18,6 +18,7 @@ export interface CompletenessDeps extends CoverageMarkDeps {
  */
 export const enforceCompleteness = (fastify: FastifyInstance, deps: CompletenessDeps): void => {
   fastify.decorateRequest('getCompletenessMarks')
+  fastify.decorateRequest('queryDeadline')
   fastify.addHook('onRoute', (route) => {
     const rules = route.method === 'GET' || route.method === 'HEAD' ? findCompletenessRules(route.url) : undefined
     if (!rules) {

@@ -1,15 +1,12 @@
 import type { FastifyRequest } from 'fastify'
-import { Deadline } from '#async'
-import { maxCatchUpWaitMs } from '#ledger'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
+import { getQueryDeadline } from '../common/query-deadline.js'
 import type { ErasureSync } from '../erasure/erasure-sync.service.js'
 import type { ReadConsistencyService, ReadShortfall } from '../infrastructure/read-consistency.service.js'
 import { findResponseContent, readQueryTime, type CompletenessRules, type RawQuery } from './route-rules.js'
 
-/** Does all the waiting of a request before its handler runs. The waits of one request share one deadline. */
+/** Makes a request wait for its data before the handler runs, until the request's deadline. */
 export class QueryGate {
-  readonly #deadlines = new WeakMap<FastifyRequest, Deadline>()
-
   constructor(
     private readonly erasureSync: Pick<ErasureSync, 'waitUntilCurrent' | 'assertRecentPoll'>,
     private readonly readConsistency: ReadConsistencyService,
@@ -21,9 +18,7 @@ export class QueryGate {
    * @throws Problem 503
    */
   async waitForErasures(request: FastifyRequest): Promise<void> {
-    const deadline = new Deadline(maxCatchUpWaitMs)
-    this.#deadlines.set(request, deadline)
-    if (!(await this.erasureSync.waitUntilCurrent(deadline))) {
+    if (!(await this.erasureSync.waitUntilCurrent(getQueryDeadline(request)))) {
       unwrapOrThrow({ refused: 'not-caught-up' } as const)
     }
   }
@@ -34,7 +29,7 @@ export class QueryGate {
    * @throws StoreUnavailableError if this instance may have missed an erasure
    */
   async waitForData(request: FastifyRequest, rules: CompletenessRules): Promise<ReadShortfall> {
-    const deadline = this.#deadlines.get(request) ?? new Deadline(maxCatchUpWaitMs)
+    const deadline = getQueryDeadline(request)
     const query = request.query as RawQuery
     await this.erasureSync.assertRecentPoll(rules.worksWithoutStore, deadline)
     const options = {

@@ -2,9 +2,11 @@ import { Controller, Get, Param, Query, Res } from '@nestjs/common'
 import { QueryBus } from '@nestjs/cqrs'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { FastifyReply } from 'fastify'
+import type { Deadline } from '#async'
 import { RequireScopes } from '#platform'
 import { MinPositionDto } from '../common/dto/read.dto.js'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
+import { QueryDeadline } from '../common/query-deadline.js'
 import { ListOperationsDto } from './dto/list-operations.dto.js'
 import type { PresentedOperation } from './operation.presenter.js'
 import { GetOperationQuery } from './queries/get-operation.handler.js'
@@ -27,9 +29,10 @@ export class OperationsController {
   async getOperation(
     @Param('operationId') operationId: string,
     @Query() _options: MinPositionDto,
+    @QueryDeadline() deadline: Deadline,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<PresentedOperation> {
-    const operation = unwrapOrThrow(await this.queryBus.execute(new GetOperationQuery(operationId)))
+    const operation = unwrapOrThrow(await this.queryBus.execute(new GetOperationQuery(operationId, deadline)))
     void reply.header('Ledger-Position', operation.position)
     return operation
   }

@@ -1,5 +1,6 @@
 import { Inject } from '@nestjs/common'
 import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
+import type { Deadline } from '#async'
 import { isRefusal, encodePosition, type RoomLedger } from '#ledger'
 import { getRoomIdOfStream, type CallbackEvidence, type Requester, type StatedReason } from '#room'
 import type { JsonObject, RecordedEvent } from '#store'
@@ -28,7 +29,10 @@ export interface StoredEvent extends StatedReason {
 }
 
 export class GetRecordedEventQuery extends Query<StoredEvent | ApiErrorResult> {
-  constructor(readonly eventId: string) {
+  constructor(
+    readonly eventId: string,
+    readonly deadline: Deadline,
+  ) {
     super()
   }
 }
@@ -40,8 +44,8 @@ export class GetRecordedEventHandler implements IQueryHandler<GetRecordedEventQu
     @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
   ) {}
 
-  async execute({ eventId }: GetRecordedEventQuery): Promise<StoredEvent | ApiErrorResult> {
-    const event = await this.eventLookup.findEvent(eventId)
+  async execute({ eventId, deadline }: GetRecordedEventQuery): Promise<StoredEvent | ApiErrorResult> {
+    const event = await this.eventLookup.findEvent(eventId, deadline)
     if (isRefusal(event)) {
       return event
     }

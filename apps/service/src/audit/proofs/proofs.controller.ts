@@ -1,8 +1,10 @@
 import { Controller, Get, Query } from '@nestjs/common'
 import { QueryBus } from '@nestjs/cqrs'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
+import type { Deadline } from '#async'
 import { RequireScopes } from '#platform'
 import { unwrapOrThrow } from '../../common/errors/refusals.js'
+import { QueryDeadline } from '../../common/query-deadline.js'
 import { ProveConsistencyDto } from './prove-consistency.dto.js'
 import { ProveInclusionDto } from './prove-inclusion.dto.js'
 import { type ConsistencyProof, ProveConsistencyQuery } from './prove-consistency.handler.js'
@@ -17,8 +19,8 @@ export class ProofsController {
 
   @Get('inclusion')
   @ApiOperation({ summary: 'Prove that an event is in the Merkle tree of a given size' })
-  async proveInclusion(@Query() query: ProveInclusionDto): Promise<InclusionProof> {
-    return unwrapOrThrow(await this.queryBus.execute(new ProveInclusionQuery(query.eventId, query.size)))
+  async proveInclusion(@Query() query: ProveInclusionDto, @QueryDeadline() deadline: Deadline): Promise<InclusionProof> {
+    return unwrapOrThrow(await this.queryBus.execute(new ProveInclusionQuery(query.eventId, query.size, deadline)))
   }
 
   @Get('consistency')

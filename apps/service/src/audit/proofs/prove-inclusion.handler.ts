@@ -1,5 +1,6 @@
 import { Inject } from '@nestjs/common'
 import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
+import type { Deadline } from '#async'
 import type { AuditLog, CheckpointStream } from '#audit'
 import { isRefusal } from '#ledger'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
@@ -26,6 +27,7 @@ export class ProveInclusionQuery extends Query<InclusionProof | ApiErrorResult> 
   constructor(
     readonly eventId: string,
     readonly size: number | undefined,
+    readonly deadline: Deadline,
   ) {
     super()
   }
@@ -40,8 +42,8 @@ export class ProveInclusionHandler implements IQueryHandler<ProveInclusionQuery>
     private readonly eventLookup: EventLookupService,
   ) {}
 
-  async execute({ eventId, size: requestedSize }: ProveInclusionQuery): Promise<InclusionProof | ApiErrorResult> {
-    const index = await this.eventLookup.findLeafIndex(eventId)
+  async execute({ eventId, size: requestedSize, deadline }: ProveInclusionQuery): Promise<InclusionProof | ApiErrorResult> {
+    const index = await this.eventLookup.findLeafIndex(eventId, deadline)
     if (isRefusal(index)) {
       return index
     }

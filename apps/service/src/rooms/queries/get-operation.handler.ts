@@ -1,15 +1,16 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
+import type { Deadline } from '#async'
 import type { RoomIndex } from '#index'
 import type { Refusal, RoomLedger } from '#ledger'
 import { ROOM_INDEX, ROOM_LEDGER } from '../../infrastructure/tokens.js'
 import { presentOperation, type PresentedOperation } from '../operation.presenter.js'
 
-/** How long to wait for an operation to appear in the index, in case it was created a moment ago. */
-const catchUpTimeoutMs = 2000
-
 export class GetOperationQuery extends Query<PresentedOperation | Refusal> {
-  constructor(readonly operationId: string) {
+  constructor(
+    readonly operationId: string,
+    readonly deadline: Deadline,
+  ) {
     super()
   }
 }
@@ -22,11 +23,11 @@ export class GetOperationHandler implements IQueryHandler<GetOperationQuery> {
     @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
   ) {}
 
-  async execute({ operationId }: GetOperationQuery): Promise<PresentedOperation | Refusal> {
+  async execute({ operationId, deadline }: GetOperationQuery): Promise<PresentedOperation | Refusal> {
     let indexed = this.roomIndex.findOperation(operationId)
     if (!indexed) {
-      // While the index is being rebuilt, a missing entry does not prove that the operation does not exist.
-      if (!(await this.roomIndex.catchUp(catchUpTimeoutMs))) {
+      // The operation may have been created a moment ago, or the index may be in a rebuild.
+      if (!(await this.roomIndex.catchUp(deadline.remainingMs))) {
         return { refused: 'not-caught-up' }
       }
       indexed = this.roomIndex.findOperation(operationId)
