@@ -1,12 +1,17 @@
+import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
+import { openLedger } from '#ledger/open'
+import { loadSettings } from '#platform/settings'
 import { startService } from '../../../apps/service/src/startup/start.js'
+import { getPrefixFilePath } from '../../../libs/ledger/src/open/last-used-prefix.js'
 import { buildCreateCallback } from '../../support/on-air-steps.js'
 import { serve } from '../../support/program.js'
 import { startRestorableServer } from '../../support/restorable-server.js'
 import { buildSignedQuery } from '../../support/signed-query.js'
+import { collectMessages } from '../../support/test-logger.js'
 import { readServerEvents } from '../../support/test-store.js'
-import { startTwoInstances } from '../../support/two-instances.js'
+import { createPrefix, startTwoInstances } from '../../support/two-instances.js'
 
 const slowly = { interval: 250 }
 
@@ -100,4 +105,24 @@ it('refuses to drain a backlog into a ledger at another address', async () => {
 
   await second.start()
   await expect.poll(async () => (await world.api('get', '/v1/rooms/waiting')).status, slowly).toBe(200)
+})
+
+it('announces a new ledger only if it starts one', async () => {
+  const { second, getEnv } = await start()
+  await second.stop()
+  const env = { ...getEnv(), DATA_DIR: second.dataDir }
+  const inboxOnly = await startService(env, { inboxOnly: true })
+  await createRoom(inboxOnly.url, 'waiting').finally(() => inboxOnly.stop())
+  const messages: string[] = []
+  const open = () => openLedger(loadSettings({ ...env, EVENT_STORE_PREFIX: createPrefix() }), collectMessages(messages))
+  // Without these, only the backlog speaks against a new ledger.
+  rmSync(join(second.dataDir, 'derived'), { recursive: true })
+  rmSync(getPrefixFilePath(second.dataDir))
+
+  await expect(open()).rejects.toThrow(/the callbacks in the inbox belong to/)
+  expect(messages.join()).not.toContain('Starting a new ledger')
+
+  rmSync(join(second.dataDir, 'ledger.json'))
+  await (await open()).store.close()
+  expect(messages.join()).toContain('Starting a new ledger')
 })

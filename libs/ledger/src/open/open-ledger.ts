@@ -59,9 +59,9 @@ const tryOpenLedger = async (settings: Settings, logger: Logger, options: OpenLe
   })
   try {
     const otherLedger = await detectOtherLedger(settings, opened.store)
-    if (eventStore.kind === 'eventstoredb' && !(await readLedgerIdentity(opened.store))) {
+    const isNewOnServer = eventStore.kind === 'eventstoredb' && !(await readLedgerIdentity(opened.store))
+    if (isNewOnServer) {
       await assertNoOtherLedger(settings)
-      logger.info(`Starting a new ledger at ${describeEventStore(eventStore)}`)
     }
     const identity = { sdkAppId: settings.live.sdkAppId, isSandbox: settings.sandbox }
     const problem =
@@ -70,6 +70,9 @@ const tryOpenLedger = async (settings: Settings, logger: Logger, options: OpenLe
       findVendorAppMismatch(await initializeLedger(opened.store, identity, () => new Date().toISOString()), settings)
     if (problem) {
       throw new SettingsError([problem])
+    }
+    if (isNewOnServer) {
+      logger.info(`Starting a new ledger at ${describeEventStore(eventStore)}`)
     }
     await opened.bindToLedger?.()
     await loadCursorCipher(opened.store)
