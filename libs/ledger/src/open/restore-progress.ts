@@ -64,7 +64,9 @@ const unfinishedRestoreMessage =
 
 const describeReplacement = ({ settings, isFinal }: Replacement): string =>
   [
-    isFinal ? 'A restore has replaced this ledger.' : 'A restore is replacing this ledger. If it was interrupted, run it again.',
+    isFinal
+      ? 'A restore has replaced this ledger.'
+      : 'A restore is replacing this ledger. Run it again only if it was interrupted, and the new ledger is reported as incomplete.',
     `Set ${settings.join(' and ')} for every instance and for the scheduled backup.`,
     'To go back to this ledger instead, copy it to an empty prefix with room-ledger migrate, and use that prefix',
   ].join(' ')
