@@ -5,12 +5,16 @@ export interface DecisionCounts {
   readonly erasures: number
   readonly holds: number
   readonly releases: number
+  readonly resolutions: number
+  readonly conflicts: number
 }
 
-export const countDecisions = ({ erasures, holds }: Model): DecisionCounts => ({
+export const countDecisions = ({ erasures, holds, resolutionCount, conflictCount }: Model): DecisionCounts => ({
   erasures: [...erasures].filter(({ erasureId }) => erasureId).length,
   holds: holds.filter(({ holdId }) => holdId).length,
   releases: holds.filter(({ status }) => status === 'released').length,
+  resolutions: resolutionCount,
+  conflicts: conflictCount,
 })
 
 /** Describes each kind of decision that succeeded less often than required, over all the lifetimes. */

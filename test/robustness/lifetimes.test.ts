@@ -1,5 +1,5 @@
 import { afterAll, assert, describe, expect, it } from 'vitest'
-import { listShortfalls } from './decision-counts.js'
+import { listShortfalls, type DecisionCounts } from './decision-counts.js'
 import { runLifetime } from './lifetime.js'
 import { chooseSeeds } from './seeds.js'
 import { resolveGaps } from './steps/arrival.js'
@@ -28,19 +28,26 @@ const fixedNameSeeds = { sqlite: '1-4', eventstoredb: '1' }
 const maxShrinks = Number(ROBUSTNESS_SHRINKS ?? (ROBUSTNESS_SEEDS ? 60 : 5))
 const timeoutMs = (maxShrinks + 1) * 300_000
 
-describe.each(['sqlite', 'eventstoredb'] as const)('a random lifetime on %s', (engine) => {
-  const seeds = chooseSeeds(fixedSeeds[engine])
+/** Fails the suite if all the fixed seeds ran, and too few decisions succeeded. Returns a function that creates a seed's `atEnd`. */
+const requireDecisions = (seeds: string, required: Partial<DecisionCounts>) => {
   const decisionsBySeed = new Map()
   afterAll(() => {
-    if (!ROBUSTNESS_SEEDS && decisionsBySeed.size === seeds.length) {
-      assert.deepEqual(listShortfalls([...decisionsBySeed.values()], requiredDecisions[engine]), [])
+    if (!ROBUSTNESS_SEEDS && decisionsBySeed.size === chooseSeeds(seeds).length) {
+      assert.deepEqual(listShortfalls([...decisionsBySeed.values()], required), [])
     }
   })
+  return (seed: number) =>
+    ({ acceptedDecisions }) =>
+      decisionsBySeed.set(seed, acceptedDecisions)
+}
 
-  it.each(seeds)('keeps every invariant with seed %i', { timeout: timeoutMs }, async (seed) => {
-    const atEnd = ({ acceptedDecisions }) => decisionsBySeed.set(seed, acceptedDecisions)
+describe.each(['sqlite', 'eventstoredb'] as const)('a random lifetime on %s', (engine) => {
+  const countDecisions = requireDecisions(fixedSeeds[engine], requiredDecisions[engine])
+  const countConflicts = requireDecisions(fixedCommandSeeds[engine], { conflicts: 1 })
+  const countResolutions = requireDecisions(fixedResolutionSeeds[engine], { resolutions: 1 })
 
-    await expect(runLifetime({ seed, engine, maxShrinks, atEnd })).resolves.toBeUndefined()
+  it.each(chooseSeeds(fixedSeeds[engine]))('keeps every invariant with seed %i', { timeout: timeoutMs }, async (seed) => {
+    await expect(runLifetime({ seed, engine, maxShrinks, atEnd: countDecisions(seed) })).resolves.toBeUndefined()
   })
 
   it.each(chooseSeeds(fixedProxySeeds[engine]))('reports the outages of its proxy with seed %i', { timeout: timeoutMs }, async (seed) => {
@@ -53,7 +60,7 @@ describe.each(['sqlite', 'eventstoredb'] as const)('a random lifetime on %s', (e
     async (seed) => {
       const extraSteps = { throttledCommand, competeForRoom, retryCommands }
 
-      await expect(runLifetime({ seed, engine, maxShrinks, extraSteps })).resolves.toBeUndefined()
+      await expect(runLifetime({ seed, engine, maxShrinks, extraSteps, atEnd: countConflicts(seed) })).resolves.toBeUndefined()
     },
   )
 
@@ -64,7 +71,9 @@ describe.each(['sqlite', 'eventstoredb'] as const)('a random lifetime on %s', (e
   })
 
   it.each(chooseSeeds(fixedResolutionSeeds[engine]))('keeps resolved gaps resolved with seed %i', { timeout: timeoutMs }, async (seed) => {
-    await expect(runLifetime({ seed, engine, maxShrinks, extraSteps: { resolveGaps, erase, backUp, restore } })).resolves.toBeUndefined()
+    const extraSteps = { resolveGaps, erase, backUp, restore }
+
+    await expect(runLifetime({ seed, engine, maxShrinks, extraSteps, atEnd: countResolutions(seed) })).resolves.toBeUndefined()
   })
 
   it.each(chooseSeeds(fixedCheckSeeds[engine]))('remembers its checks with seed %i', { timeout: timeoutMs }, async (seed) => {

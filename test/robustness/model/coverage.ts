@@ -14,7 +14,7 @@ type Period = { readonly from: number; readonly to: number }
 export interface ArrivalHistory {
   /** The outages in front of the service. */
   readonly outages: (Period & { readonly isProbed: boolean })[]
-  readonly declaredGaps: Period[]
+  declaredGaps: Period[]
   /** The declared gaps that were resolved, and that no later declaration may have touched. */
   resolvedGaps: Period[]
   /** The callbacks that were lost outside any outage. Reconciliation may take two or more for one. */

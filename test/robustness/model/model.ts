@@ -48,6 +48,9 @@ export class Model {
 
   retentionScope: 'rooms' | 'all' | undefined
   restoreCount = 0
+  resolutionCount = 0
+  /** How often the second of two requesters got 412 after the first had changed the room. */
+  conflictCount = 0
 
   constructor(
     readonly callbacks: readonly Callback[],
@@ -168,7 +171,8 @@ export class Model {
 
   takeSnapshot() {
     const recorded = this.callbacks.filter((callback) => isOwed(callback) && callback.status === 'recorded')
-    return { takenAt: this.now(), recorded: new Set(recorded) }
+    const { declaredGaps, resolvedGaps } = this.arrival
+    return { takenAt: this.now(), recorded: new Set(recorded), gaps: structuredClone({ declaredGaps, resolvedGaps }) }
   }
 
   /** @param inInbox the callbacks that are certain to be in the inbox, which a restore leaves in place */

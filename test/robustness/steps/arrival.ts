@@ -99,6 +99,7 @@ export const resolveGaps = defineStep({
     const period = { from: new Date(0).toISOString(), to: new Date(clock.now()).toISOString() }
     const { status, body } = await system.call(instance, 'POST', '/v1/coverage/resolutions', { ...period, reason })
     const declaredGaps = status === 201 ? body.items.filter(({ cause }) => cause === 'declared') : []
+    model.resolutionCount += Number(declaredGaps.length > 0)
     model.arrival.resolvedGaps.push(...declaredGaps.map(({ from, to }) => ({ from: Date.parse(from), to: Date.parse(to) })))
   },
 })

@@ -44,6 +44,7 @@ export const competeForRoom = defineStep({
       const [earlier, later] = [first, second].map(({ responses }) => responses[0].body)
       const isSoonAfter = Date.parse(later?.requestedAt) - Date.parse(earlier?.requestedAt) < 50_000
       ensure('noLostUpdate', !(isSoonAfter && first.writes.length > 0 && second.writes.length > 0), `Both agents transferred ${roomId}`)
+      system.model.conflictCount += Number(first.writes.length > 0 && second.responses[0].status === 412)
       await report(system, instance, [...first.writes, ...second.writes])
     })
   },

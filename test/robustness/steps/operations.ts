@@ -108,8 +108,7 @@ export const backUp = defineStep({
 const repeatLostDecisions = async (system: System, instance: Instance): Promise<void> => {
   system.log('  the replaced ledger was lost')
   system.commands.length = 0
-  system.model.arrival.declaredGaps.length = 0
-  system.model.arrival.resolvedGaps = []
+  Object.assign(system.model.arrival, structuredClone(system.backup!.snapshot.gaps))
   system.webhooks.forEach((_, name) => system.webhooks.set(name, 'unknown'))
   await system.endFault(instance)
   await clock.sleep(3_000)
