@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
-import { appendFileSync, chmodSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { appendFileSync, chmodSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFailed, onTestFinished } from 'vitest'
@@ -9,7 +9,7 @@ import { findFreePort } from '../support/free-port.js'
 
 const root = process.cwd()
 
-/** Copies the tracked files as a clone with a strict umask would, and returns a shell in that copy with its own project and ports. */
+/** Copies the tracked files as a clone with a strict umask would, and returns a shell in that copy with its own project, image, and ports. */
 const checkOut = async (compose: string) => {
   const directory = mkdtempSync(join(tmpdir(), 'room-ledger-containers-'))
   const [checkout, backups] = [join(directory, 'checkout'), join(directory, 'backups')]
@@ -20,6 +20,12 @@ const checkOut = async (compose: string) => {
     cwd: root,
   })
   const env: Record<string, string> = { COMPOSE_PROJECT_NAME: `room-ledger-test-${randomBytes(4).toString('hex')}` }
+  // An installation on the same engine would otherwise start the test's build.
+  const image = env['COMPOSE_PROJECT_NAME']
+  for (const name of ['docker-compose.yml', 'docker-compose.production.yml']) {
+    const path = join(checkout, name)
+    writeFileSync(path, readFileSync(path, 'utf8').replace(/image: room-ledger:\S+/, `image: ${image}`))
+  }
   for (const name of ['SERVICE_PORT', 'SANDBOX_PORT', 'EVENTSTORE_PORT']) {
     env[name] = String(await findFreePort())
   }
@@ -53,6 +59,7 @@ const checkOut = async (compose: string) => {
       `${compose} run --rm --no-deps -v /var/backups/room-ledger:/backups --entrypoint find service /backups -mindepth 1 -delete`,
     )
     await tryRun(`${compose} down --volumes --remove-orphans`)
+    await tryRun(`docker image rm ${image}`)
     rmSync(directory, { recursive: true, force: true })
   })
   return { checkout, url, run, tryRun, findBackup: () => `/backups/${readdirSync(backups).find((name) => /^\d/.test(name))}` }
