@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, expect, it } from 'vitest'
-import { composeCommand } from './support/compose.js'
+import { composeCommand, composeEnv } from './support/compose.js'
 import { root } from './support/compose-model.js'
 
 const directory = mkdtempSync(join(tmpdir(), 'room-ledger-compose-'))
@@ -17,7 +17,7 @@ cpSync(join(root, 'test/deploy/support/production-0.5.0.yml'), join(directory, '
 /** Returns the service as Compose resolves it, or Compose's advice if it stops. */
 const resolveService = async (file: string) => {
   const [program, ...subcommand] = composeCommand!.split(' ')
-  const options = { cwd: directory, env: { PATH: process.env['PATH'], HOME: process.env['HOME'] } }
+  const options = { cwd: directory, env: composeEnv }
   try {
     const { stdout } = await promisify(execFile)(program!, [...subcommand, '-f', file, 'config', '--format', 'json'], options)
     const { environment, volumes, healthcheck } = JSON.parse(stdout).services.service
@@ -50,6 +50,8 @@ if (composeCommand) {
 
     expect(current).toEqual(released)
   })
+} else {
+  console.log('NOT RUN: the comparison of sinks with release 0.5.0: there is no Docker Compose on this machine.')
 }
 
 it('keeps the variables of earlier releases out of the file that users read', () => {

@@ -5,13 +5,13 @@ import { parse } from 'yaml'
 import { root, toModel, type ComposeModel, type RawCompose } from './compose-model.js'
 
 /** A minimal environment, so that the developer's variables and `.env` have no effect. It is just enough to find Compose and its plugins. */
-const env = { PATH: process.env['PATH'], HOME: process.env['HOME'], DOCKER_CONFIG: process.env['DOCKER_CONFIG'] }
+export const composeEnv = { PATH: process.env['PATH'], HOME: process.env['HOME'], DOCKER_CONFIG: process.env['DOCKER_CONFIG'] }
 const commands: readonly (readonly [string, ...string[]])[] = [['docker', 'compose'], ['docker-compose']]
 
 const run = ([program, ...subcommand]: readonly [string, ...string[]], args: readonly string[], variables = {}): string =>
   execFileSync(program, [...subcommand, ...args], {
     cwd: root,
-    env: { ...env, ...variables },
+    env: { ...composeEnv, ...variables },
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'pipe'],
   })
