@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { deserialize } from 'node:v8'
+import { expect } from 'vitest'
 
 /** Lists the files in a directory that contain a string, either verbatim or encoded as hex, base64, or Unicode escapes. */
 export const findFilesContaining = (directory: string, text: string): readonly string[] => {
@@ -18,6 +19,11 @@ export const findFilesContaining = (directory: string, text: string): readonly s
     [...text].map((character) => `\\u00${character.charCodeAt(0).toString(16)}`).join(''),
   ]
   return [...readFilesIn(directory)].filter(([, content]) => forms.some((form) => content.includes(form))).map(([file]) => file)
+}
+
+/** Waits until a background job has removed a string. A search blocks the event loop, which the job needs, so the pauses are long. */
+export const expectNoFileContains = async (directory: string, text: string): Promise<void> => {
+  await expect.poll(() => findFilesContaining(directory, text), { interval: 500 }).toEqual([])
 }
 
 /**

@@ -14,14 +14,9 @@ import {
   type ErasureFixture,
 } from '../../support/erasure-fixture.js'
 import { withWriteFault } from '../../support/faulty-store.js'
-import { findFilesContaining } from '../../support/file-search.js'
+import { expectNoFileContains } from '../../support/file-search.js'
 import { createInstance } from '../../support/rewrite-fixture.js'
 import { withRawView } from '../../support/raw-view.js'
-
-/** A search blocks the event loop, which the job also needs, so the pauses between searches are long. */
-const expectNoFileContains = async (directory: string, account: string) => {
-  await expect.poll(() => findFilesContaining(directory, account), { interval: 500 }).toEqual([])
-}
 
 describe('the retention job', () => {
   /** @param roomIds the destroyed rooms that the index lists, oldest first */

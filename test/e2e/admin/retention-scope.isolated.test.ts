@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { checkRetention } from '../../../apps/cli/src/doctor/check-retention.js'
-import { findFilesContaining } from '../../support/file-search.js'
+import { expectNoFileContains } from '../../support/file-search.js'
 import { downloadAndVerifyExport } from '../../support/export-verification.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
@@ -78,7 +78,7 @@ describe('retention for a room ID that is still in use', () => {
 
   it('purges expired broadcasts with RETENTION_SCOPE=all, and does not renumber the newer ones', async () => {
     await restartWithFullScope(30, 3)
-    await eventually(() => findFilesContaining(world.directory, oldOwner).length === 0)
+    await expectNoFileContains(world.directory, oldOwner)
     // These fields change, because the last recorded fact belonged to a purged life.
     const lastFact = { revision: 84, position: expect.any(String), vendorHeardAt: expect.any(String) }
     expect(await get('/v1/rooms/host')).toEqual({ ...roomBefore, ...lastFact })

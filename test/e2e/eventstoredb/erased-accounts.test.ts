@@ -8,7 +8,7 @@ import { openStore } from '#ledger/open'
 import { migrateLog } from '../../../apps/cli/src/migrate/migrate-log.js'
 import { startService, type RunningService } from '../../../apps/service/src/startup/start.js'
 import { eventually } from '../../support/eventually.js'
-import { findFilesContaining } from '../../support/file-search.js'
+import { expectNoFileContains, findFilesContaining } from '../../support/file-search.js'
 import { startReceiver } from '../../support/receiver.js'
 import { createApiCaller, buildTestSettings } from '../../support/test-settings.js'
 import { createWorld, type World } from '../../support/world.js'
@@ -73,7 +73,7 @@ describe('erasing an account from a store that several instances share', () => {
     expect(responses).toContain('erased:1')
     expect(await getFromOtherInstance(`/v1/rooms/live_${ann}`)).toMatchObject({ status: 404 })
     expect(await getFromOtherInstance('/v1/rooms/live_erased:1/owners')).toMatchObject({ items: [{ to: 'erased:1' }] })
-    await eventually(() => findFilesContaining(directory, ann).length === 0)
+    await expectNoFileContains(directory, ann)
   })
 
   it('applies the erasure at startup on an instance that was stopped', async () => {
@@ -82,7 +82,7 @@ describe('erasing an account from a store that several instances share', () => {
     await erase(bea)
     otherInstance = await start()
     expect(JSON.stringify(await getAllViews('of-5-p'))).not.toContain(bea)
-    await eventually(() => findFilesContaining(directory, bea).length === 0)
+    await expectNoFileContains(directory, bea)
   })
 
   it('treats a later callback with the account as new data and keeps the old events erased', async () => {
