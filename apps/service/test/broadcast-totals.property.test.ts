@@ -83,7 +83,7 @@ describe('the broadcast summary', () => {
   afterEach(() => void vi.useRealTimers())
 
   it.each(parts)('matches the reference model on random ledgers, for every grouping and filter (part %i)', async (part) => {
-    // Each part needs its own seed, or the parts would repeat the same cases. Read the clock before it is frozen.
+    // Each part needs its own seed, or the parts would repeat the same cases.
     const seed = isFullTestRun ? testSeed + part : part
     const now = start + 100 * day
     vi.useFakeTimers({ now, toFake: ['Date'] })

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, it, vi } from 'vitest'
 import { callbackCommands, listEssentialCommands } from '#live-engine'
-import { scaleCaseCount } from '../../../test/support/random-cases.js'
+import { scaleCaseCount, testSeed } from '../../../test/support/random-cases.js'
 import { commands, correctConfig, mirrorConfig, pass, simulate } from './arrival-simulator.js'
 
 const essentialCommands = listEssentialCommands({})
@@ -32,7 +32,7 @@ const buildConfig = ({ disabledCommands, commandList, token, mirror }) => ({
   unreadable: [...(commandList === 'unreadable' ? ['commands'] : []), ...(token === 'unreadable' ? ['token'] : [])],
 })
 
-it.for(fc.sample(anyVendor, { seed: 1, numRuns: scaleCaseCount(500), unbiased: true }))(
+it.for(fc.sample(anyVendor, { seed: testSeed, numRuns: scaleCaseCount(500), unbiased: true }))(
   'leaves no gap for the quirks of vendor %#, and then finds a wrong URL within 90 s',
   async (vendor) => {
     const { mirror, switchOverAt, probeFilteredFrom, restartAt, secondsPerCallback, disabledCommands, randomNumbers } = vendor
