@@ -40,14 +40,19 @@ it.each([
   expect(existsSync(join(directory, 'data'))).toBe(false)
 })
 
-it.each([[['keys', 'list']], [['projections', 'list']], [['restore', 'none', '--dry-run']], [['adopt', 'none', '--service', 'none']]])(
-  'lets %j run on the host, because it does not open the ledger',
-  async (args) => {
-    await init('--compose')
+it.each([
+  [['keys', 'list'], 'operator'],
+  [['projections', 'list'], 'owner-trail'],
+  [['restore', 'none', '--dry-run'], 'is not a backup'],
+  [['adopt', 'none', '--service', 'none'], 'none cannot be read'],
+])('lets %j run on the host, because it does not open the ledger', async (args, expectedOutput) => {
+  await init('--compose')
 
-    expect((await run(args)).stderr).not.toContain('docker')
-  },
-)
+  const { stdout, stderr } = await run(args)
+
+  expect(stdout + stderr).toContain(expectedOutput)
+  expect(stderr).not.toContain('docker')
+})
 
 it('stops nothing in the container, or once the ledger has moved to EventStoreDB', async () => {
   await init('--compose')
@@ -67,5 +72,8 @@ it('warns in the Compose installation of an earlier release, and continues', asy
 it('does not warn in an installation without Compose', async () => {
   await init()
 
-  expect((await run(status)).stderr).not.toContain('docker')
+  const { stderr } = await run(status)
+
+  expect(stderr).toContain('there is no such file')
+  expect(stderr).not.toContain('docker')
 })

@@ -51,9 +51,10 @@ it.each([
   await steps.setFaults({ drop })
   // The vendor's CreateTime has whole seconds.
   vendorClockLeadMs += 1_000
-  await steps.create(roomId)
+  await steps.create(roomId).set('Prefer', 'wait=30').expect(200)
 
   expect(await steps.waitForOutcome(destroy.operationId)).toMatchObject({ status: 'confirmed' })
+  expect((await world.api('get', `/v1/rooms/${roomId}`)).body).toMatchObject({ status: 'active', life: 2 })
   const readFirstBroadcast = async () =>
     (await world.api('get', `/v1/broadcasts?roomId=${roomId}`)).body.items.find(({ life }) => life === 1)
   await expect

@@ -37,8 +37,11 @@ beforeEach(async () => {
   ;[gap] = await listGaps()
 })
 afterEach(async () => {
-  await world.close()
-  vi.useRealTimers()
+  try {
+    await world.close()
+  } finally {
+    vi.useRealTimers()
+  }
 })
 
 describe('resolving a gap', () => {
