@@ -19,12 +19,19 @@ const vitestArguments = {
   manual: selectProjects('manual'),
   browser: selectProjects('browser'),
   robustness: selectProjects('robustness'),
-  chaos: selectProjects('chaos', 'chaos:eventstoredb'),
+  // Each file keeps several processes busy, and some check the service's time limits.
+  chaos: [...selectProjects('chaos', 'chaos:eventstoredb'), '--maxWorkers=2'],
   load: selectProjects('load'),
 }
+/** A file defines no tests if a program that it needs is missing. It prints NOT RUN, which must not fail the rest of its part. */
+const vitestCommand = ['node_modules/vitest/vitest.mjs', 'run', '--passWithNoTests']
 const commands = {
   check: [process.env['npm_execpath'], 'run', 'check'],
-  ...Object.fromEntries(Object.entries(vitestArguments).map(([part, args]) => [part, ['node_modules/vitest/vitest.mjs', 'run', ...args]])),
+  ...Object.fromEntries(Object.entries(vitestArguments).map(([part, args]) => [part, [...vitestCommand, ...args]])),
+}
+
+if (process.env['npm_execpath'] === undefined) {
+  exitWithError('Start this script with: npm run test:all')
 }
 
 const parts = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(commands)
