@@ -8,6 +8,9 @@ import { buildProgram } from './build-program.js'
 /** The directory that contains the bundled `dist`. The bundle is built when the first test that needs it is loaded. */
 export const programBuildDirectory = await buildProgram()
 
+/** Replaces exit code 0 if the service abandoned its shutdown, so that a test that expects 0 still detects a shutdown that hangs. */
+export const zeroAtTimeLimit = '0 at the time limit'
+
 export interface Program {
   readonly pid: number
   stdout(): string
@@ -22,7 +25,7 @@ export interface Program {
   kill(signal: NodeJS.Signals): void
   hasEnded(): boolean
   /** Resolves with the exit code, signal, and running time when the program exits. */
-  readonly ended: Promise<{ code: number | null; signal: NodeJS.Signals | null; afterMs: number }>
+  readonly ended: Promise<{ code: number | typeof zeroAtTimeLimit | null; signal: NodeJS.Signals | null; afterMs: number }>
 }
 
 /** Runs `room-ledger serve` without inheriting any environment variable except PATH. */
@@ -59,7 +62,7 @@ export const runProgram = (
   child.stdout!.setEncoding('utf8').on('data', (text: string) => (stdout += text))
   child.stderr!.setEncoding('utf8').on('data', (text: string) => (stderr += text))
   const ended = once(child, 'close').then(([code, signal]) => ({
-    code: code as number | null,
+    code: code === 0 && stderr.includes('The shutdown reached its time limit') ? zeroAtTimeLimit : (code as number | null),
     signal: signal as NodeJS.Signals | null,
     afterMs: performance.now() - startedAt,
   }))

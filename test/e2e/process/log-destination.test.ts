@@ -11,7 +11,7 @@ import { programBuildDirectory } from '../../support/program.js'
 interface Service {
   readonly child: ChildProcess
   readonly url: string
-  /** Sends SIGTERM and expects exit code 0 within 10 s. */
+  /** Sends SIGTERM and expects exit code 0 before the service would abandon its shutdown. */
   stop(): Promise<void>
 }
 
@@ -48,7 +48,7 @@ const startService = async (output: number | 'pipe'): Promise<Service> => {
 
   const stop = async (): Promise<void> => {
     child.kill('SIGTERM')
-    await expect.poll(() => child.exitCode ?? child.signalCode, { timeout: 10_000 }).toBe(0)
+    await expect.poll(() => child.exitCode ?? child.signalCode, { timeout: 8_900 }).toBe(0)
   }
   return { child, url, stop }
 }
