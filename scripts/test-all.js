@@ -9,6 +9,8 @@ import process from 'node:process'
 import { exitWithError } from '../bin/supported-node.js'
 
 const selectProjects = (...names) => names.flatMap((name) => ['--project', name])
+/** Each chaos file keeps several processes busy, and some check time limits. Files that share a real server must run one at a time. */
+const chaosWorkers = process.env['TEST_EVENTSTORE_URL'] === undefined ? 2 : 1
 /** The arguments of `vitest run` for each part. Coverage is measured only in process, where it is cheap. */
 const vitestArguments = {
   unit: [...selectProjects('unit', 'flows', 'flows:eventstoredb'), '--coverage'],
@@ -19,8 +21,7 @@ const vitestArguments = {
   manual: selectProjects('manual'),
   browser: selectProjects('browser'),
   robustness: selectProjects('robustness'),
-  // Each file keeps several processes busy, and some check the service's time limits.
-  chaos: [...selectProjects('chaos', 'chaos:eventstoredb'), '--maxWorkers=2'],
+  chaos: [...selectProjects('chaos', 'chaos:eventstoredb'), `--maxWorkers=${chaosWorkers}`],
   load: selectProjects('load'),
 }
 /** A file defines no tests if a program that it needs is missing. It prints NOT RUN, which must not fail the rest of its part. */
