@@ -64,10 +64,9 @@ const unfinishedRestoreMessage =
 
 const describeReplacement = ({ settings, isFinal }: Replacement): string =>
   [
-    isFinal
-      ? 'A restore has replaced this ledger.'
-      : 'A restore is replacing this ledger. Run it again only if it was interrupted, and the new ledger is reported as incomplete.',
+    isFinal ? 'A restore has replaced this ledger.' : 'A restore is replacing this ledger, or was interrupted.',
     `Set ${settings.join(' and ')} for every instance and for the scheduled backup.`,
+    ...(isFinal ? [] : ['If the service finds that ledger incomplete after the restore has ended, restore again with the old settings.']),
     'To go back to this ledger instead, copy it to an empty prefix with room-ledger migrate, and use that prefix',
   ].join(' ')
 
