@@ -173,7 +173,11 @@ describe('while the room index is being rebuilt', () => {
   ])("the lookup %s{%s} waits only for the rest of the request's deadline", async (path, idName, token) => {
     const { readModels, release } = await restartWithout(token)
     const catchUp = vi.spyOn(readModels[0]!, 'catchUp')
-    const remainingMs = vi.spyOn(Deadline.prototype, 'remainingMs', 'get').mockReturnValue(37)
+    let firstDeadline: Deadline | undefined
+    const readRemainingMs = (deadline: Deadline) => (deadline === (firstDeadline ??= deadline) ? 37 : 1)
+    const remainingMs = vi.spyOn(Deadline.prototype, 'remainingMs', 'get').mockImplementation(function (this: Deadline) {
+      return readRemainingMs(this)
+    })
 
     await world.api('get', path + examples[idName]).expect(503)
 
