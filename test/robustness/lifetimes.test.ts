@@ -42,12 +42,12 @@ const requireDecisions = (seeds: string, required: Partial<DecisionCounts>) => {
 }
 
 describe.each(['sqlite', 'eventstoredb'] as const)('a random lifetime on %s', (engine) => {
-  const countDecisions = requireDecisions(fixedSeeds[engine], requiredDecisions[engine])
-  const countConflicts = requireDecisions(fixedCommandSeeds[engine], { conflicts: 1 })
-  const countResolutions = requireDecisions(fixedResolutionSeeds[engine], { resolutions: 1 })
+  const recordDecisions = requireDecisions(fixedSeeds[engine], requiredDecisions[engine])
+  const recordConflicts = requireDecisions(fixedCommandSeeds[engine], { conflicts: 1 })
+  const recordResolutions = requireDecisions(fixedResolutionSeeds[engine], { resolutions: 1 })
 
   it.each(chooseSeeds(fixedSeeds[engine]))('keeps every invariant with seed %i', { timeout: timeoutMs }, async (seed) => {
-    await expect(runLifetime({ seed, engine, maxShrinks, atEnd: countDecisions(seed) })).resolves.toBeUndefined()
+    await expect(runLifetime({ seed, engine, maxShrinks, atEnd: recordDecisions(seed) })).resolves.toBeUndefined()
   })
 
   it.each(chooseSeeds(fixedProxySeeds[engine]))('reports the outages of its proxy with seed %i', { timeout: timeoutMs }, async (seed) => {
@@ -60,7 +60,7 @@ describe.each(['sqlite', 'eventstoredb'] as const)('a random lifetime on %s', (e
     async (seed) => {
       const extraSteps = { throttledCommand, competeForRoom, retryCommands }
 
-      await expect(runLifetime({ seed, engine, maxShrinks, extraSteps, atEnd: countConflicts(seed) })).resolves.toBeUndefined()
+      await expect(runLifetime({ seed, engine, maxShrinks, extraSteps, atEnd: recordConflicts(seed) })).resolves.toBeUndefined()
     },
   )
 
@@ -73,7 +73,7 @@ describe.each(['sqlite', 'eventstoredb'] as const)('a random lifetime on %s', (e
   it.each(chooseSeeds(fixedResolutionSeeds[engine]))('keeps resolved gaps resolved with seed %i', { timeout: timeoutMs }, async (seed) => {
     const extraSteps = { resolveGaps, erase, backUp, restore }
 
-    await expect(runLifetime({ seed, engine, maxShrinks, extraSteps, atEnd: countResolutions(seed) })).resolves.toBeUndefined()
+    await expect(runLifetime({ seed, engine, maxShrinks, extraSteps, atEnd: recordResolutions(seed) })).resolves.toBeUndefined()
   })
 
   it.each(chooseSeeds(fixedCheckSeeds[engine]))('remembers its checks with seed %i', { timeout: timeoutMs }, async (seed) => {

@@ -13,7 +13,7 @@ const times = numberFromEnv('LEADER_KILLS', 10)
 if (command === undefined) {
   // oxlint-disable-next-line vitest/expect-expect -- only reports the missing setting; Vitest rejects a file without tests
   it('did not run because TEST_EVENTSTORE_CLUSTER_COMMAND is not set', () => {
-    console.log('NOT RUN: a real cluster that loses its leader. Set TEST_EVENTSTORE_CLUSTER_COMMAND, see CONTRIBUTING.md')
+    console.log('NOT RUN: a real cluster that loses its leader. Set TEST_EVENTSTORE_CLUSTER_COMMAND, see test/support/chaos/README.md')
   })
 } else {
   it(`does not lose or duplicate events and recovers within 10 s when the cluster leader is killed ${times} times under load (CHAOS_SEED=${seed})`, async () => {

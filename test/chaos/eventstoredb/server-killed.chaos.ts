@@ -11,7 +11,7 @@ const { TEST_EVENTSTORE_COMMAND: command, TEST_EVENTSTORE_KILL_COMMAND: killComm
 if (command === undefined) {
   // oxlint-disable-next-line vitest/expect-expect -- only reports the missing setting; Vitest rejects a file without tests
   it('did not run because TEST_EVENTSTORE_COMMAND is not set', () => {
-    console.log('NOT RUN: a real server that is killed under load. Set TEST_EVENTSTORE_COMMAND, see CONTRIBUTING.md')
+    console.log('NOT RUN: a real server that is killed under load. Set TEST_EVENTSTORE_COMMAND, see test/support/chaos/README.md')
   })
 } else {
   it(`preserves all invariants and recovers within 10 s when the server is killed and restarted five times under load (CHAOS_SEED=${seed})`, async () => {

@@ -62,7 +62,7 @@ withRequiredPrograms(['caddy'], 'missed callbacks on SQLite', () => {
     })
 
     if (firstRelease === undefined) {
-      return console.log('NOT RUN: missed callbacks during an upgrade. Set TEST_LAST_RELEASE, see CONTRIBUTING.md')
+      return console.log('NOT RUN: missed callbacks during an upgrade. Set TEST_LAST_RELEASE, see test/support/chaos/README.md')
     }
     it('during an upgrade from the last release', async () => {
       await expectNoMissedCallback({ firstRelease }, async (service) => {

@@ -115,7 +115,7 @@ it('announces a new ledger only if it starts one', async () => {
   await createRoom(inboxOnly.url, 'waiting').finally(() => inboxOnly.stop())
   const messages: string[] = []
   const open = () => openLedger(loadSettings({ ...env, EVENT_STORE_PREFIX: createPrefix() }), collectMessages(messages))
-  // Without these, only the backlog speaks against a new ledger.
+  // Without these files, only the backlog prevents a new ledger.
   rmSync(join(second.dataDir, 'derived'), { recursive: true })
   rmSync(getPrefixFilePath(second.dataDir))
 
