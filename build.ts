@@ -29,6 +29,7 @@ const buildCommonJs = async (): Promise<void> => {
   const { build } = await import('vite')
   await build({
     configFile: false,
+    envDir: false,
     logLevel: 'warn',
     // openapi-fetch is bundled, because its CommonJS build has a different default export.
     ssr: { noExternal: ['openapi-fetch'] },

@@ -75,10 +75,13 @@ class LongestFirst extends BaseSequencer {
 }
 
 export default defineConfig({
+  // A `.env` in the checkout configures the developer's own service, not the tests.
+  envDir: false,
   resolve: { conditions },
   ssr: { resolve: { conditions } },
   test: {
     projects,
+    globalSetup: './test/support/neutral-environment.ts',
     setupFiles: './test/support/each-file.ts',
     // Most tests spend their time waiting for a disk, a process, or a timeout. With all random cases, they are CPU-bound instead.
     maxWorkers: isFullTestRun ? 4 : 5,

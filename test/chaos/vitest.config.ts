@@ -1,3 +1,4 @@
+import { join } from 'node:path'
 import { defineConfig, mergeConfig } from 'vitest/config'
 import { conditions } from '../../vitest.config.js'
 
@@ -5,8 +6,9 @@ import { conditions } from '../../vitest.config.js'
 export default mergeConfig(
   { resolve: { conditions }, ssr: { resolve: { conditions } } },
   defineConfig({
-    root: new URL('../..', import.meta.url).pathname,
+    root: join(import.meta.dirname, '../..'),
     test: {
+      globalSetup: 'test/support/neutral-environment.ts',
       include: ['test/chaos/**/*.{test,chaos}.ts'],
       env: { TEST_ENGINE: 'eventstoredb', CHAOS_SIZE: 'full' },
       testTimeout: 900_000,

@@ -1,12 +1,14 @@
+import { join } from 'node:path'
 import { defineConfig } from 'vitest/config'
 import { conditions } from '../../vitest.config.js'
 
 /** These tests need a Docker engine and the images from their registries: `npx vitest run --config test/containers/vitest.config.ts` */
 export default defineConfig({
-  root: new URL('../..', import.meta.url).pathname,
+  root: join(import.meta.dirname, '../..'),
   resolve: { conditions },
   ssr: { resolve: { conditions } },
   test: {
+    globalSetup: 'test/support/neutral-environment.ts',
     include: ['test/containers/*.test.ts'],
     // The first test builds the image.
     testTimeout: 1_200_000,

@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { createKeyFile } from '#audit'
+import { getReusedPath } from './reused-path.js'
 
 /** The ledger origin that all tests use, whatever their application ID, because the origin is part of the key's identity. */
 export const testLedgerOrigin = 'room-ledger.local/tests'
@@ -11,7 +10,7 @@ export const testLedgerOrigin = 'room-ledger.local/tests'
  * share a real server act as instances of one ledger. The file is kept after the run, because the server may be reused too.
  */
 export const ensureTestSigningKey = (): string => {
-  const file = join(tmpdir(), 'room-ledger-tests-audit-key.pem')
+  const file = getReusedPath('audit-key.pem')
   try {
     if (!existsSync(file)) {
       createKeyFile(file)

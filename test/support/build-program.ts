@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto'
 import { existsSync, statSync } from 'node:fs'
 import { mkdir, mkdtemp, readdir, rename, rm, stat } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Plugin } from 'vite'
+import { getReusedPath } from './reused-path.js'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const sources = [
@@ -17,7 +17,7 @@ const sources = [
   'package-lock.json',
 ]
 /** The build cache is outside node_modules, because the compiler ignores files there. */
-const cacheDirectory = join(tmpdir(), 'room-ledger-builds')
+const cacheDirectory = getReusedPath('builds')
 /** After this many milliseconds, an unfinished build is assumed to have been killed. */
 const buildTimeoutMs = 120_000
 
@@ -43,7 +43,8 @@ export const buildProgram = async (variant?: Variant): Promise<string> => {
 
 /** Hashes the name, size, and modification time of each source file into a cache key. */
 const computeCacheKey = async (names: readonly string[]): Promise<string> => {
-  const hash = createHash('sha256')
+  // A bundle links to its checkout, and two copies of a source archive have the same modification times.
+  const hash = createHash('sha256').update(root)
   for (const name of names) {
     const relativePaths = (await stat(join(root, name))).isDirectory() ? await readdir(join(root, name), { recursive: true }) : ['']
     for (const path of relativePaths.toSorted()) {

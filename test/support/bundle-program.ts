@@ -1,5 +1,6 @@
 import { cp, symlink } from 'node:fs/promises'
 import { join, relative } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import { build, type Plugin } from 'vite'
 import { conditions } from '../../vitest.config.js'
 
@@ -29,12 +30,13 @@ export const bundleProgram = async (root: string, outputDirectory: string, runDi
       filter: { id: /\/(apps|libs)\/.*\.ts$/, code: 'import.meta.url' },
       handler: (code, id) => {
         const builtFile = join(runDirectory, 'dist', relative(root, id)).replace(/ts$/, 'js')
-        return code.replace(/(?<=new URL\([^)]*)import\.meta\.url/g, JSON.stringify(`file://${builtFile}`))
+        return code.replace(/(?<=new URL\([^)]*)import\.meta\.url/g, JSON.stringify(pathToFileURL(builtFile)))
       },
     },
   }
   await build({
     configFile: false,
+    envDir: false,
     root,
     logLevel: 'warn',
     resolve: { conditions },
