@@ -23,6 +23,8 @@ const inDirectories = (...directories: string[]): string[] => directories.map((d
 const notOnRealServer = real ? ['**/*.isolated.test.ts'] : []
 /** These tests choose EventStoreDB themselves. With a real server, they must run one at a time. */
 const serverTests = real ? eventStoreDb : sqlite
+/** These projects use nothing in `dist`, so they start without building it. */
+const projectsWithoutBuild = new Set(['unit', 'flows', 'flows:eventstoredb', 'adapter', 'robustness'])
 
 /**
  * A file's directory decides its kind, and `scripts/test-all.js` runs the projects in parts. CONTRIBUTING.md describes them. A name that ends
@@ -59,7 +61,10 @@ const projects = [
   { name: 'chaos:eventstoredb', include: ['test/chaos/*.test.ts', ...inDirectories('test/chaos/eventstoredb')], ...eventStoreDb },
   // A load test measures latency, so it runs alone.
   { name: 'load', include: inDirectories('test/chaos/load'), maxWorkers: 1, sequence: { groupOrder: 2 }, ...sqlite },
-].map((test) => ({ extends: true as const, test: { ...test, globalSetup: 'test/browser/build-console.ts' } }))
+].map((test) => ({
+  extends: true as const,
+  test: { ...test, globalSetup: projectsWithoutBuild.has(test.name) ? [] : 'test/browser/build-console.ts' },
+}))
 
 /** Test files that start services, programs, or servers. */
 const slow = /^(test|apps\/cli|libs\/store\/test\/eventstoredb)\//
