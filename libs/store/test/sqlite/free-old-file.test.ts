@@ -6,6 +6,8 @@ import { openSqliteEventStore } from '../../src/sqlite/index.js'
 import { appendOk, collect, numberedEvent } from '../store-fixture.js'
 import { createDirectoryForTest } from './temporary-directory.js'
 
+/** The tests find the unlinked file among the open descriptors. On macOS, `stat` fails for some entries of /dev/fd. */
+const isLinux = process.platform === 'linux'
 const eventCount = 100
 const eventBytes = 400_000
 
@@ -25,22 +27,25 @@ const openLargeStore = async () => {
   return { path, store, listOpenSizes }
 }
 
-it('frees a large replaced file that another connection keeps open, and still tells that connection to reopen it', async () => {
-  const { path, store, listOpenSizes } = await openLargeStore()
-  const other = new DatabaseSync(path, { readOnly: true })
-  const count = () => other.prepare('SELECT count(*) AS count FROM events').get().count
-  expect(count()).toBe(eventCount)
+it.runIf(isLinux)(
+  'frees a large replaced file that another connection keeps open, and still tells that connection to reopen it',
+  async () => {
+    const { path, store, listOpenSizes } = await openLargeStore()
+    const other = new DatabaseSync(path, { readOnly: true })
+    const count = () => other.prepare('SELECT count(*) AS count FROM events').get().count
+    expect(count()).toBe(eventCount)
 
-  await store.compact()
+    await store.compact()
 
-  await expect.poll(() => Math.max(...listOpenSizes())).toBe(16 * 1024 * 1024)
-  expect(count).toThrow('so reopen it')
-  other.close()
-  await expect.poll(listOpenSizes).toEqual([])
-  expect((await collect(store.readAll())).length).toBe(eventCount)
-})
+    await expect.poll(() => Math.max(...listOpenSizes())).toBe(16 * 1024 * 1024)
+    expect(count).toThrow('so reopen it')
+    other.close()
+    await expect.poll(listOpenSizes).toEqual([])
+    expect((await collect(store.readAll())).length).toBe(eventCount)
+  },
+)
 
-it('does not shrink a replaced file that has another hard link', async () => {
+it.runIf(isLinux)('does not shrink a replaced file that has another hard link', async () => {
   const { path, store, listOpenSizes } = await openLargeStore()
   linkSync(path, `${path}.kept`)
 
