@@ -97,7 +97,7 @@ export default defineConfig({
     hookTimeout: 300_000,
     // The timeout is generous, so that tests do not fail on a busy machine.
     expect: { poll: { timeout: 120_000 } },
-    reporters: ['default', './test/support/summary-reporter.ts'],
+    reporters: ['minimal', './test/support/summary-reporter.ts'],
     coverage: {
       provider: 'v8',
       include: ['libs/*/src/**/*.ts'],

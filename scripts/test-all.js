@@ -24,8 +24,7 @@ const vitestArguments = {
   chaos: [...selectProjects('chaos', 'chaos:eventstoredb'), `--maxWorkers=${chaosWorkers}`],
   load: selectProjects('load'),
 }
-/** A file defines no tests if a program that it needs is missing. It prints NOT RUN, which must not fail the rest of its part. */
-const vitestCommand = ['node_modules/vitest/vitest.mjs', 'run', '--passWithNoTests']
+const vitestCommand = ['node_modules/vitest/vitest.mjs', 'run']
 const commands = {
   check: [process.env['npm_execpath'], 'run', 'check'],
   ...Object.fromEntries(Object.entries(vitestArguments).map(([part, args]) => [part, [...vitestCommand, ...args]])),

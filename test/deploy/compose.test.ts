@@ -1,10 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { relative } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { composeCommand, resolveCompose, resolveWithCompose, resolveWithoutDocker, logComposeResolver } from './support/compose.js'
+import { resolveCompose, resolveWithCompose, resolveWithoutDocker, withCompose } from './support/compose.js'
 import { root, type Mount } from './support/compose-model.js'
 
-logComposeResolver()
 const { version } = JSON.parse(readFileSync(`${root}package.json`, 'utf8')) as { version: string }
 
 describe.each([
@@ -16,13 +15,13 @@ describe.each([
   const serviceEntries = Object.entries(model.services)
   const longRunningServices = serviceEntries.filter(([, { restart }]) => restart !== undefined)
 
-  if (composeCommand) {
+  withCompose(() => {
     it('is parsed the same way by Docker Compose and by the test parser', () => {
       const parsedModel = resolveWithoutDocker(profiles)
       // Our parser lists all volumes in the file, while Compose lists only those of the active profiles.
       expect({ ...resolveWithCompose(profiles), volumes: parsedModel.volumes }).toEqual(parsedModel)
     })
-  }
+  })
 
   it.each(serviceEntries)('pins the image of %s to an exact tag', (_name, { image, built }) => {
     const tag = /:([^/:]+)$/.exec(image)?.[1]
@@ -135,7 +134,7 @@ describe('the single-node and cluster setups', () => {
   })
 })
 
-if (composeCommand) {
+withCompose(() => {
   it('switches the image, data directory, and key owner of every server with the override file for EventStoreDB 24.10', () => {
     const defaults = resolveWithCompose(['cluster']).services
     const { services } = resolveWithCompose(['cluster'], ['docker-compose.yml', 'docker-compose.eventstoredb-24.yml'])
@@ -146,4 +145,4 @@ if (composeCommand) {
     }
     expect(services['certificates']!.environment['NODE_OWNER']).toBe('1000:1000')
   })
-}
+})

@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs'
 import { copyFile, cp, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import packageJson from '../../package.json' with { type: 'json' }
@@ -28,7 +29,7 @@ const pathsByNodeVersion = {
 /** Only `npm run test:all` installs from the Git URL, because npm then downloads everything that builds the package. */
 const sources = [
   { name: 'a tarball', specifier: `./${tarballName}` },
-  ...(isFullTestRun ? [{ name: 'a Git URL', specifier: `git+file://${root}` }] : []),
+  ...(isFullTestRun ? [{ name: 'a Git URL', specifier: `git+${pathToFileURL(root).href}` }] : []),
 ]
 
 const minuteMs = 60_000
@@ -179,18 +180,16 @@ createClient({ baseUrl: '', sdkAppId: 1, adminAccount: '', secretKey: '' }).getR
   })
 
   // This test downloads Jest, so only `npm run test:all` includes it.
-  if (isFullTestRun) {
-    it('works in a Nest 10 project, with its default settings for TypeScript and Jest', async () => {
-      const project = join(directory, 'nest')
-      await cp(join(root, 'test/deploy/support/nest-project'), project, { recursive: true })
-      await copyFile(join(root, 'test/deploy/support/client-types.ts'), join(project, 'client-types.ts'))
-      const clientTarball = await run(systemPath, project, 'npm', 'pack', '--silent', join(root, 'libs/client'))
-      await run(systemPath, project, 'npm', 'install', `./${clientTarball.trim()}`)
+  it.runIf(isFullTestRun)('works in a Nest 10 project, with its default settings for TypeScript and Jest', async () => {
+    const project = join(directory, 'nest')
+    await cp(join(root, 'test/deploy/support/nest-project'), project, { recursive: true })
+    await copyFile(join(root, 'test/deploy/support/client-types.ts'), join(project, 'client-types.ts'))
+    const clientTarball = await run(systemPath, project, 'npm', 'pack', '--silent', join(root, 'libs/client'))
+    await run(systemPath, project, 'npm', 'install', `./${clientTarball.trim()}`)
 
-      await run(systemPath, project, 'npx', 'tsc', '--noEmit')
-      expect(JSON.parse(await run(systemPath, project, 'npx', 'jest', '--json'))).toMatchObject({ numPassedTests: 3, success: true })
-    })
-  }
+    await run(systemPath, project, 'npx', 'tsc', '--noEmit')
+    expect(JSON.parse(await run(systemPath, project, 'npx', 'jest', '--json'))).toMatchObject({ numPassedTests: 3, success: true })
+  })
 
   it('runs the examples in the guide to receiving callbacks', async () => {
     const guide = join(root, 'docs/how-to/receive-callbacks-in-your-own-service.md')

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import { buildProductionChecklist, loadSettings } from '#platform/settings'
-import { composeCommand, resolveCompose, resolveWithCompose, resolveWithoutDocker } from './support/compose.js'
+import { resolveCompose, resolveWithCompose, resolveWithoutDocker, withCompose } from './support/compose.js'
 
 const file = 'docker-compose.production.yml'
 /** The .env file from the production guide. */
@@ -84,7 +84,7 @@ describe('the production Compose file', () => {
     expect(service.ports).toEqual(['127.0.0.1:3000:3000'])
   })
 
-  if (composeCommand) {
+  withCompose(() => {
     it('fails without vendor credentials, because the service would otherwise start a sandbox', () => {
       expect(() => resolveWithCompose([], file)).toThrow(/LIVE_BASE_URL/)
     })
@@ -93,5 +93,5 @@ describe('the production Compose file', () => {
       const parsedModel = resolveWithoutDocker(['monitoring'], file, documentedEnv)
       expect({ ...resolveWithCompose(['monitoring'], file, documentedEnv), volumes: parsedModel.volumes }).toEqual(parsedModel)
     })
-  }
+  })
 })

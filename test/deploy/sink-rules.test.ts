@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, expect, it } from 'vitest'
-import { composeCommand, composeEnv } from './support/compose.js'
+import { composeCommand, composeEnv, withCompose } from './support/compose.js'
 import { root } from './support/compose-model.js'
 
 const directory = mkdtempSync(join(tmpdir(), 'room-ledger-compose-'))
@@ -42,7 +42,7 @@ const envFiles = [
   ['AUDIT_CHECKPOINT_SINK=', 'CONTAINER_SECRETS_DIR=/srv/secrets'],
 ]
 
-if (composeCommand) {
+withCompose(() => {
   it.each(envFiles.map((lines) => [lines.join(' ')]))('resolves the sink as release 0.5.0 did with: %s', async (lines) => {
     writeFileSync(join(directory, '.env'), `LIVE_BASE_URL=https://vendor.example.org\n${lines.replaceAll(' ', '\n')}\n`)
 
@@ -50,9 +50,7 @@ if (composeCommand) {
 
     expect(current).toEqual(released)
   })
-} else {
-  console.log('NOT RUN: the comparison of sinks with release 0.5.0: there is no Docker Compose on this machine.')
-}
+})
 
 it('keeps the variables of earlier releases out of the file that users read', () => {
   expect(readFileSync(join(root, 'docker-compose.production.yml'), 'utf8')).not.toMatch(/CONTAINER_SINK|CHECKPOINT_DIR/)

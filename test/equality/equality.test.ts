@@ -48,19 +48,18 @@ describe.each(esdbTestServers)('$name compared with the embedded engine', (engin
   })
 })
 
-it.each(cases)(
+it.for(cases)(
   "%s produces the same results on Kurrent's official projection engine, if it is installed",
   { timeout: 120_000 },
-  async (name, definition) => {
+  async ([, definition], context) => {
     const intactRooms = rooms.filter(({ removed }) => !removed)
     const roomScenario = createRoomScenario(definition, intactRooms)
     const { source } = roomScenario.scenario.definition
     const streams = intactRooms.map((room) => ({ name: roomScenario.getInputStream(room.id), events: room.events }))
     const kurrentOutput = await runOnKurrentEngine({ source, streams })
     if ('why' in kurrentOutput) {
-      return void console.log(`Kurrent's published engine is unavailable: ${kurrentOutput.why}`)
+      return context.skip(`Kurrent's published engine is unavailable: ${kurrentOutput.why}`)
     }
-    console.log(`Compared with Kurrent's published engine: ${name}`)
     expect(kurrentOutput.unhandled.filter((type) => source.includes(`${type}:`))).toEqual([])
     const expected = await runOnEmbeddedEngine(roomScenario.scenario)
     for (const { what, id } of intactRooms) {

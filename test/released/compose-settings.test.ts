@@ -2,7 +2,7 @@ import { resolve } from 'node:path'
 import { runInNewContext } from 'node:vm'
 import { expect, it } from 'vitest'
 import { loadSettings } from '#platform'
-import { composeCommand, resolveCompose } from '../deploy/support/compose.js'
+import { resolveCompose, withCompose } from '../deploy/support/compose.js'
 import { composeSinks, httpsSink, productionEnv } from './manual-inputs.js'
 
 /** Returns the URL, the volume, or the host's directory that receives the container's checkpoints. */
@@ -51,7 +51,7 @@ it('production Compose uses its own volume if .env has no sink', () => {
   expect(findSink({})).toBe('checkpoints')
 })
 
-if (composeCommand) {
+withCompose(() => {
   it.each([httpsSink.AUDIT_CHECKPOINT_SINK, 'https://sink.example.org'])(
     'production Compose names the line that the sink %s of 1297896 needs',
     (sink) => {
@@ -59,4 +59,4 @@ if (composeCommand) {
       expect(findSink({ AUDIT_CHECKPOINT_SINK: sink, CONTAINER_SINK_VOLUME: 'checkpoints' })).toBe(sink)
     },
   )
-}
+})

@@ -1,9 +1,6 @@
 import { accessSync, constants, globSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
-import { expect, it } from 'vitest'
-
-/** Programs that Debian does not package in a recent version. `.ci/run` can install them only where micromamba is available. */
-const notInDebian = ['caddy', 'duckdb', 'helm', 'minio']
+import { describe, expect, it } from 'vitest'
 
 /** Cheaper alternatives to prefer. The headless Chromium shell uses half the CPU time of the full browser. */
 const lighterAlternatives: Readonly<Record<string, string>> = { chromium: 'chromium-headless-shell' }
@@ -25,20 +22,18 @@ const findExecutable = (program: string): string | undefined =>
     })
 
 /**
- * Defines tests that depend on installed programs. If a program is missing, the tests are omitted and a notice is printed.
- * In CI, a missing program is a failure if `.ci/run` should have been able to install it.
+ * Defines tests that depend on installed programs. If a program is missing, the tests are counted as skipped, and a run in CI fails.
+ * @param find Returns undefined if a program is not installed.
  */
-export const withRequiredPrograms = (programs: readonly string[], title: string, defineTests: () => void): void => {
-  const missingPrograms = programs.filter((program) => findProgramPath(program) === undefined)
-  const missingNames = missingPrograms.join(' and no ')
+export const withRequiredPrograms = (programs: readonly string[], title: string, defineTests: () => void, find = findProgramPath): void => {
+  const missingNames = programs.filter((program) => find(program) === undefined).join(' and ')
   if (missingNames === '') {
     return defineTests()
   }
-  const isInstallable = findProgramPath('micromamba') !== undefined || missingPrograms.some((program) => !notInDebian.includes(program))
-  if (!process.env['CI'] || !isInstallable) {
-    return console.log(`NOT RUN: ${title}: there is no ${missingNames} on this machine.`)
+  describe.skipIf(missingNames)(`${title} (needs ${missingNames})`, () => defineTests())
+  if (process.env['CI']) {
+    it(`${title}: has the required programs installed`, () => {
+      expect.fail(`This machine lacks ${missingNames}. The scripts in .ci install the programs if they run as root and find micromamba.`)
+    })
   }
-  it(`${title}: has the required programs installed`, () => {
-    expect.fail(`There is no ${missingNames} on this machine. .ci/run installs it when it runs as root. Otherwise, install it yourself.`)
-  })
 }

@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { runLeaderKillScenario } from '../../support/chaos/leader-killed.js'
 import { createKillableCluster } from '../../support/chaos/killable-cluster.js'
 import { numberFromEnv, seed } from '../../support/chaos/size.js'
@@ -10,12 +10,7 @@ const { TEST_EVENTSTORE_CLUSTER_COMMAND: command, TEST_EVENTSTORE_CLUSTER_KILL_C
 const port = numberFromEnv('TEST_EVENTSTORE_CLUSTER_PORT', 2143)
 const times = numberFromEnv('LEADER_KILLS', 10)
 
-if (command === undefined) {
-  // oxlint-disable-next-line vitest/expect-expect -- only reports the missing setting; Vitest rejects a file without tests
-  it('did not run because TEST_EVENTSTORE_CLUSTER_COMMAND is not set', () => {
-    console.log('NOT RUN: a real cluster that loses its leader. Set TEST_EVENTSTORE_CLUSTER_COMMAND, see test/support/chaos/README.md')
-  })
-} else {
+describe.runIf(command)('with TEST_EVENTSTORE_CLUSTER_COMMAND', () => {
   it(`does not lose or duplicate events and recovers within 10 s when the cluster leader is killed ${times} times under load (CHAOS_SEED=${seed})`, async () => {
     const data = await mkdtemp(join(tmpdir(), 'room-ledger-cluster-'))
     const cluster = createKillableCluster({ command, killCommand, port, data })
@@ -31,4 +26,4 @@ if (command === undefined) {
       await rm(data, { recursive: true, force: true })
     }
   }, 1_800_000)
-}
+})

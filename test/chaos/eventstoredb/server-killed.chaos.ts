@@ -1,19 +1,14 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { createKillableServer } from '../../support/chaos/killable-server.js'
 import { runServerKillScenario } from '../../support/chaos/server-killed.js'
 import { seed } from '../../support/chaos/size.js'
 
 const { TEST_EVENTSTORE_COMMAND: command, TEST_EVENTSTORE_KILL_COMMAND: killCommand, TEST_EVENTSTORE_PORT } = process.env
 
-if (command === undefined) {
-  // oxlint-disable-next-line vitest/expect-expect -- only reports the missing setting; Vitest rejects a file without tests
-  it('did not run because TEST_EVENTSTORE_COMMAND is not set', () => {
-    console.log('NOT RUN: a real server that is killed under load. Set TEST_EVENTSTORE_COMMAND, see test/support/chaos/README.md')
-  })
-} else {
+describe.runIf(command)('with TEST_EVENTSTORE_COMMAND', () => {
   it(`preserves all invariants and recovers within 10 s when the server is killed and restarted five times under load (CHAOS_SEED=${seed})`, async () => {
     const data = await mkdtemp(join(tmpdir(), 'room-ledger-server-'))
     const server = createKillableServer({ command, killCommand, port: Number(TEST_EVENTSTORE_PORT ?? 2133), data })
@@ -29,4 +24,4 @@ if (command === undefined) {
       await rm(data, { recursive: true, force: true })
     }
   }, 1_800_000)
-}
+})

@@ -61,10 +61,7 @@ withRequiredPrograms(['caddy'], 'missed callbacks on SQLite', () => {
       })
     })
 
-    if (firstRelease === undefined) {
-      return console.log('NOT RUN: missed callbacks during an upgrade. Set TEST_LAST_RELEASE, see test/support/chaos/README.md')
-    }
-    it('during an upgrade from the last release', async () => {
+    it.runIf(firstRelease)('during an upgrade from the release in TEST_LAST_RELEASE', async () => {
       await expectNoMissedCallback({ firstRelease }, async (service) => {
         await service.stop('SIGTERM')
         await service.start()

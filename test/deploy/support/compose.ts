@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { dirname, join, resolve as resolvePath } from 'node:path'
 import { parse } from 'yaml'
+import { withRequiredPrograms } from '../../support/required-programs.js'
 import { root, toModel, type ComposeModel, type RawCompose } from './compose-model.js'
 
 /** A minimal environment, so that the developer's variables and `.env` have no effect. It is just enough to find Compose and its plugins. */
@@ -108,10 +109,6 @@ const mapFiles = (files: RawCompose['configs'] = {}, resolveFile: (path: string)
 /** Uses Docker Compose if it is installed, and the parser otherwise. */
 export const resolveCompose = composeCommand ? resolveWithCompose : resolveWithoutDocker
 
-/** Prints which resolver is in use, because the parser validates less than Docker Compose does. */
-export const logComposeResolver = (): void =>
-  console.log(
-    composeCommand
-      ? `Compose file: checked by ${composeCommand}.`
-      : 'Compose file: NO docker compose here; checked by reading the file, `docker compose config` was not run.',
-  )
+/** Defines tests that need Docker Compose itself, because the parser validates less. */
+export const withCompose = (defineTests: () => void): void =>
+  withRequiredPrograms(['Docker Compose'], 'the Compose files', defineTests, () => composeCommand)

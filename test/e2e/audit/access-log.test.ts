@@ -255,48 +255,46 @@ describe('the access log', () => {
 })
 
 // The tests cannot make a real server unavailable.
-if (realServerUrl === undefined || engineUnderTest !== 'eventstoredb') {
-  describe('the service, while the store rejects writes', () => {
-    it('responds to admin requests with 503 until the store recovers, and does not call the vendor or return data', async () => {
-      const world = await createWorld()
-      const steps = createRoomSteps(world)
-      try {
-        await steps.create('not-looked-into').set('Prefer', 'wait=10').expect(200)
-        const countVendorReads = async () => {
-          const { text } = await world.anonymous.get('/metrics')
-          return Number(/^room_ledger_vendor_calls_total\{api="get_room_info",outcome="ok"\} (\d+)/m.exec(text)?.[1] ?? 0)
-        }
-        const before = await countVendorReads()
-        const release = await makeStoreUnavailable(world)
-        const { status, body, headers } = await steps.reconcile('not-looked-into')
-        expect([status, body.type, headers['retry-after']]).toEqual([503, '/problems/store-unavailable', expect.any(String)])
-        expect(await countVendorReads()).toBe(before)
-        const keysResponse = await world.api('get', '/v1/keys')
-        expect([keysResponse.status, keysResponse.body.type, keysResponse.body.items]).toEqual([
-          503,
-          '/problems/store-unavailable',
-          undefined,
-        ])
-        if (!release) {
-          return
-        }
-        release()
-        expect((await steps.reconcile('not-looked-into')).status).toBe(200)
-        expect(await countVendorReads()).toBe(before + 1)
-      } finally {
-        await world.close()
+describe.runIf(realServerUrl === undefined || engineUnderTest !== 'eventstoredb')('the service, while the store rejects writes', () => {
+  it('responds to admin requests with 503 until the store recovers, and does not call the vendor or return data', async () => {
+    const world = await createWorld()
+    const steps = createRoomSteps(world)
+    try {
+      await steps.create('not-looked-into').set('Prefer', 'wait=10').expect(200)
+      const countVendorReads = async () => {
+        const { text } = await world.anonymous.get('/metrics')
+        return Number(/^room_ledger_vendor_calls_total\{api="get_room_info",outcome="ok"\} (\d+)/m.exec(text)?.[1] ?? 0)
       }
-    })
-
-    /** @returns A function that makes the store available again, if that is possible. */
-    const makeStoreUnavailable = async (world: World): Promise<(() => void) | undefined> => {
-      if (engineUnderTest === 'eventstoredb') {
-        await world.store.close()
-        return undefined
+      const before = await countVendorReads()
+      const release = await makeStoreUnavailable(world)
+      const { status, body, headers } = await steps.reconcile('not-looked-into')
+      expect([status, body.type, headers['retry-after']]).toEqual([503, '/problems/store-unavailable', expect.any(String)])
+      expect(await countVendorReads()).toBe(before)
+      const keysResponse = await world.api('get', '/v1/keys')
+      expect([keysResponse.status, keysResponse.body.type, keysResponse.body.items]).toEqual([
+        503,
+        '/problems/store-unavailable',
+        undefined,
+      ])
+      if (!release) {
+        return
       }
-      const lockingConnection = new DatabaseSync(world.store.url.slice('sqlite:'.length))
-      lockingConnection.exec('BEGIN IMMEDIATE')
-      return () => lockingConnection.close()
+      release()
+      expect((await steps.reconcile('not-looked-into')).status).toBe(200)
+      expect(await countVendorReads()).toBe(before + 1)
+    } finally {
+      await world.close()
     }
   })
-}
+
+  /** @returns A function that makes the store available again, if that is possible. */
+  const makeStoreUnavailable = async (world: World): Promise<(() => void) | undefined> => {
+    if (engineUnderTest === 'eventstoredb') {
+      await world.store.close()
+      return undefined
+    }
+    const lockingConnection = new DatabaseSync(world.store.url.slice('sqlite:'.length))
+    lockingConnection.exec('BEGIN IMMEDIATE')
+    return () => lockingConnection.close()
+  }
+})
