@@ -129,8 +129,8 @@ describe.each(releases)('the public interface of release $release', ({ release, 
     expect(breaks.filter((difference) => !wasUnpublishedLimit(difference))).toEqual([])
   })
 
-  it('still has the names of all of its schemas, which clients use as type names', () => {
-    const listSchemaNames = (api) => Object.keys(api.components.schemas)
+  it('still has the names of all of its schemas and shared responses, which clients use as type names', () => {
+    const listSchemaNames = (api) => Object.keys({ ...api.components.schemas, ...api.components.responses })
     expect(findMissing(listSchemaNames(read('openapi.json')), listSchemaNames(currentApi))).toEqual([])
   })
 

@@ -37,6 +37,10 @@ export const enrichOpenApiOperation = (
     if ('schema' in parameter && parameter.schema && 'oneOf' in parameter.schema) {
       parameter.schema = { oneOf: parameter.schema.oneOf }
     }
+    // `nextCursor` is always a string, also where the service parses it as an offset. Released programs pass that offset as a number.
+    if ('schema' in parameter && parameter.name === 'cursor' && (parameter.schema as JsonSchema)['type'] === 'integer') {
+      Object.assign(parameter.schema!, { type: ['string', 'integer'], pattern: '^[0-9]+$' })
+    }
   }
   operation.security ??= []
   operation.parameters = [

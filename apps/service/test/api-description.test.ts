@@ -4,6 +4,7 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import { generateClientFiles } from '../../../libs/client/generate/files.js'
 import { formatGeneratedFile } from '../../../libs/feed/generate/files.js'
 import eventSchemas from '../../../libs/feed/src/event-schemas.json' with { type: 'json' }
+import { buildProblemResponseAliases } from '../generate/former-names.js'
 import { generateOpenApiDocument } from '../generate/open-api.js'
 
 const file = 'docs/openapi.json'
@@ -43,6 +44,30 @@ describe('the OpenAPI document', () => {
     const { paths } = JSON.parse(text)
     expect(paths['/v1/webhooks/{name}/secret'].post.requestBody.required).toBe(false)
     expect(paths['/v1/webhooks/{name}/seek'].post.requestBody.required).toBe(true)
+  })
+
+  it('declares that every cursor accepts a string, which is the type of nextCursor', () => {
+    const operations = Object.values(JSON.parse(text).paths).flatMap((path) => Object.values(path))
+    const cursors = operations.flatMap(({ parameters }) => parameters.filter(({ name }) => name === 'cursor'))
+    expect(cursors.length).toBeGreaterThan(20)
+    expect(cursors.filter(({ schema }) => ![schema.type].flat().includes('string'))).toEqual([])
+  })
+
+  it.each([
+    ['BroadcastSum', 'giftCoins', 'int64'],
+    ['Statistics', 'totalLikesReceived', 'int64'],
+    ['RoomsPage', 'indexLag', 'int64'],
+    ['Arrival', 'delayMs', 'int64'],
+    ['BroadcastSum', 'seconds', undefined],
+    ['Room', 'life', undefined],
+    ['KnownInfo', 'maxMemberCount', undefined],
+  ])('gives %s.%s the format %s', (name, field, format) => {
+    expect(JSON.parse(text).components.schemas[name].properties[field].format).toBe(format)
+  })
+
+  it("keeps a response's released name when a problem type is added to it", () => {
+    const groups = Object.keys(JSON.parse(text).components.responses).map((name) => [...name.split('.'), 'new-type'])
+    expect(buildProblemResponseAliases(groups)['forbidden']).toEqual({ $ref: '#/components/responses/forbidden.new-type' })
   })
 
   it("passes Redocly's recommended lint rules", async () => {

@@ -1958,16 +1958,25 @@ export interface components {
     /** @description Consecutive events of one stream that are no longer in the log. */
     MissingEventRange: {
       stream: string
-      /** @description The revision of the first missing event. */
+      /**
+       * Format: int64
+       * @description The revision of the first missing event.
+       */
       from: number
-      /** @description The revision of the last missing event, or null if the whole stream is gone and its length is unknown. */
+      /**
+       * Format: int64
+       * @description The revision of the last missing event, or null if the whole stream is gone and its length is unknown.
+       */
       to: number | null
     }
     RetentionStatus: {
       days: number
       /** @description The retention cutoff. Data is removed from rooms that were destroyed before this time. */
       before: string
-      /** @description The number of rooms whose data has been removed since the service started. */
+      /**
+       * Format: int64
+       * @description The number of rooms whose data has been removed since the service started.
+       */
       rooms: number
       /** @description Why retention is not emptying anything. Omitted if nothing holds it up. */
       paused?: string
@@ -2008,6 +2017,7 @@ export interface components {
     }
     /** @description Room changes that were discovered by polling the vendor instead of being reported by a callback. */
     UnreportedChanges: {
+      /** Format: int64 */
       lastHour: number
       /** Format: date-time */
       lastFoundAt: string | null
@@ -2051,7 +2061,10 @@ export interface components {
         /** @enum {string} */
         kind: 'sqlite' | 'eventstoredb'
         ok: boolean
-        /** @description The size of the SQLite file and its write-ahead log in bytes. Null on EventStoreDB. */
+        /**
+         * Format: int64
+         * @description The size of the SQLite file and its write-ahead log in bytes. Null on EventStoreDB.
+         */
         size: number | null
       }
       projections: {
@@ -2059,16 +2072,19 @@ export interface components {
         /** @enum {string} */
         status: 'Running' | 'Stopped' | 'Faulted'
         stateReason: string | null
+        /** Format: int64 */
         lag: number
         rebuilding: boolean
       }[]
       /** @description The progress of the room index. Its lag is measured in events on SQLite and in bytes on EventStoreDB. */
       directory: {
+        /** Format: int64 */
         lag: number
         rebuilding: boolean
       }
       /** @description The progress of the Merkle tree. Its lag is measured in events on SQLite and in bytes on EventStoreDB. */
       tree: {
+        /** Format: int64 */
         lag: number
         rebuilding: boolean
       }
@@ -2082,8 +2098,12 @@ export interface components {
          * @enum {string}
          */
         breaker: 'closed' | 'open' | 'probing'
-        /** @description Calls that are waiting for the rate limiter. */
+        /**
+         * Format: int64
+         * @description Calls that are waiting for the rate limiter.
+         */
         queued: number
+        /** Format: int64 */
         inFlight: number
         /** @description The most recent vendor call that was throttled, failed because of a misconfiguration, or had an unknown outcome. */
         lastFailure: null | components['schemas']['CallFailure']
@@ -2093,9 +2113,11 @@ export interface components {
       /** @description The latest signed checkpoint. If this instance has stopped signing, `refused` gives the reason. Otherwise, it is null. */
       checkpoint: {
         last: {
+          /** Format: int64 */
           size: number
           /** Format: date-time */
           signedAt: string
+          /** Format: int64 */
           ageSeconds: number
         } | null
         refused: string | null
@@ -2112,7 +2134,9 @@ export interface components {
       }
       /** @description The number of registered feed consumers, and the largest lag among them. The lag is capped at 10,000 events. */
       consumers: {
+        /** Format: int64 */
         count: number
+        /** Format: int64 */
         greatestLag: number
       }
       /** @description The number of webhooks in each state. Deliveries to a `failing` webhook are still being retried, and deliveries to a `failed` webhook are not. `notTaken` lists the webhooks in these two states, each with the time at which its oldest undelivered event started waiting. */
@@ -2124,14 +2148,20 @@ export interface components {
           /** Format: date-time */
           since: string | null
         }[]
+        /** Format: int64 */
         active: number
+        /** Format: int64 */
         failing: number
+        /** Format: int64 */
         paused: number
+        /** Format: int64 */
         failed: number
       }
       /** @description The backends that callbacks are forwarded to. `behind` counts the backends where a callback has waited for over a minute. */
       forwards: {
+        /** Format: int64 */
         backends: number
+        /** Format: int64 */
         behind: number
       }
       /** @description The retention policy. `days` is how long a room's data is kept after the room ends. Null if data is retained permanently. */
@@ -2160,6 +2190,7 @@ export interface components {
     ProjectionsItem: {
       position: string
       head: string
+      /** Format: int64 */
       lag: number
       name: string
       /** @enum {string} */
@@ -2170,7 +2201,10 @@ export interface components {
       /** @description Starts at 1 and increases with each rebuild. */
       epoch: number
       version: number
-      /** @description The number of events that the projection has handled since it was created or last rebuilt. */
+      /**
+       * Format: int64
+       * @description The number of events that the projection has handled since it was created or last rebuilt.
+       */
       eventsProcessed: number
     }
     /** @description The credential that sent a command and, optionally, the person it claimed to act for. */
@@ -2265,18 +2299,27 @@ export interface components {
       reasonErased?: boolean
     }
     ActivityPage: {
-      /** @description The number of matches on all pages. Present only with `count=true`. */
+      /**
+       * Format: int64
+       * @description The number of matches on all pages. Present only with `count=true`.
+       */
       total?: number
       items: components['schemas']['ActivityItem'][]
       nextCursor: string | null
-      /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+      /**
+       * Format: int64
+       * @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB.
+       */
       indexLag?: number
       /**
        * Format: date-time
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
        */
       expiredBefore?: string
-      /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+      /**
+       * Format: int64
+       * @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox.
+       */
       inboxBacklog?: number
     }
     /** @description A reviewer's note on an anomaly. */
@@ -2356,6 +2399,7 @@ export interface components {
             | 'RoomMetadataDeleted'
             | 'RoomAdminsChanged'
             | 'RoomObserved'
+          /** Format: int64 */
           delayMs: number
           eventIds: string[]
           /** Format: date-time */
@@ -2502,6 +2546,7 @@ export interface components {
           roomId: string
           /** @description Omitted if the anomaly has not been reviewed. */
           reviews?: components['schemas']['Review'][]
+          /** Format: int64 */
           missing: number
           eventIds: string[]
           /** Format: date-time */
@@ -2513,8 +2558,12 @@ export interface components {
         }
     /** @description The number of anomalies that have not been reviewed. */
     OpenAnomalies: {
+      /** Format: int64 */
       open: number
-      /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+      /**
+       * Format: int64
+       * @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB.
+       */
       indexLag?: number
     }
     /** @description An item of a room's owner trail, other than the first owner of a broadcast. */
@@ -2586,28 +2635,47 @@ export interface components {
       untilWithin?: components['schemas']['Within']
     }
     OwnerChangesPage: {
-      /** @description The number of matches on all pages. Present only with `count=true`. */
+      /**
+       * Format: int64
+       * @description The number of matches on all pages. Present only with `count=true`.
+       */
       total?: number
       items: components['schemas']['OwnerChangesItem'][]
       nextCursor: string | null
-      /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+      /**
+       * Format: int64
+       * @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB.
+       */
       indexLag?: number
       /**
        * Format: date-time
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
        */
       expiredBefore?: string
-      /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+      /**
+       * Format: int64
+       * @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox.
+       */
       inboxBacklog?: number
       /** @description Present if callbacks may have been missed in the requested period. `GET /v1/coverage` lists the gaps. */
       coverageGaps?: {
+        /** Format: int64 */
         count: number
-        /** @description How much of the period lies in a gap, rounded up. */
+        /**
+         * Format: int64
+         * @description How much of the period lies in a gap, rounded up.
+         */
         seconds: number
-        /** @description How many of the gaps are clean restarts of under a minute. */
+        /**
+         * Format: int64
+         * @description How many of the gaps are clean restarts of under a minute.
+         */
         briefRestarts: number
       }
-      /** @description How many coverage gaps in the requested period an administrator has resolved, if any. `coverageGaps` leaves them out. */
+      /**
+       * Format: int64
+       * @description How many coverage gaps in the requested period an administrator has resolved, if any. `coverageGaps` leaves them out.
+       */
       resolvedGaps?: number
       /**
        * Format: date-time
@@ -2711,17 +2779,30 @@ export interface components {
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
        */
       expiredBefore?: string
-      /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+      /**
+       * Format: int64
+       * @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox.
+       */
       inboxBacklog?: number
       /** @description Present if callbacks may have been missed in the requested period. `GET /v1/coverage` lists the gaps. */
       coverageGaps?: {
+        /** Format: int64 */
         count: number
-        /** @description How much of the period lies in a gap, rounded up. */
+        /**
+         * Format: int64
+         * @description How much of the period lies in a gap, rounded up.
+         */
         seconds: number
-        /** @description How many of the gaps are clean restarts of under a minute. */
+        /**
+         * Format: int64
+         * @description How many of the gaps are clean restarts of under a minute.
+         */
         briefRestarts: number
       }
-      /** @description How many coverage gaps in the requested period an administrator has resolved, if any. `coverageGaps` leaves them out. */
+      /**
+       * Format: int64
+       * @description How many coverage gaps in the requested period an administrator has resolved, if any. `coverageGaps` leaves them out.
+       */
       resolvedGaps?: number
       /**
        * Format: date-time
@@ -2730,7 +2811,10 @@ export interface components {
       coveredSince?: string
     }
     ListedCheckpoint: {
-      /** @description The number of events that the checkpoint covers. */
+      /**
+       * Format: int64
+       * @description The number of events that the checkpoint covers.
+       */
       size: number
       /** @description The root hash of the Merkle tree, in base64. */
       root: string
@@ -2751,8 +2835,12 @@ export interface components {
     /** @description An RFC 6962 inclusion proof. Hashes are in base64. */
     InclusionProof: {
       eventId: string
-      /** @description The zero-based index of the event in the log. */
+      /**
+       * Format: int64
+       * @description The zero-based index of the event in the log.
+       */
       index: number
+      /** Format: int64 */
       size: number
       leafHash: string
       proof: string[]
@@ -2762,9 +2850,15 @@ export interface components {
     }
     /** @description An RFC 6962 consistency proof. Hashes are in base64. */
     ConsistencyProof: {
-      /** @description The size of the earlier tree. */
+      /**
+       * Format: int64
+       * @description The size of the earlier tree.
+       */
       from: number
-      /** @description The size of the later tree. */
+      /**
+       * Format: int64
+       * @description The size of the later tree.
+       */
       to: number
       fromRoot: string
       toRoot: string
@@ -2852,7 +2946,10 @@ export interface components {
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
        */
       expiredBefore?: string
-      /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+      /**
+       * Format: int64
+       * @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox.
+       */
       inboxBacklog?: number
     }
     /** @description The credential or person who acknowledged a restore. */
@@ -2864,6 +2961,7 @@ export interface components {
     }
     /** @description A signed checkpoint that the log is no longer consistent with. */
     LostCheckpoint: {
+      /** Format: int64 */
       size: number
       /** @description The root hash in base64. */
       root: string
@@ -2883,7 +2981,10 @@ export interface components {
       reason: string | null
       /** @description The largest signed checkpoint that is no longer consistent with the log, or null if none is known. */
       checkpoint: null | components['schemas']['LostCheckpoint']
-      /** @description The tree size up to which checkpoints were not affected by the loss. */
+      /**
+       * Format: int64
+       * @description The tree size up to which checkpoints were not affected by the loss.
+       */
       intactSize: number
       /** @description The ranges of events that an EventStoreDB scavenge had permanently removed. At most 2,000 ranges are listed. */
       missingEvents: components['schemas']['MissingEventRange'][]
@@ -2906,6 +3007,7 @@ export interface components {
       /** @description Details about this service. Null unless a user is signed in. */
       service: {
         version: string
+        /** Format: int64 */
         sdkAppId: number
         /** @enum {string} */
         store: 'sqlite' | 'eventstoredb'
@@ -2975,10 +3077,15 @@ export interface components {
       seconds: number | null
     }
     Statistics: {
+      /** Format: int64 */
       totalViewers?: number
+      /** Format: int64 */
       totalGiftsSent?: number
+      /** Format: int64 */
       totalGiftCoins?: number
+      /** Format: int64 */
       totalUniqueGiftSenders?: number
+      /** Format: int64 */
       totalLikesReceived?: number
     }
     AccountOnAir: {
@@ -3040,9 +3147,15 @@ export interface components {
     BroadcastsPage: {
       items: components['schemas']['Broadcast'][]
       nextCursor: string | null
-      /** @description The number of matches on all pages. Present only with `count=true`. */
+      /**
+       * Format: int64
+       * @description The number of matches on all pages. Present only with `count=true`.
+       */
       total?: number
-      /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+      /**
+       * Format: int64
+       * @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB.
+       */
       indexLag?: number
       /** @description Present only if the request included `recordedSince`. To poll without missing changes, take this value from the first page and send it as `recordedSince` in the next poll. */
       recordedUntil?: string
@@ -3053,17 +3166,30 @@ export interface components {
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
        */
       expiredBefore?: string
-      /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+      /**
+       * Format: int64
+       * @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox.
+       */
       inboxBacklog?: number
       /** @description Present if callbacks may have been missed in the requested period. `GET /v1/coverage` lists the gaps. */
       coverageGaps?: {
+        /** Format: int64 */
         count: number
-        /** @description How much of the period lies in a gap, rounded up. */
+        /**
+         * Format: int64
+         * @description How much of the period lies in a gap, rounded up.
+         */
         seconds: number
-        /** @description How many of the gaps are clean restarts of under a minute. */
+        /**
+         * Format: int64
+         * @description How many of the gaps are clean restarts of under a minute.
+         */
         briefRestarts: number
       }
-      /** @description How many coverage gaps in the requested period an administrator has resolved, if any. `coverageGaps` leaves them out. */
+      /**
+       * Format: int64
+       * @description How many coverage gaps in the requested period an administrator has resolved, if any. `coverageGaps` leaves them out.
+       */
       resolvedGaps?: number
       /**
        * Format: date-time
@@ -3079,38 +3205,70 @@ export interface components {
       account?: string | null
       /** @description The date of this group. Present only with `by=owner-day`. */
       day?: string
+      /** Format: int64 */
       broadcasts: number
       /** @description How long the rooms are known to have been open, in seconds. */
       seconds: number
       /** @description Like `seconds`, but overlapping time in several rooms is counted only once. Present only when grouping by owner. */
       distinctSeconds?: number
-      /** @description The number of times that viewers entered the rooms. A viewer who returns is counted again. */
+      /**
+       * Format: int64
+       * @description The number of times that viewers entered the rooms. A viewer who returns is counted again.
+       */
       viewers: number
+      /** Format: int64 */
       giftsSent: number
+      /** Format: int64 */
       giftCoins: number
+      /** Format: int64 */
       giftSenders: number
+      /** Format: int64 */
       likes: number
-      /** @description The number of ended broadcasts for which the vendor reported no statistics. */
+      /**
+       * Format: int64
+       * @description The number of ended broadcasts for which the vendor reported no statistics.
+       */
       withoutStatistics: number
-      /** @description The number of broadcasts for which the exact time of the start, the end, or an owner change is unknown. */
+      /**
+       * Format: int64
+       * @description The number of broadcasts for which the exact time of the start, the end, or an owner change is unknown.
+       */
       uncertain: number
-      /** @description The number of broadcasts that the vendor ended for inactivity. Their duration includes the idle period. */
+      /**
+       * Format: int64
+       * @description The number of broadcasts that the vendor ended for inactivity. Their duration includes the idle period.
+       */
       withIdleTime: number
       /** @description The confirmed time on air, in seconds. When grouping by owner, this is the time that the account spent on air as a host or co-host, with overlaps counted once. Otherwise, it is the sum of the broadcasts' `onAirSeconds`. */
       onAirSeconds: number
-      /** @description The number of broadcasts whose time on air is unknown, because no seat data was recorded. */
+      /**
+       * Format: int64
+       * @description The number of broadcasts whose time on air is unknown, because no seat data was recorded.
+       */
       withoutOnAir: number
-      /** @description The number of broadcasts that are still live. They count up to now, which is too long if their destroy was lost. */
+      /**
+       * Format: int64
+       * @description The number of broadcasts that are still live. They count up to now, which is too long if their destroy was lost.
+       */
       stillOpen: number
-      /** @description The number of broadcasts with `onAirWarnings`. When grouping by owner, it includes those in which the account was only a co-host. */
+      /**
+       * Format: int64
+       * @description The number of broadcasts with `onAirWarnings`. When grouping by owner, it includes those in which the account was only a co-host.
+       */
       withOnAirWarnings: number
-      /** @description The number of broadcasts with `overlapsGap`. When grouping by owner, it includes those in which the account was only a co-host. */
+      /**
+       * Format: int64
+       * @description The number of broadcasts with `overlapsGap`. When grouping by owner, it includes those in which the account was only a co-host.
+       */
       withGaps: number
     }
     Summary: {
       items: components['schemas']['BroadcastSum'][]
       nextCursor: string | null
-      /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+      /**
+       * Format: int64
+       * @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB.
+       */
       indexLag?: number
       /** @description Present if nothing matched, and a filter seems to list several IDs in one value. */
       hint?: string
@@ -3119,17 +3277,30 @@ export interface components {
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
        */
       expiredBefore?: string
-      /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+      /**
+       * Format: int64
+       * @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox.
+       */
       inboxBacklog?: number
       /** @description Present if callbacks may have been missed in the requested period. `GET /v1/coverage` lists the gaps. */
       coverageGaps?: {
+        /** Format: int64 */
         count: number
-        /** @description How much of the period lies in a gap, rounded up. */
+        /**
+         * Format: int64
+         * @description How much of the period lies in a gap, rounded up.
+         */
         seconds: number
-        /** @description How many of the gaps are clean restarts of under a minute. */
+        /**
+         * Format: int64
+         * @description How many of the gaps are clean restarts of under a minute.
+         */
         briefRestarts: number
       }
-      /** @description How many coverage gaps in the requested period an administrator has resolved, if any. `coverageGaps` leaves them out. */
+      /**
+       * Format: int64
+       * @description How many coverage gaps in the requested period an administrator has resolved, if any. `coverageGaps` leaves them out.
+       */
       resolvedGaps?: number
       /**
        * Format: date-time
@@ -3144,11 +3315,20 @@ export interface components {
        * @description When the step begins. It lasts until the next step begins, or until the end of the requested range.
        */
       start: string
-      /** @description The number of broadcasts that started during the step. */
+      /**
+       * Format: int64
+       * @description The number of broadcasts that started during the step.
+       */
       started: number
-      /** @description The number of broadcasts that ended during the step. An end on a boundary belongs to the earlier step. */
+      /**
+       * Format: int64
+       * @description The number of broadcasts that ended during the step. An end on a boundary belongs to the earlier step.
+       */
       ended: number
-      /** @description The largest number of rooms that were open at one moment. */
+      /**
+       * Format: int64
+       * @description The largest number of rooms that were open at one moment.
+       */
       peakOpen: number
       /** @description How long the rooms are known to have been open during the step, in seconds. With `owner`, only that owner's time counts. */
       seconds: number
@@ -3163,24 +3343,40 @@ export interface components {
       step?: 'day' | 'minute' | 'hour'
       /** @description Present if nothing matched, and a filter seems to list several IDs in one value. */
       hint?: string
-      /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+      /**
+       * Format: int64
+       * @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB.
+       */
       indexLag?: number
       /**
        * Format: date-time
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
        */
       expiredBefore?: string
-      /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+      /**
+       * Format: int64
+       * @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox.
+       */
       inboxBacklog?: number
       /** @description Present if callbacks may have been missed in the requested period. `GET /v1/coverage` lists the gaps. */
       coverageGaps?: {
+        /** Format: int64 */
         count: number
-        /** @description How much of the period lies in a gap, rounded up. */
+        /**
+         * Format: int64
+         * @description How much of the period lies in a gap, rounded up.
+         */
         seconds: number
-        /** @description How many of the gaps are clean restarts of under a minute. */
+        /**
+         * Format: int64
+         * @description How many of the gaps are clean restarts of under a minute.
+         */
         briefRestarts: number
       }
-      /** @description How many coverage gaps in the requested period an administrator has resolved, if any. `coverageGaps` leaves them out. */
+      /**
+       * Format: int64
+       * @description How many coverage gaps in the requested period an administrator has resolved, if any. `coverageGaps` leaves them out.
+       */
       resolvedGaps?: number
       /**
        * Format: date-time
@@ -3198,6 +3394,7 @@ export interface components {
       results: {
         [key: string]: number
       }
+      /** Format: int64 */
       maxDelayMs: number | null
     }
     /** @description A log entry for an authenticated callback. */
@@ -3208,7 +3405,10 @@ export interface components {
       /** @description The sender's IP address, taking `TRUSTED_PROXIES` into account. */
       sender: string
       result: string
-      /** @description The time from when the event occurred until its callback arrived. Null if the callback had no timestamp or produced no new event. */
+      /**
+       * Format: int64
+       * @description The time from when the event occurred until its callback arrived. Null if the callback had no timestamp or produced no new event.
+       */
       delayMs: number | null
       /** @description The ID of the room that the callback was about. It is absent if the callback produced no new event, or if the callback arrived before the last restart or data erasure. */
       roomId?: string
@@ -3223,7 +3423,10 @@ export interface components {
       sender: string
     }
     InboxBacklog: {
-      /** @description The number of requests in this instance's inbox, including duplicates and reports about viewers. */
+      /**
+       * Format: int64
+       * @description The number of requests in this instance's inbox, including duplicates and reports about viewers.
+       */
       waiting: number
       /**
        * Format: date-time
@@ -3247,7 +3450,10 @@ export interface components {
       neverReceived: string[]
       refusals: components['schemas']['RefusedCallback'][]
       inbox: components['schemas']['InboxBacklog']
-      /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+      /**
+       * Format: int64
+       * @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB.
+       */
       indexLag?: number
     }
     /** @description A change that no callback has reported. */
@@ -3338,6 +3544,7 @@ export interface components {
         next: string | null
         /** Format: date-time */
         since: string
+        /** Format: int64 */
         failures: number
         /** Format: date-time */
         retryAt: string
@@ -3349,6 +3556,7 @@ export interface components {
         callback: string
         ok: boolean
         answer: string
+        /** Format: int64 */
         ms: number
       }[]
     }
@@ -3364,6 +3572,7 @@ export interface components {
         next: string | null
         /** Format: date-time */
         since: string
+        /** Format: int64 */
         failures: number
         /** Format: date-time */
         retryAt: string
@@ -3375,6 +3584,7 @@ export interface components {
         callback: string
         ok: boolean
         answer: string
+        /** Format: int64 */
         ms: number
       }[]
     }
@@ -3387,10 +3597,12 @@ export interface components {
       at: string
       /** @description The ID of the first event in the delivery. */
       eventId: string
+      /** Format: int64 */
       events: number
       ok: boolean
       /** @description The HTTP status of the response, or the reason why there was no response. */
       answer: string
+      /** Format: int64 */
       ms: number
     }
     Webhook: {
@@ -3410,7 +3622,10 @@ export interface components {
       /** @description True if the API key in `createdBy` no longer exists. The webhook keeps receiving events until it is paused or deleted. */
       keyRemoved: boolean
       position: string
-      /** @description The number of undelivered events, including those in `waitingRooms`. Counting stops 10,000 events after `position`. Null if `position` refers to an event that is not in this ledger. */
+      /**
+       * Format: int64
+       * @description The number of undelivered events, including those in `waitingRooms`. Counting stops 10,000 events after `position`. Null if `position` refers to an event that is not in this ledger.
+       */
       lag: number | null
       /** Format: date-time */
       oldestWaiting: string | null
@@ -3421,6 +3636,7 @@ export interface components {
         position: string
         /** Format: date-time */
         since: string
+        /** Format: int64 */
         failures: number
         /** Format: date-time */
         retryAt: string
@@ -3449,7 +3665,10 @@ export interface components {
       /** @description True if the API key in `createdBy` no longer exists. The webhook keeps receiving events until it is paused or deleted. */
       keyRemoved: boolean
       position: string
-      /** @description The number of undelivered events, including those in `waitingRooms`. Counting stops 10,000 events after `position`. Null if `position` refers to an event that is not in this ledger. */
+      /**
+       * Format: int64
+       * @description The number of undelivered events, including those in `waitingRooms`. Counting stops 10,000 events after `position`. Null if `position` refers to an event that is not in this ledger.
+       */
       lag: number | null
       /** Format: date-time */
       oldestWaiting: string | null
@@ -3460,6 +3679,7 @@ export interface components {
         position: string
         /** Format: date-time */
         since: string
+        /** Format: int64 */
         failures: number
         /** Format: date-time */
         retryAt: string
@@ -3502,11 +3722,13 @@ export interface components {
     }
     /** @description The result of erasing an account, with the manual steps that remain. A dry run returns only a preview: the counts, the mentions of the account, anything that blocks the erasure, and the manual steps. */
     ErasureAnswer: {
+      /** Format: int64 */
       rooms: number
       /** @description Up to 100 other accounts that contain this one as a whole word. They may be other people, and are not erased. Only in a dry run. */
       similarAccounts?: string[]
       /** @description The reasons why the erasure would be rejected with status 409. Omitted if there are none. */
       blockers?: components['schemas']['ErasureBlocker'][]
+      /** Format: int64 */
       events: number
       /** @enum {string} */
       status?: 'running' | 'done'
@@ -3521,8 +3743,12 @@ export interface components {
       /** @description The other instances that did not confirm an empty inbox, and may bring the account back. Omitted if there are none. */
       silentInstances?: components['schemas']['SilentInstance'][]
       mentions?: {
+        /** Format: int64 */
         total: number
-        /** @description The number of mentions that the erasure leaves in place. */
+        /**
+         * Format: int64
+         * @description The number of mentions that the erasure leaves in place.
+         */
         kept: number
         /** @description The first 100 places where the account is mentioned. Present only for a dry run. */
         items?: components['schemas']['Mention'][]
@@ -3537,17 +3763,26 @@ export interface components {
        * @enum {string}
        */
       phase: 'waiting' | 'rewriting' | 'indexing' | 'recording' | 'compacting'
-      /** @description The number of events that have been rewritten. Null if another instance is running the erasure. */
+      /**
+       * Format: int64
+       * @description The number of events that have been rewritten. Null if another instance is running the erasure.
+       */
       done: number | null
+      /** Format: int64 */
       total: number
     }
     /** @description The numbers of mentions of the account ID in text fields. A mention may be a coincidence. */
     MentionCounts: {
+      /** Format: int64 */
       total: number
-      /** @description The number of mentions that the erasure leaves in place. */
+      /**
+       * Format: int64
+       * @description The number of mentions that the erasure leaves in place.
+       */
       kept: number
     }
     ErasuresItem: {
+      /** Format: int64 */
       rooms: number
       /** @enum {string} */
       status: 'running' | 'done'
@@ -3559,6 +3794,7 @@ export interface components {
       reason: string | null
       /** @description The number of mentions of the account ID in text fields. Omitted if they were not counted for this erasure. */
       mentions?: components['schemas']['MentionCounts']
+      /** Format: int64 */
       events: number
       erasureId: string
       /** @description The legal holds that came to cover events while the erasure was running. Those events were not erased. Omitted if there are none. */
@@ -3568,6 +3804,7 @@ export interface components {
       remaining: string[]
     }
     Erasure: {
+      /** Format: int64 */
       rooms: number
       /** @enum {string} */
       status: 'running' | 'done'
@@ -3579,6 +3816,7 @@ export interface components {
       reason: string | null
       /** @description The number of mentions of the account ID in text fields. Omitted if they were not counted for this erasure. */
       mentions?: components['schemas']['MentionCounts']
+      /** Format: int64 */
       events: number
       erasureId: string
       /** @description The legal holds that came to cover events while the erasure was running. Those events were not erased. Omitted if there are none. */
@@ -3589,7 +3827,10 @@ export interface components {
     }
     /** @description The new hold. A dry run has only its subject and its extent. */
     PlacedHold: {
-      /** @description The number of broadcasts that the hold would cover. Only in a dry run. */
+      /**
+       * Format: int64
+       * @description The number of broadcasts that the hold would cover. Only in a dry run.
+       */
       broadcasts?: number
       holdId?: string
       /** @description Null if an account that the hold names has been erased since its release. */
@@ -3612,6 +3853,7 @@ export interface components {
        */
       scope?: 'rooms' | 'broadcasts'
       covers: {
+        /** Format: int64 */
         rooms: number
       }
       /** @description Present while the hold matches nothing, or while its rooms cannot be counted completely. */
@@ -3640,6 +3882,7 @@ export interface components {
        */
       scope?: 'rooms' | 'broadcasts'
       covers: {
+        /** Format: int64 */
         rooms: number
       }
       /** @description Present while the hold matches nothing, or while its rooms cannot be counted completely. */
@@ -3655,9 +3898,15 @@ export interface components {
        * @description When the ledger was last restored from a backup.
        */
       restoredAt: string | null
-      /** @description The number of erasures and retention batches that have begun. */
+      /**
+       * Format: int64
+       * @description The number of erasures and retention batches that have begun.
+       */
       rewrites: number
-      /** @description The number of retention batches that have finished. When it grows, check your copy of each room with events before `expiredBefore`. */
+      /**
+       * Format: int64
+       * @description The number of retention batches that have finished. When it grows, check your copy of each room with events before `expiredBefore`.
+       */
       retentionBatches: number
       /** @description The latest cutoff at which retention has emptied data. */
       expiredBefore: string | null
@@ -3674,6 +3923,7 @@ export interface components {
       createdBy: components['schemas']['Requester']
       position: string
       delivered: string
+      /** Format: int64 */
       lag: number | null
       /**
        * Format: date-time
@@ -3738,7 +3988,10 @@ export interface components {
       errorInfo?: string
     }
     Seat: {
-      /** @description The seat's number, starting at 0. */
+      /**
+       * Format: int64
+       * @description The seat's number, starting at 0.
+       */
       index: number
       /** @description The account that occupies the seat, or `null` if the seat is free. */
       account: string | null
@@ -3860,6 +4113,7 @@ export interface components {
               backgroundUrl?: string
               isUnlimitedRoomEnabled?: boolean
               owner?: string
+              /** Format: int64 */
               viewCount?: number
             }
           }
@@ -3958,26 +4212,41 @@ export interface components {
     OnAirPage: {
       items: components['schemas']['OnAirPeriod'][]
       nextCursor: string | null
-      /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+      /**
+       * Format: int64
+       * @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB.
+       */
       indexLag?: number
       /**
        * Format: date-time
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
        */
       expiredBefore?: string
-      /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+      /**
+       * Format: int64
+       * @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox.
+       */
       inboxBacklog?: number
     }
     DriftReport: {
-      /** @description The drift scan pauses when too many rooms are missing at the vendor. This is the number of missing rooms that have not been marked as destroyed yet. It decreases once an administrator confirms the deletions. Null if the scan has never been paused. */
+      /**
+       * Format: int64
+       * @description The drift scan pauses when too many rooms are missing at the vendor. This is the number of missing rooms that have not been marked as destroyed yet. It decreases once an administrator confirms the deletions. Null if the scan has never been paused.
+       */
       remaining: number | null
       /** @enum {string} */
       state: 'running' | 'held' | 'accepted'
       /** @description Details of the most recent pause caused by too many missing rooms, or null if the scan has never been paused. */
       hold: {
-        /** @description The number of rooms that the vendor reported as not found. */
+        /**
+         * Format: int64
+         * @description The number of rooms that the vendor reported as not found.
+         */
         missing: number
-        /** @description The number of rooms that were checked in the preceding hour. */
+        /**
+         * Format: int64
+         * @description The number of rooms that were checked in the preceding hour.
+         */
         looked: number
         /** @description The IDs of the missing rooms. The administrator's decision applies only to these rooms. */
         roomIds: string[]
@@ -3992,7 +4261,10 @@ export interface components {
         at: string
         by: components['schemas']['JsonObject']
       } | null
-      /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+      /**
+       * Format: int64
+       * @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB.
+       */
       indexLag?: number
     }
     VendorRoomsItem: {
@@ -4001,6 +4273,7 @@ export interface components {
       info: components['schemas']['RoomInfo']
       /** Format: date-time */
       createdAt: string | null
+      /** Format: int64 */
       viewCount: number | null
     }
     /** @description A field whose value at the requested time is unknown. The candidate values are in chronological order. */
@@ -4072,6 +4345,7 @@ export interface components {
        * @description When the last event from a callback or a reconciliation check was recorded. A check that finds nothing new does not update it.
        */
       vendorHeardAt: string
+      /** Format: int64 */
       erasures?: number
       revision: number
       statistics: null | components['schemas']['Statistics']
@@ -4181,22 +4455,34 @@ export interface components {
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
        */
       expiredBefore?: string
-      /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+      /**
+       * Format: int64
+       * @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox.
+       */
       inboxBacklog?: number
     }
     PageOfOperations: {
       items: components['schemas']['Operation'][]
       nextCursor: string | null
-      /** @description The number of matches on all pages. Present only with `count=true`. */
+      /**
+       * Format: int64
+       * @description The number of matches on all pages. Present only with `count=true`.
+       */
       total?: number
-      /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+      /**
+       * Format: int64
+       * @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB.
+       */
       indexLag?: number
       /**
        * Format: date-time
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
        */
       expiredBefore?: string
-      /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+      /**
+       * Format: int64
+       * @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox.
+       */
       inboxBacklog?: number
     }
     ListedRoom: {
@@ -4217,6 +4503,7 @@ export interface components {
         /** Format: date-time */
         requestedAt: string
       }[]
+      /** Format: int64 */
       erasures?: number
       revision: number
       statistics: null | components['schemas']['Statistics']
@@ -4253,9 +4540,15 @@ export interface components {
     RoomsPage: {
       items: components['schemas']['ListedRoom'][]
       nextCursor: string | null
-      /** @description The number of matches on all pages. Present only with `count=true`. */
+      /**
+       * Format: int64
+       * @description The number of matches on all pages. Present only with `count=true`.
+       */
       total?: number
-      /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+      /**
+       * Format: int64
+       * @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB.
+       */
       indexLag?: number
       /** @description Present only if the request included `recordedSince`. To poll without missing changes, take this value from the first page and send it as `recordedSince` in the next poll. */
       recordedUntil?: string
@@ -4266,7 +4559,10 @@ export interface components {
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
        */
       expiredBefore?: string
-      /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+      /**
+       * Format: int64
+       * @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox.
+       */
       inboxBacklog?: number
     }
     Room: {
@@ -4290,6 +4586,7 @@ export interface components {
        * @description When the last event from a callback or a reconciliation check was recorded. A check that finds nothing new does not update it.
        */
       vendorHeardAt: string
+      /** Format: int64 */
       erasures?: number
       revision: number
       statistics: null | components['schemas']['Statistics']
@@ -4323,7 +4620,10 @@ export interface components {
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
        */
       expiredBefore?: string
-      /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+      /**
+       * Format: int64
+       * @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox.
+       */
       inboxBacklog?: number
     }
     /** @description A change that an event made to one field. Administrators count as a single field, whose value is the list of accounts. */
@@ -4394,7 +4694,10 @@ export interface components {
           revision: number
           /** @description Present if the event came from an imported file. An import is only as trustworthy as its file. */
           imported?: boolean
-          /** @description The number of values that were left out of `values` because the event reported too many. */
+          /**
+           * Format: int64
+           * @description The number of values that were left out of `values` because the event reported too many.
+           */
           omitted?: number
         }
       | {
@@ -4458,17 +4761,30 @@ export interface components {
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
        */
       expiredBefore?: string
-      /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+      /**
+       * Format: int64
+       * @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox.
+       */
       inboxBacklog?: number
       /** @description Present if callbacks may have been missed in the requested period. `GET /v1/coverage` lists the gaps. */
       coverageGaps?: {
+        /** Format: int64 */
         count: number
-        /** @description How much of the period lies in a gap, rounded up. */
+        /**
+         * Format: int64
+         * @description How much of the period lies in a gap, rounded up.
+         */
         seconds: number
-        /** @description How many of the gaps are clean restarts of under a minute. */
+        /**
+         * Format: int64
+         * @description How many of the gaps are clean restarts of under a minute.
+         */
         briefRestarts: number
       }
-      /** @description How many coverage gaps in the requested period an administrator has resolved, if any. `coverageGaps` leaves them out. */
+      /**
+       * Format: int64
+       * @description How many coverage gaps in the requested period an administrator has resolved, if any. `coverageGaps` leaves them out.
+       */
       resolvedGaps?: number
       /**
        * Format: date-time
@@ -4486,7 +4802,10 @@ export interface components {
     /** @description An account that has owned or changed a room, a credential that sent a command, or a person for whom a command was sent. */
     FoundAccount: {
       account: string
-      /** @description The number of active rooms that the account owns. */
+      /**
+       * Format: int64
+       * @description The number of active rooms that the account owns.
+       */
       activeRooms: number
     }
     SearchAnswer: {
@@ -4496,14 +4815,20 @@ export interface components {
       }[]
       rooms: components['schemas']['FoundRoom'][]
       accounts: components['schemas']['FoundAccount'][]
-      /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+      /**
+       * Format: int64
+       * @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB.
+       */
       indexLag?: number
       /**
        * Format: date-time
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
        */
       expiredBefore?: string
-      /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+      /**
+       * Format: int64
+       * @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox.
+       */
       inboxBacklog?: number
     }
     Liveness: {
@@ -4567,7 +4892,10 @@ export interface components {
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
        */
       expiredBefore?: string
-      /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+      /**
+       * Format: int64
+       * @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox.
+       */
       inboxBacklog?: number
       /** @description Error messages by field name. */
       errors?: {
@@ -4968,6 +5296,66 @@ export interface components {
       content: {
         'application/problem+json': components['schemas']['Problem']
       }
+    }
+    'account-in-use': {
+      headers: {
+        [name: string]: unknown
+      }
+      content?: never
+    }
+    'issuer-unavailable.store-unavailable.not-caught-up.not-ready.overloaded': {
+      headers: {
+        [name: string]: unknown
+      }
+      content?: never
+    }
+    'issuer-unavailable.store-unavailable.not-ready.overloaded': {
+      headers: {
+        [name: string]: unknown
+      }
+      content?: never
+    }
+    'issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded': {
+      headers: {
+        [name: string]: unknown
+      }
+      content?: never
+    }
+    'not-caught-up.issuer-unavailable.store-unavailable.not-ready.overloaded': {
+      headers: {
+        [name: string]: unknown
+      }
+      content?: never
+    }
+    'room-id-taken.room-record-deleted.vendor-not-permitted.vendor-refused.not-as-requested': {
+      headers: {
+        [name: string]: unknown
+      }
+      content?: never
+    }
+    'room-id-taken.room-record-deleted.vendor-not-permitted.vendor-refused.not-as-requested.operation-removed': {
+      headers: {
+        [name: string]: unknown
+      }
+      content?: never
+    }
+    'room-id-taken.vendor-not-permitted.vendor-refused.not-as-requested': {
+      headers: {
+        [name: string]: unknown
+      }
+      content?: never
+    }
+    'vendor-away.issuer-unavailable.store-unavailable.not-ready.overloaded': {
+      headers: {
+        [name: string]: unknown
+      }
+      content?: never
+    }
+    'vendor-away.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded': {
+      headers: {
+        [name: string]: unknown
+      }
+      content?: never
     }
   }
   parameters: never
@@ -5947,7 +6335,10 @@ export interface operations {
              * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
              */
             expiredBefore?: string
-            /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+            /**
+             * Format: int64
+             * @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox.
+             */
             inboxBacklog?: number
           }
         }
@@ -6350,14 +6741,20 @@ export interface operations {
           'application/json': {
             items: components['schemas']['OwnershipAsOf'][]
             nextCursor: string | null
-            /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+            /**
+             * Format: int64
+             * @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB.
+             */
             indexLag?: number
             /**
              * Format: date-time
              * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
              */
             expiredBefore?: string
-            /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+            /**
+             * Format: int64
+             * @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox.
+             */
             inboxBacklog?: number
           }
         }
@@ -6785,7 +7182,10 @@ export interface operations {
            */
           'application/json': {
             items: components['schemas']['UnreportedChange'][]
-            /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+            /**
+             * Format: int64
+             * @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB.
+             */
             indexLag?: number
           }
         }
@@ -6909,7 +7309,10 @@ export interface operations {
              * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
              */
             expiredBefore?: string
-            /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+            /**
+             * Format: int64
+             * @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox.
+             */
             inboxBacklog?: number
           }
         }
@@ -7118,7 +7521,7 @@ export interface operations {
         /** @description Maximum number of items to return, from 1 to 500. Default: 500, or all items with `format=csv`. */
         limit?: number
         /** @description The `nextCursor` of the previous page. */
-        cursor?: number
+        cursor?: string | number
         /** @description The sort field. Prefix it with `-` for descending order. Ties are ordered by `key`. Default: `key` for days, and `-seconds` otherwise. */
         sort?:
           | 'key'
@@ -8759,24 +9162,39 @@ export interface operations {
             nextCursor: string | null
             /** @description The number of anomalies of each kind, across all pages. */
             total?: {
+              /** Format: int64 */
               'owner-change-unreported'?: number
+              /** Format: int64 */
               'owner-gap'?: number
+              /** Format: int64 */
               'late-callback'?: number
+              /** Format: int64 */
               'changed-after-destroy'?: number
+              /** Format: int64 */
               'confirmed-by-reconciliation'?: number
+              /** Format: int64 */
               'operator-new-to-room'?: number
+              /** Format: int64 */
               'accepted-but-not-done'?: number
+              /** Format: int64 */
               'implausible-time'?: number
+              /** Format: int64 */
               'events-missing'?: number
             }
-            /** @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+            /**
+             * Format: int64
+             * @description Present if the result may be incomplete, because the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB.
+             */
             indexLag?: number
             /**
              * Format: date-time
              * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
              */
             expiredBefore?: string
-            /** @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox. */
+            /**
+             * Format: int64
+             * @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox.
+             */
             inboxBacklog?: number
           }
         }
