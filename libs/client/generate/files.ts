@@ -42,7 +42,7 @@ const earlierFields: Readonly<Record<string, string>> = {
 /** Generates the client's types and its table of routes. Returns each file's unformatted content by its path. */
 export const generateClientFiles = async (openApiJson: string, eventSchemas: EventSchemas): Promise<Record<string, string>> => ({
   'libs/client/src/generated/schema.ts': COMMENT_HEADER + astToString(await openapiTS(openApiJson)),
-  'libs/client/src/generated/routes.ts': header + renderRoutes(JSON.parse(openApiJson) as OpenApiDocument),
+  'libs/client/src/generated/routes.ts': header + renderRoutes(JSON.parse(openApiJson) as OpenApiDocument) + renderEventTypes(eventSchemas),
   'libs/client/src/generated/event-data.ts': header + (await renderEventData(eventSchemas)),
 })
 
@@ -57,6 +57,11 @@ const renderRoutes = ({ paths, components }: OpenApiDocument): string => {
   return `export const routes = ${JSON.stringify(Object.fromEntries(routes))} as const
 
     export type ProblemType = ${problemUris.toSorted().join(' | ')}`
+}
+
+const renderEventTypes = (eventSchemas: EventSchemas): string => {
+  const names = new Set(Object.values(eventSchemas).map(({ title }) => title))
+  return `\n\nexport const eventTypes = ${JSON.stringify([...names])} as const`
 }
 
 const describeRoute = (

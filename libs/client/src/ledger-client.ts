@@ -14,6 +14,7 @@ import type {
 } from './operation-types.js'
 import { readPages, type Page } from './read-pages.js'
 import { exchange, sendRequest, type HttpClient, type Params, type SendOptions } from './send-request.js'
+import { watch, type WatchOptions } from './watch.js'
 
 export interface LedgerClientOptions {
   /** The service's URL, including any path that a proxy adds, such as `https://example.org/ledger`. */
@@ -37,6 +38,11 @@ export interface LedgerClient extends OperationMethods {
   pages<Id extends ListOperationId>(operationId: Id, ...args: ListArguments<Id>): AsyncGenerator<OperationResult<Id>, void>
   /** Iterates over the feed and waits for new events. After an outage, it resumes without losing or repeating an event. */
   followEvents<Type extends EventType = EventType>(options?: FollowOptions<Type>): AsyncGenerator<FeedEvent<Type>, void>
+  /**
+   * Keeps a read up to date. Yields the result of `query` at once, and then each result that differs from the previous one. It runs
+   * `query` after events, at most once a second, and every 30 s without any. The credential also needs `events:read`.
+   */
+  watch<Result>(query: () => Promise<Result>, options?: WatchOptions): AsyncGenerator<Result, void>
   /** The underlying openapi-fetch client. It gives access to each response's status and headers. */
   readonly http: HttpClient
 }
@@ -82,6 +88,7 @@ export const createLedgerClient = ({ url, apiKey, fetch }: LedgerClientOptions):
     pages: pages as LedgerClient['pages'],
     paginate: paginate as LedgerClient['paginate'],
     followEvents: (options) => followEvents(methods.listEvents, options),
+    watch: (query, options) => watch(methods.listEvents, query, options),
     http,
   }
 }

@@ -1,5 +1,5 @@
 // The package test compiles this file against the installed package. It is never run.
-import { createLedgerClient, LedgerError, type FeedEvent, type Schemas } from 'room-ledger/client'
+import { createLedgerClient, LedgerError, type components, type FeedEvent, type Schemas } from 'room-ledger/client'
 
 const ledger = createLedgerClient({ url: 'https://ledger.example.org', apiKey: 'key' })
 
@@ -42,6 +42,23 @@ export async function checkIterators(): Promise<void> {
     }
   }
 }
+
+export async function checkWatch(): Promise<void> {
+  for await (const room of ledger.watch(() => ledger.getRoom({ roomId: 'live-42' }), { signal: AbortSignal.timeout(1_000) })) {
+    console.log(room satisfies Schemas['Room'])
+  }
+}
+
+export async function checkSummaryCursor(): Promise<void> {
+  const { nextCursor } = await ledger.sumBroadcasts()
+  if (nextCursor) {
+    await ledger.sumBroadcasts({ cursor: nextCursor })
+    await ledger.sumBroadcasts({ cursor: Number(nextCursor) })
+  }
+}
+
+export type ReleasedConflict =
+  components['responses']['room-id-taken.room-record-deleted.vendor-not-permitted.vendor-refused.not-as-requested.operation-removed']
 
 export const isDestroyed = (error: unknown): boolean => error instanceof LedgerError && error.type === '/problems/room-destroyed'
 // @ts-expect-error -- no problem has this type

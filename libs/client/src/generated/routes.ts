@@ -163,3 +163,24 @@ export type ProblemType =
   | '/problems/vendor-throttled'
   | '/problems/vendor-unclear'
   | '/problems/webhook-exists'
+
+export const eventTypes = [
+  'RoomCreated',
+  'RoomUpdated',
+  'OwnerChanged',
+  'RoomDestroyed',
+  'RoomMetadataSet',
+  'RoomMetadataDeleted',
+  'RoomAdminsChanged',
+  'RoomObserved',
+  'RoomCreationRequested',
+  'RoomUpdateRequested',
+  'OwnerChangeRequested',
+  'RoomDestructionRequested',
+  'RequestAccepted',
+  'RequestRejected',
+  'RequestUnresolved',
+  'SubjectErased',
+  'SeatsChanged',
+  'PresenceChanged',
+] as const
