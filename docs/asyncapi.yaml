@@ -4,8 +4,14 @@ id: urn:room-ledger:feed
 info:
   title: Room Ledger event feed
   version: 0.7.0
-  description: Room events in recording order, as CloudEvents 1.0. You can read them in pages, stream them, or receive them at a
-    webhook. Delivery is at least once, and a client that saves its last cursor does not miss any events.
+  description: >-
+    Room events in recording order, as CloudEvents 1.0. You can read them in pages, stream them, or receive them at a webhook.
+    Delivery is at least once, and a client that saves its last cursor does not miss any events.
+
+
+    Events are reports, not state. A room's last event is not always its newest change, and one change can be reported twice under
+    different IDs. When an event arrives, read the room from `GET /v1/rooms/{roomId}`, and count changes with `GET
+    /v1/owner-changes?count=true`. The manual explains both rules in `docs/reference/feed.md#events-are-reports-not-state`.
   license:
     name: Apache-2.0
     url: https://www.apache.org/licenses/LICENSE-2.0
@@ -96,8 +102,8 @@ channels:
     servers:
       - $ref: '#/servers/receiver'
     title: Webhook deliveries
-    description: "`PUT /v1/webhooks/{name}` sets the target URL. Each room's events are delivered in order. A delivery is retried
-      unless the receiver responds with a 2xx status within 10 s."
+    description: "`PUT /v1/webhooks/{name}` sets the target URL. Each room's events are delivered in recording order. A delivery is
+      retried unless the receiver responds with a 2xx status within 10 s."
     messages:
       Delivery:
         $ref: '#/components/messages/Delivery'

@@ -10,9 +10,9 @@ import { openEventSource, readEventSourceState } from './event-source-client.js'
 
 const readExample = () => readCodeBlock('docs/how-to/consume-the-feed.md', 'new EventSource')
 
-it('uses an existing event type in the documented EventSource example', async () => {
-  const [, type] = /room-ledger\.(\w+)/.exec(await readExample()) ?? []
-  expect(roomEventTypes).toContain(type)
+it('uses existing event types in the documented EventSource example', async () => {
+  const types = (await readExample()).match(/(?<=room-ledger\.)\w+/g)
+  expect(roomEventTypes).toEqual(expect.arrayContaining(types))
 })
 
 withRequiredPrograms(['chromium'], "the feed in a browser's EventSource", () => {
@@ -95,22 +95,15 @@ withRequiredPrograms(['chromium'], "the feed in a browser's EventSource", () => 
 
     it('delivers an owner change to the documented EventSource example, although a proxy returned 502 before its first event', async () => {
       const page = await browser.open()
-      const loggedValues: unknown[] = []
-      page.on(
-        'console',
-        (message) =>
-          message.type() === 'log' &&
-          void message
-            .args()[0]
-            ?.jsonValue()
-            .then((value) => loggedValues.push(value)),
-      )
+      const lines: string[] = []
+      page.on('console', (message) => message.type() === 'log' && lines.push(message.text()))
       const isStream = (url: URL | string) => String(url).includes('/v1/events/stream')
       const headers = { 'Access-Control-Allow-Origin': browser.origin }
       await page.route(isStream, (route) => route.fulfill({ status: 502, headers }))
       const streamResponse = page.waitForResponse((response) => isStream(response.url()))
       await page.evaluate(`{ const [url, key] = ${JSON.stringify([proxy.url, world.secret])}; ${await readExample()} }`)
       expect((await streamResponse).status()).toBe(502)
+      await eventually(() => lines.length)
       const body = {
         CallbackCommand: 'Live.CallbackAfterChangeOwner',
         RoomId: 'in-a-browser-0',
@@ -120,8 +113,8 @@ withRequiredPrograms(['chromium'], "the feed in a browser's EventSource", () => 
       }
       await world.callback(body).expect(200)
       await page.unroute(isStream)
-      await eventually(() => loggedValues.length)
-      expect(loggedValues).toMatchObject([{ type: 'room-ledger.OwnerChanged', subject: 'in-a-browser-0', data: { to: 'ben' } }])
+      await page.waitForResponse((response) => isStream(response.url()) && response.ok())
+      await expect.poll(() => lines.at(-1)).toContain('in-a-browser-0 belongs to ben')
       await page.close()
     })
 

@@ -15,7 +15,8 @@ const introText = `# Events
 
 Everything that the ledger knows about a room is stored as events in the stream \`room-{roomId}\`. The feed publishes these events as
 CloudEvents. You can [consume the feed](../how-to/consume-the-feed.md) or
-[subscribe to EventStoreDB directly](../how-to/subscribe-to-eventstoredb.md).
+[subscribe to EventStoreDB directly](../how-to/subscribe-to-eventstoredb.md). Either way,
+[events are reports, not state](feed.md#events-are-reports-not-state).
 
 \`GET /schemas/{type}/{version}\` returns the JSON Schema for an event type's \`data\`, and \`GET /schemas\` lists all schemas.
 [asyncapi.yaml](../asyncapi.yaml) (AsyncAPI 3.0) describes the whole feed. \`npm run schemas\` generates this page from the code.`
