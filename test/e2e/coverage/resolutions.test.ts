@@ -31,6 +31,8 @@ beforeEach(async () => {
   vi.useFakeTimers({ toFake: ['Date'], shouldAdvanceTime: true, advanceTimeDelta: 1 })
   world = await createWorld()
   await createRoomSteps(world).prepare('change-owner', 'hall')
+  // Only a room's first check is stored as a fact.
+  await createRoomSteps(world).reconcile('hall').expect(200)
   advance(5)
   await world.restart({}, () => advance(600))
   advance(5)
@@ -137,4 +139,18 @@ it('lets a lookup start at a check that confirmed the owner, but not at a later 
   const lookup = await get('/v1/audit/owner?roomId=hall')
   expect([lookup.coverageGaps, lookup.sentence]).toEqual([undefined, expect.not.stringContaining('may have')])
   expect((await get(`/v1/audit/owner?roomId=hall&at=${beforeCheck}`)).coverageGaps).toMatchObject({ count: 1 })
+})
+
+it('keeps the doubt of a lookup and a report for a fixed time, whatever checks find nothing', async () => {
+  await createRoomSteps(world).reconcile('hall').expect(200)
+  const query = `roomId=hall&at=${advance(10)}`
+  advance(1)
+  const lookup = await get(`/v1/audit/owner?${query}`)
+  const doubt = 'may therefore have had another owner'
+  expect(lookup).toMatchObject({ coverageGaps: { count: 1 }, sentence: expect.stringContaining(doubt) })
+  expect((await world.api('get', `/v1/audit/report?${query}`)).text).toContain(doubt)
+
+  await createRoomSteps(world).reconcile('hall').expect(200)
+
+  expect(await get(`/v1/audit/owner?${query}`)).toEqual(lookup)
 })

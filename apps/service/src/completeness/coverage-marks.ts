@@ -46,7 +46,7 @@ export const findCoverageMarks = async (
     period = await ledger.queryTimeline(roomId, async (timeline) =>
       coveragePeriod === 'trail'
         ? getTrailSpan(timeline, requestedAt ?? getTrailEnd(timeline.room.life, at))
-        : readCheckedLookupSpan(timeline, at, ledger.unchangedChecks),
+        : readCheckedLookupSpan(timeline, { at: requestedAt ?? undefined, now: requestTime }, ledger.unchangedChecks),
     )
   }
   const allGaps = coverage.findGaps(period)

@@ -11,10 +11,20 @@ export const readLookupSpan = async ({ roomId, segments, reader }: RoomTimeline,
   return { from: lastFact ? Date.parse(lastFact.at) : -Infinity, to: Date.parse(at) + 1 }
 }
 
-/** Like `readLookupSpan`, but starts at the last check that confirmed the owner, if that check is remembered and not after `at`. */
-export const readCheckedLookupSpan = async (timeline: RoomTimeline, at: string, checks: UnchangedRoomCache): Promise<TimeSpan> => {
-  const [span, check] = await Promise.all([readLookupSpan(timeline, at), checks.get(timeline.roomId, 'room')])
-  const checkedAt = check?.fields.includes('owner') && check.observedAt <= at ? Date.parse(check.observedAt) : -Infinity
+/**
+ * Like `readLookupSpan`, but a lookup without `at` starts at the last check that confirmed the owner. Only the latest check is remembered,
+ * so using it for a fixed time would change that lookup's result at the next check.
+ */
+export const readCheckedLookupSpan = async (
+  timeline: RoomTimeline,
+  { at, now }: { readonly at: string | undefined; readonly now: string },
+  checks: UnchangedRoomCache,
+): Promise<TimeSpan> => {
+  if (at !== undefined) {
+    return readLookupSpan(timeline, at)
+  }
+  const [span, check] = await Promise.all([readLookupSpan(timeline, now), checks.get(timeline.roomId, 'room')])
+  const checkedAt = check?.fields.includes('owner') && check.observedAt <= now ? Date.parse(check.observedAt) : -Infinity
   return { ...span, from: Math.max(span.from, checkedAt) }
 }
 

@@ -72,12 +72,13 @@ export class FindOwnerHandler implements IQueryHandler<FindOwnerQuery> {
     if (refusal) {
       return refusal
     }
-    const at = lookup.at ?? new Date().toISOString()
+    const now = new Date().toISOString()
+    const at = lookup.at ?? now
     const knownAt = lookup.knownAt ?? at
     const inboxBacklog = this.inbox.backlog.waiting || undefined
     const { room, span, knownNow, owners, knownThen } = await this.ledger.queryTimeline(roomId, async (timeline) => ({
       room: timeline.room.life && (await readRoomAsOf(timeline, { at })),
-      span: await readCheckedLookupSpan(timeline, at, this.ledger.unchangedChecks),
+      span: await readCheckedLookupSpan(timeline, { at: lookup.at, now }, this.ledger.unchangedChecks),
       ...(await readOwnerWithTrail(timeline, at)),
       knownThen: await readOwnerAt(await getTimelineKnownAt(timeline, knownAt), at),
     }))

@@ -120,7 +120,7 @@ const readReportContent = async (current: RoomTimeline, asOf: PointInTimeFilter,
   return {
     room,
     trail,
-    lookupSpan: await readCheckedLookupSpan(timeline, asOf.at ?? generatedAt, unchangedChecks),
+    lookupSpan: await readCheckedLookupSpan(timeline, { at: asOf.at, now: generatedAt }, unchangedChecks),
     trailSpan: getTrailSpan(timeline, maxTimestamp(getTrailEnd(latestLife, generatedAt), asOf.at ?? '')),
     ownership: await readOwnerAt(timeline, asOf.at ?? generatedAt),
     ends: await mapWithoutBlocking(await readRoomLifeEnds(timeline), (end) => toEndRow(timeline, end, latestLife)),
