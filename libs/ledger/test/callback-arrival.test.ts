@@ -3,7 +3,7 @@ import { describe, expect, it, vi } from 'vitest'
 import { callbackCommands } from '#live-engine'
 import { createNonRoomEvent } from '#store'
 import { findConfigFaults, isKnownToWork } from '../src/coverage/index.js'
-import { commands, correctConfig, mirrorConfig, pass, requirements, simulate } from './arrival-simulator.js'
+import { commands, correctConfig, mirrorConfig, pass, publicUrl, requirements, simulate } from './arrival-simulator.js'
 
 const hour = 3_600
 const withoutCommand = (name: string) => ({ ...correctConfig, commands: commands.filter((command) => command !== name) })
@@ -93,7 +93,7 @@ describe('the probe', () => {
     expect(instance.listGaps()).toEqual([])
   })
 
-  it('leaves no gap if a filter blocks only the probe, and counts again after its next success', async () => {
+  it('keeps its gap and reports the outage again if one callback passes a failing proxy', async () => {
     const { start, outside } = simulate()
     const instance = await start()
     await pass(90)
@@ -101,26 +101,21 @@ describe('the probe', () => {
     await pass(200)
     expect(instance.arrival.verdict.state).toBe('unreachable')
     instance.receive()
-    await pass(hour)
-    expect(instance.listGaps()).toEqual([])
+    await pass(30)
+    expect(instance.listGaps()).toEqual([['not-arriving', 60, 290]])
 
-    outside.isProxyUp = true
-    await pass(70)
-    outside.isProxyUp = false
-    await pass(100)
+    await pass(60)
     expect(instance.arrival.verdict.state).toBe('unreachable')
+    expect(instance.listGaps()).toEqual([['not-arriving', 60, Infinity]])
   })
 
-  it.each([
-    ['the probe works again', { isProxyUp: true }],
-    ['reconciliation found a loss', { hasLoss: true }],
-  ])('keeps a gap that a callback ends if %s', async (_, change) => {
+  it('ends its gap at the first callback after a repair', async () => {
     const { start, outside } = simulate()
     const instance = await start()
     await pass(90)
     outside.isProxyUp = false
     await pass(200)
-    Object.assign(outside, change)
+    outside.isProxyUp = true
     instance.receive()
     await pass(600)
     expect(instance.listGaps()).toEqual([['not-arriving', 60, 290]])
@@ -324,13 +319,38 @@ describe("the vendor's configuration", () => {
   })
 })
 
-describe('after an upgrade from release 0.5.0', () => {
+describe('after an upgrade', () => {
   const toProof = (...subject) => hash('sha256', JSON.stringify(subject), 'base64url').slice(0, 12)
   const record = (store, type, data) => store.append('coverage', [createNonRoomEvent(type, data, new Date().toISOString())], 'any')
   const recordRun = (store, proofs) => {
     const [startedAt, until] = [Date.now() - hour * 1000, Date.now()]
     return record(store, 'RunReported', { id: 'old', instance: 'old', host: 'old', startedAt, until, cleanStop: true, seen: -1, proofs })
   }
+
+  it('leaves a gap withdrawn that release 0.6.0 took for a filtered probe', async () => {
+    const { start, store } = simulate()
+    const [from, to] = [Date.now() - 600_000, Date.now() - 1_000]
+    for (const status of ['open', 'ended', 'withdrawn']) {
+      const outage = { part: 'path', problem: 'unreachable', detectedAt: from + 75_000, status }
+      await record(store, 'GapObserved', { from, to, cause: 'rejecting', actualCause: 'not-arriving', outage })
+    }
+    const instance = await start()
+    await pass(200)
+    expect(instance.listGaps()).toEqual([])
+  })
+
+  it.each([
+    ['counts a probe that worked under release 0.5.0', [toProof('probe', publicUrl)], 'unreachable'],
+    ['counts a probe that release 0.6.0 had silenced', [`path 1 ${toProof('probe', publicUrl)}`, 'path 2 filtered'], 'unreachable'],
+    ['ignores a probe that worked only for another URL', [`path 1 ${toProof('probe', 'https://former.test')}`], undefined],
+  ])('%s', async (_, proofs, problem) => {
+    const { start, store, outside } = simulate()
+    await recordRun(store, proofs)
+    outside.isProxyUp = false
+    const instance = await start()
+    await pass(200)
+    expect(instance.arrival.verdict.outage?.problem).toBe(problem)
+  })
 
   it('ends the outage of a command that is not essential, so that its gap can be resolved', async () => {
     const { start, store } = simulate({ config: withoutCommand(callbackCommands.metadataDeleted) })

@@ -16,7 +16,7 @@ const anyVendor = fc.record({
   token: fc.constantFrom('as documented', 'masked', 'unreadable'),
   mirror: fc.constantFrom('none', 'until the switch-over', 'permanent'),
   switchOverAt: anyMoment,
-  probeFilteredFrom: fc.option(anyMoment, { freq: 2 }),
+  canProbeArrive: fc.boolean(),
   restartAt: fc.option(anyMoment, { freq: 2 }),
   secondsPerCallback: fc.constantFrom(3_600, 600, 120, 60, 15, 1, 0.1),
   wrongUrl: fc.constantFrom(mirrorConfig.url, 'https://elsewhere.test/callbacks/live', undefined),
@@ -35,8 +35,9 @@ const buildConfig = ({ disabledCommands, commandList, token, mirror }) => ({
 it.for(fc.sample(anyVendor, { seed: testSeed, numRuns: scaleCaseCount(500), unbiased: true }))(
   'leaves no gap for the quirks of vendor %#, and then finds a wrong URL within 90 s',
   async (vendor) => {
-    const { mirror, switchOverAt, probeFilteredFrom, restartAt, secondsPerCallback, disabledCommands, randomNumbers } = vendor
+    const { mirror, switchOverAt, canProbeArrive, restartAt, secondsPerCallback, disabledCommands, randomNumbers } = vendor
     const { start, outside } = simulate({ config: buildConfig(vendor) })
+    outside.isProxyUp = canProbeArrive
     const sentCommands = commands.filter((command) => !disabledCommands.includes(command))
     const random = (): number => randomNumbers.next().value / 1_000_000
     let instance = await start()
@@ -67,9 +68,6 @@ it.for(fc.sample(anyVendor, { seed: testSeed, numRuns: scaleCaseCount(500), unbi
     for (let elapsed = 0; elapsed < 900; elapsed += stepSeconds) {
       if (mirror === 'until the switch-over' && elapsed === switchOverAt) {
         outside.config = { ...outside.config, url: correctConfig.url }
-      }
-      if (elapsed === probeFilteredFrom) {
-        outside.isProxyUp = false
       }
       if (elapsed === restartAt) {
         await instance.stop()

@@ -30,8 +30,8 @@ const signAt = (offsetSeconds: number, key = token): CallbackOptions => {
 const poll = <Value>(read: () => Promise<Value>) => {
   return expect.poll(read, { timeout: 40_000 })
 }
-const runDoctor = () =>
-  callProgram(['doctor'], { ...buildTestSettings(world.directory, world.sandbox.url), ...world.store.env }, world.directory)
+const runDoctor = (settings = {}) =>
+  callProgram(['doctor'], { ...buildTestSettings(world.directory, world.sandbox.url), ...world.store.env, ...settings }, world.directory)
 
 const start = async (settings: Record<string, string> = {}): Promise<void> => {
   vi.useFakeTimers({ toFake: ['Date'], shouldAdvanceTime: true, advanceTimeDelta: 1 })
@@ -192,6 +192,28 @@ it('finds a blocked proxy with the probe, which is no vendor callback and needs 
 
   await poll(readLater).toMatchObject({ outage: null, lastReceived: null, recent: [], refusals: [] })
   expect(await listGaps()).toMatchObject([{ to: expect.any(String), cause: 'not-arriving' }])
+})
+
+it('lets doctor advise a team whose proxy admits only the vendor, until a probe arrives or it is turned off', async () => {
+  const proxy = await startTcpProxy(() => world.url)
+  onTestFinished(() => proxy.close())
+  const settings = { PUBLIC_URL: proxy.url, LIVE_CALLBACK_PROBE: 'true' }
+  await start(settings)
+  world.sandbox.setCallback(`${proxy.url}/callbacks/live`, token)
+  const readLater = () => (advance(2), get('/v1/callbacks'))
+  const readAdvice = async (env: object = settings) =>
+    /^(\w+) +arrival .*admit the probe.*LIVE_CALLBACK_PROBE=false.*resolve the gaps/m.exec((await runDoctor(env)).stdout)?.[1]
+  await poll(async () => (await readLater()).results.test).toBeGreaterThan(1)
+  proxy.setBlocked(true)
+  await poll(async () => (await readLater()).outage?.problem).toBe('unreachable')
+  await poll(() => readAdvice()).toBe('fix')
+
+  await sendCallback().expect(200)
+
+  await poll(() => readAdvice()).toBe('note')
+  expect(await readAdvice({})).toBeUndefined()
+  proxy.setBlocked(false)
+  await poll(() => (advance(15), readAdvice())).toBeUndefined()
 })
 
 describe('POST /v1/coverage', () => {

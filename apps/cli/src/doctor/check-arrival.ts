@@ -5,6 +5,8 @@ import { logger } from '../logger.js'
 import { createErrorFinding, createNoteFinding, type DoctorFinding } from './finding.js'
 
 const hourMs = 3_600_000
+const filterAdvice =
+  "If a proxy or firewall admits only the vendor, admit the probe from the service's IP address, or turn it off with LIVE_CALLBACK_PROBE=false. Then resolve the gaps with POST /v1/coverage/resolutions"
 
 /** Returns undefined if the store cannot be read, which the other checks report. */
 export const tryReadArrivalReport = async ({ eventStore, dataDir }: Settings): Promise<ArrivalReport | undefined> => {
@@ -19,8 +21,9 @@ export const tryReadArrivalReport = async ({ eventStore, dataDir }: Settings): P
  * @param isConfigCorrect Whether the vendor's configuration is correct now.
  */
 export function* checkArrival(
-  { outage, silentInstances, lostAttributeAt = 0 }: ArrivalReport,
+  { outage, silentInstances, probeOutageEnds, lostAttributeAt = 0 }: ArrivalReport,
   isConfigCorrect: boolean,
+  isProbeEnabled: boolean,
 ): Generator<DoctorFinding> {
   if (outage) {
     const { problem, since } = outage
@@ -31,8 +34,11 @@ export function* checkArrival(
     } else {
       // The check of the connection decides whether callbacks should be enabled yet.
       const createFinding = problem === 'off' ? createNoteFinding : createErrorFinding
-      yield createFinding('arrival', `${summary}. See docs/how-to/find-a-missing-callback.md`)
+      const advice = problem === 'unreachable' ? `${filterAdvice}. ` : ''
+      yield createFinding('arrival', `${summary}. ${advice}See docs/how-to/find-a-missing-callback.md`)
     }
+  } else if (isProbeEnabled && probeOutageEnds.some((end) => Date.now() - end < 24 * hourMs)) {
+    yield createNoteFinding('arrival', `a callback has ended the probe's last outage, but no probe has arrived since. ${filterAdvice}`)
   }
   if (Date.now() - lostAttributeAt < hourMs) {
     const finding = 'in the last hour, a room attribute at the vendor differed from what its callbacks reported. This opens no coverage gap'

@@ -22,7 +22,10 @@ export async function* checkConnection(settings: Settings, testTarget?: string |
   } else {
     yield createSkippedFinding('connection', 'not checked: cannot read the callback configuration from the vendor')
   }
-  yield* report ? checkArrival(report, isReadable && faults.every((fault) => isKnownToWork(fault, report.proofs))) : []
+  if (report) {
+    const isConfigCorrect = isReadable && faults.every((fault) => isKnownToWork(fault, report.proofs))
+    yield* checkArrival(report, isConfigCorrect, settings.live.callbackProbe)
+  }
   if (testTarget === undefined) {
     return
   }

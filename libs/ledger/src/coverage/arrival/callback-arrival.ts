@@ -1,3 +1,16 @@
+// The terms of this directory:
+// - A *part* must work for a callback to arrive, such as the URL or the token (`ArrivalPart`). Its *setting* is the value that it has.
+// - *Evidence* is the last time at which a part worked: a callback or a probe passed it, or the vendor had applied a working setting.
+// - A *fault* is a setting at the vendor that differs from what the ledger needs. Callbacks may still arrive, as through a *mirror*,
+//   which is another backend that passes them on.
+// - A *finding* says that a part does not work. It comes from a fault, the probe, or reconciliation, and is stored as an *outage*.
+// - A *proof* is the stored record that a part worked with a setting. All instances share the proofs. The newest one names the part's
+//   *working setting*.
+// - A part *worked before* a fault if it has any working setting. The vendor may keep using that setting for a while, so callbacks are
+//   *trusted* only from three minutes after the fault was seen. Otherwise, they are trusted at once.
+// - A fault is *known to work* if it is the working setting. It is *harmless* if it is known to work, or once a trusted callback has
+//   arrived under it, which makes it the working setting.
+// - An outage is *withdrawn*, and leaves no gap, if its fault is harmless, its part had not worked before, and reconciliation found no loss.
 import type { Logger } from 'pino'
 import { Mutex, PeriodicTask } from '#async'
 import { reportIntervalMs, type TimeSpan } from '#room'
@@ -177,11 +190,11 @@ export class CallbackArrival {
     return isEvidence ? workedAt : undefined
   }
 
-  /** Withdraws the outages that turned out to be none: the wait for a mirror's first callback, or the failures of a filtered probe. */
+  /** Withdraws the outages that were only the wait for a mirror's first callback. */
   private async withdrawOutages(): Promise<void> {
     const { coverage, tracker, losses } = this.deps
     for (const outage of coverage.outages) {
-      const isHarmless = outage.status === 'ended' && (this.config.wasHarmless(outage) || this.probe?.wasHarmless(outage))
+      const isHarmless = outage.status === 'ended' && this.config.wasHarmless(outage)
       if (!isHarmless || this.confirmedOutages.has(toOutageKey(outage))) {
         continue
       }

@@ -49,10 +49,13 @@ export const readArrivalReport = async (store: EventLog, dataDir: string) => {
   const now = reader.now()
   const { instance, arrival } = readInstanceFile(dataDir) ?? {}
   const evidence = mergeEvidence([...reader.evidence, arrival?.evidence ?? {}], now)
+  const probeOutages = reader.outages.filter(({ part, detectedAt }) => part === 'path' && detectedAt > (evidence.path ?? -Infinity))
   return {
     outage: findCurrentOutage(reader.outages, reader.observedGaps, evidence, now),
     silentInstances: isSharedStore(store) ? selectSilentInstances(reader, instance, now) : [],
     proofs: [...reader.proofs, ...(arrival?.proofs ?? [])],
+    /** When each outage ended that the probe has found since its last success. */
+    probeOutageEnds: probeOutages.map(({ to }) => to),
     lostAttributeAt: evidence.lostAttribute,
   }
 }

@@ -1,8 +1,8 @@
 import type { Logger } from 'pino'
 import type { ArrivalNotes } from '../arrival-notes.js'
 import type { Coverage } from '../coverage.js'
-import { findLastEvidence, type Outage, type OutageFinding } from '../outage.js'
-import { findWorkingSetting, noteWorkingSetting, toFingerprint } from './working-settings.js'
+import { findLastEvidence, type OutageFinding } from '../outage.js'
+import { hasEverWorked, noteWorkingSetting, toFingerprint } from './working-settings.js'
 
 export interface ProbeDeps {
   readonly coverage: Coverage
@@ -19,10 +19,6 @@ const retryMs = 15_000
 /** A busy service has no quiet minute before its first outage, so a probe that does not count yet also runs under traffic. */
 const firstProbeMs = 300_000
 const failuresPerOutage = 2
-/** A probe follows a callback directly if it is sent within this time, which allows for an earlier probe that hangs. */
-const directlyAfterMs = 30_000
-/** The working setting of a path that lets the vendor's callbacks pass, but not the probe. */
-const filteredSetting = 'filtered'
 
 /** Tells a quiet period from a broken proxy, certificate, or DNS record, by sending a test callback through the public URL. */
 export class Probe {
@@ -31,8 +27,6 @@ export class Probe {
   /** When the last failed probes were sent. */
   private failures: readonly number[] = []
   private lastFailureReason: string | undefined
-  /** The end of the latest outage after which the probe still failed. */
-  private disprovedEnd: number | undefined
 
   constructor(private readonly deps: ProbeDeps) {
     this.setting = toFingerprint('probe', deps.publicUrl)
@@ -41,8 +35,7 @@ export class Probe {
 
   async sendIfDue(signal: AbortSignal): Promise<void> {
     const { coverage, notes, send, now, logger } = this.deps
-    const doubtfulOutage = this.findDoubtfulOutage()
-    if (!doubtfulOutage && !this.isDue) {
+    if (!this.isDue) {
       return
     }
     this.attemptedAt = now()
@@ -55,10 +48,6 @@ export class Probe {
       // The path worked at some moment between the request and the response. Use the bound that cannot shorten a gap.
       const endsOutage = coverage.openOutages.some(({ part }) => part === 'path')
       notes.noteEvidence('path', endsOutage ? now() : this.attemptedAt)
-    } else if (doubtfulOutage) {
-      this.disprovedEnd = doubtfulOutage.to
-      noteWorkingSetting(notes, coverage.proofs, 'path', filteredSetting)
-      logger.warn({ reason }, `Callbacks arrive, but test callbacks to PUBLIC_URL do not (${reason}). They are ignored until one arrives`)
     } else if (reason !== this.lastFailureReason) {
       logger.warn({ reason }, `A test callback to PUBLIC_URL did not arrive (${reason}). Run: room-ledger doctor --callback`)
     }
@@ -68,30 +57,13 @@ export class Probe {
 
   findOutages(): readonly OutageFinding[] {
     const from = this.workedAt
-    const isOutage = this.failures.filter((at) => at > from).length === failuresPerOutage && this.isTrusted
+    const isOutage = this.failures.filter((at) => at > from).length === failuresPerOutage && this.hasSucceeded
     return isOutage ? [{ part: 'path', problem: 'unreachable', from, detectedAt: this.failures.at(-1)! }] : []
   }
 
-  /** Returns true if the probe still failed after the callback that ended the outage, as behind a list of allowed IP addresses. */
-  wasHarmless({ part, to }: Outage): boolean {
-    return part === 'path' && to === this.disprovedEnd
-  }
-
-  /** Returns an outage that a vendor callback has just ended. Only the next probe shows whether it was real. */
-  private findDoubtfulOutage(): Outage | undefined {
-    const { coverage, now } = this.deps
-    const probedAt = Math.max(this.attemptedAt, coverage.evidence.path ?? -Infinity)
-    return coverage.outages.find(
-      ({ part, status, to }) => part === 'path' && status === 'ended' && to > probedAt && to <= now() && now() - to < directlyAfterMs,
-    )
-  }
-
   /** Some networks never let a machine reach its own public URL, so failures mean something only after a success. */
-  private get isTrusted(): boolean {
-    const { proofs } = this.deps.coverage
-    const working = findWorkingSetting(proofs, 'path')
-    // Release 0.5.0 stored only the fingerprint.
-    return working ? working.setting === this.setting : proofs.includes(this.setting)
+  private get hasSucceeded(): boolean {
+    return hasEverWorked(this.deps.coverage.proofs, this.setting)
   }
 
   private get workedAt(): number {
@@ -102,8 +74,8 @@ export class Probe {
     const now = this.deps.now()
     const waitedMs = Math.abs(now - this.attemptedAt)
     if (now - this.workedAt < quietMs) {
-      return waitedMs >= firstProbeMs && !this.isTrusted
+      return waitedMs >= firstProbeMs && !this.hasSucceeded
     }
-    return waitedMs >= (this.isTrusted ? retryMs : quietMs)
+    return waitedMs >= (this.hasSucceeded ? retryMs : quietMs)
   }
 }

@@ -27,6 +27,10 @@ export const findWorkingSetting = (proofs: readonly string[], part: ArrivalPart)
   return entries.toSorted((a, b) => a.sequence - b.sequence || a.setting.localeCompare(b.setting, 'en')).at(-1) ?? fallback
 }
 
+/** Returns true even if another setting has worked since. Release 0.5.0 stored the fingerprint without a part and a number. */
+export const hasEverWorked = (proofs: readonly string[], fingerprint: string): boolean =>
+  proofs.some((proof) => proof.split(' ').at(-1) === fingerprint)
+
 export const noteWorkingSetting = (notes: ArrivalNotes, proofs: readonly string[], part: ArrivalPart, setting: string): void => {
   const previous = findWorkingSetting(proofs, part)
   if (previous?.setting !== setting) {
