@@ -18,6 +18,8 @@ export interface OperationCommand extends RequestData {
   readonly conflictsAfter?: string | undefined
   /** The ID of an operation that the vendor throttled, and that this command sends again. */
   readonly retryOf?: string | undefined
+  /** Selects the operations that the vendor refused, other than by throttling. They do not outdate a retry. */
+  readonly wasRefused?: (operation: Operation) => boolean
 }
 
 export type RequestDecision =
@@ -34,13 +36,13 @@ export type RequestDecision =
  * @throws FullHistoryRequiredError if the state is compacted and lacks events since the operation that the command sends again
  */
 export const decideRequest = (state: RoomState, command: OperationCommand): RequestDecision => {
-  const { operationId, roomId, parameters, reason, requestedBy, ifMatch, retryOf } = command
+  const { operationId, roomId, parameters, reason, requestedBy, ifMatch, retryOf, wasRefused } = command
   if (state.operations.some((operation) => operation.operationId === operationId)) {
     return { ok: true, events: [] }
   }
   // A room that has never existed has no revision, even if its stream contains a reconciliation check that found no room.
   const revision = state.life ? state.factRevision : -1
-  if (retryOf !== undefined && isRetryOutdated(state, retryOf)) {
+  if (retryOf !== undefined && isRetryOutdated(state, retryOf, wasRefused)) {
     return { ok: false, refusal: 'retry-outdated', revision }
   }
   if (ifMatch && !(revision >= 0 && ifMatch.some((match) => match === '*' || match === revision))) {
@@ -74,14 +76,17 @@ const isConflict = (operation: Operation, command: OperationCommand): boolean =>
 }
 
 /** True if sending a throttled operation again could undo a later decision, or could reach another life of the room. */
-const isRetryOutdated = ({ operations, facts, life, snapshot, emptied }: RoomState, operationId: string): boolean => {
+const isRetryOutdated = (
+  { operations, facts, life, snapshot, emptied }: RoomState,
+  operationId: string,
+  wasRefused: OperationCommand['wasRefused'],
+): boolean => {
   const index = operations.findIndex((operation) => operation.operationId === operationId)
   const throttled = operations[index]
   if (snapshot && (!throttled || snapshot.last.heardAt >= throttled.requestedAt)) {
     throw new FullHistoryRequiredError()
   }
-  // A later request counts even if it was throttled too, because it states the newer intent.
-  if (!throttled || operations.slice(index + 1).some((later) => changeSameValue(throttled, later))) {
+  if (!throttled || operations.slice(index + 1).some((later) => !wasRefused?.(later) && supersedes(later, throttled))) {
     return true
   }
   const laterFacts = new Set(facts.filter((fact) => !precedesRequest(fact, throttled, operations)))
@@ -94,17 +99,29 @@ const isRetryOutdated = ({ operations, facts, life, snapshot, emptied }: RoomSta
   return isAnotherLife || [...laterFacts].some((fact) => changesRequestedValue(fact, throttled, lifeAtRequest))
 }
 
+/** A later request for the same value counts even if it was throttled too, because it states the newer intent. */
+const supersedes = (later: Operation, throttled: Operation): boolean => {
+  if (throttled.kind !== 'destroy-room') {
+    return changeSameValue(throttled, later)
+  }
+  return later.kind === 'change-owner' || (changesWholeRoom(later) && mayHaveTakenEffect(later))
+}
+
+/** A create that is confirmed despite an error code only found that the room already existed. */
+const mayHaveTakenEffect = (operation: Operation): boolean =>
+  isOperationOpen(operation) || (operation.status === 'confirmed' && !operation.vendor?.errorCode)
+
 const changesRequestedValue = (fact: RecordedFact, request: RequestedChange, lifeAtRequest: Life | undefined): boolean => {
   switch (fact.type) {
     case 'RoomCreated':
     case 'RoomDestroyed':
       return true
     case 'OwnerChanged':
-      return changesWholeRoom(request) || request.kind === 'change-owner'
+      return request.kind !== 'update-room' && fact.data.from !== fact.data.to
     case 'RoomUpdated': {
       // The vendor also reports fields whose values did not change.
       const { info } = fact.data
-      const fields = getSharedFields(changesWholeRoom(request) ? info : request.parameters, info)
+      const fields = getSharedFields(request.kind === 'create-room' ? info : request.parameters, info)
       return fields.some((field) => !isSameValue(info[field], lifeAtRequest?.info[field]))
     }
     default:

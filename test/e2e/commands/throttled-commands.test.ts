@@ -92,6 +92,30 @@ describe('a command that the vendor throttled', () => {
     expect((await steps.getRoom(roomId)).info).toMatchObject({ roomName: 'Newer', maxMemberCount: 50 })
   })
 
+  it.each([
+    ["a host's edit", (roomId) => actAndWait('rename', roomId, { roomName: 'Renamed' })],
+    ['an update', (roomId) => steps.update(roomId, { notice: 'New' }).set('Prefer', 'wait=10').expect(200)],
+    ['a create that finds the room', (roomId) => steps.create(roomId).set('Prefer', 'wait=10').expect(200)],
+    ['another throttled destroy', (roomId) => steps.sendRejected(() => steps.destroy(roomId))],
+    ['a refused transfer', (roomId) => steps.sendRejected(() => steps.changeOwner(roomId, 'ben'), { code: 100006, status: 409 })],
+  ])('still destroys the room after %s', async (_, interfere) => {
+    const roomId = await steps.openRoom()
+    const repeat = await steps.sendRejected(() => steps.destroy(roomId))
+    await interfere(roomId)
+
+    await repeat().expect(200)
+    expect(await steps.getRoom(roomId)).toMatchObject({ status: 'destroyed' })
+  })
+
+  it('does not yield to a request for the same value that the vendor refused', async () => {
+    const roomId = await steps.openRoom()
+    const repeat = await steps.sendRejected(() => steps.changeOwner(roomId, 'ben'))
+    await steps.sendRejected(() => steps.changeOwner(roomId, 'carla'), { code: 100006, status: 409 })
+
+    await repeat().expect(200)
+    expect(await steps.getVendorRoom(roomId)).toMatchObject({ owner: 'ben' })
+  })
+
   it('does not destroy the next broadcast', async () => {
     const roomId = await steps.openRoom()
     const repeat = await steps.sendRejected(() => steps.destroy(roomId))

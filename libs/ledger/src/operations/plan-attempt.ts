@@ -15,15 +15,19 @@ interface AttemptDeps {
 
 /** The command must be sent, as this operation. */
 export interface NextAttempt {
-  readonly send: Pick<OperationCommand, 'operationId' | 'retryOf'>
+  readonly send: Pick<OperationCommand, 'operationId' | 'retryOf' | 'wasRefused'>
 }
 
 /** How long after its first attempt a throttled command may be sent again. */
 const retryWindowMs = 3_600_000
 
+const wasRejectedByVendor = ({ status, cause }: Operation): boolean => status === 'rejected' && cause === null
+
 /** True if the vendor's rate limit kept the operation from having any effect. */
-export const wasThrottled = ({ status, cause, vendor }: Operation): boolean =>
-  status === 'rejected' && cause === null && classifyErrorCode(vendor?.errorCode ?? 0) === 'throttled'
+export const wasThrottled = (operation: Operation): boolean =>
+  wasRejectedByVendor(operation) && classifyErrorCode(operation.vendor?.errorCode ?? 0) === 'throttled'
+
+const wasRefused = (operation: Operation): boolean => wasRejectedByVendor(operation) && !wasThrottled(operation)
 
 /**
  * Decides what a request with an idempotency key does: return the key's stored operation, or send the command.
@@ -69,5 +73,5 @@ const planRetry = async (
   if (isTooOld || isErased || (restore && restore.position > firstClaim.position)) {
     return { refused: 'retry-outdated' }
   }
-  return { send: { operationId: deriveRetryOperationId(operationId), retryOf: operationId } }
+  return { send: { operationId: deriveRetryOperationId(operationId), retryOf: operationId, wasRefused } }
 }
