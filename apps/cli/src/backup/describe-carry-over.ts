@@ -1,7 +1,7 @@
 import { feedStreams, readConsumerRegistry } from '#feed'
 import { getWebhookSettings, webhookStreamNames } from '#feed/deliveries'
-import { statementRoutes } from '#ledger/coverage'
 import type { CarryOverReport } from '#ledger/restore'
+import type { TimeSpan } from '#room'
 import type { EventLog, RecordedEvent } from '#store'
 import { formatCount, toSingleLine } from '../run-command.js'
 
@@ -11,8 +11,14 @@ const formatList = (heading: string, items: readonly string[]): readonly string[
 const describeErasure = ({ erasureId, requestedAt, reason }: CarryOverReport['erasures'][number]): string =>
   `erasure ${erasureId}, requested ${requestedAt}: ${reason ?? ''}`
 
+const formatPeriod = ({ from, to }: TimeSpan): string => `from ${new Date(from).toISOString()} to ${new Date(to).toISOString()}`
+
+/** It names the gaps too, because the same period may now contain others, such as the gap of this restore. */
+const describeResolution = (resolution: CarryOverReport['lostResolutions'][number]): string =>
+  `resolution ${formatPeriod(resolution)} (gaps ${resolution.gaps.map(formatPeriod).join(', ')}): ${resolution.reason ?? ''}`
+
 const describeDecision = ({ stream, type, data }: RecordedEvent): string | undefined => {
-  const { holdId, roomId, account, reason, name, number, route } = data as Partial<Record<string, string>>
+  const { holdId, roomId, account, reason, name, number } = data as Partial<Record<string, string>>
   const period = data['query'] as Partial<Record<'from' | 'to', string>> | undefined
   const hold = `legal hold ${holdId} on ${roomId === undefined ? `account ${account}` : `room ${roomId}`}: ${reason ?? ''}`
   const subscriber = `${stream === webhookStreamNames.registry ? 'webhook' : 'consumer'} ${name}`
@@ -25,7 +31,7 @@ const describeDecision = ({ stream, type, data }: RecordedEvent): string | undef
     RestoreAcknowledged: `record of restore ${number}`,
     RetentionPaused: 'retention was paused until POST /v1/retention/resume',
     RetentionResumed: 'retention was resumed',
-    AuditAccessed: `coverage gaps were ${route === statementRoutes.resolved ? 'resolved' : 'declared'} from ${period?.from} to ${period?.to}`,
+    AuditAccessed: `coverage gaps were declared from ${period?.from} to ${period?.to}`,
   }
   return descriptions[type]
 }
@@ -61,7 +67,7 @@ const listSubscribers = async (log: EventLog): Promise<readonly string[]> => {
 
 /** Says what a restore has carried over, and what is left for the operator. */
 export const describeCarryOver = async (report: CarryOverReport, restored: EventLog): Promise<string> => {
-  const { decisions, erasures, usedKeys } = report
+  const { decisions, erasures, lostResolutions, usedKeys } = report
   return [
     ...formatList('Carried over the decisions that the backup lacks:', [
       ...decisions.flatMap((decision) => describeDecision(decision) ?? []),
@@ -71,6 +77,10 @@ export const describeCarryOver = async (report: CarryOverReport, restored: Event
     ...formatList(
       'Repeat these erasures with room-ledger erase or POST /v1/erasures, because their accounts may be in the backup:',
       erasures.filter(({ isApplied }) => !isApplied).map(describeErasure),
+    ),
+    ...formatList(
+      'These resolutions of coverage gaps were not carried over, because they may rest on imports that the backup lacks. Repeat the imports, and then resolve the gaps again with POST /v1/coverage/resolutions:',
+      lostResolutions.map(describeResolution),
     ),
     ...formatList(
       'These subscribers may have events that the backup lacks, and should reload their data:',

@@ -19,7 +19,11 @@ type Heartbeat = Pick<ReportedRun, 'id' | 'seen' | 'waitingSince' | 'signedRange
 type StoredGap = GapSpan & { readonly actualCause?: CoverageCause; readonly outage?: Omit<Outage, 'from' | 'to'> }
 
 /** Older releases ignore a gap with this cause, and a restore by release 0.5.0 carries it over. They would warn of a new event type. */
-type StoredResolution = TimeSpan & { readonly cause: 'resolved'; readonly actualCause: 'resolved'; readonly gaps: readonly GapSpan[] }
+export type StoredResolution = TimeSpan & {
+  readonly cause: 'resolved'
+  readonly actualCause: 'resolved'
+  readonly gaps: readonly GapSpan[]
+}
 
 const toStoredGap = (gap: GapSpan): StoredGap =>
   gap.cause === 'not-arriving' || gap.cause === 'declared' ? { ...gap, cause: 'rejecting', actualCause: gap.cause } : gap

@@ -17,7 +17,7 @@ export type GapStatement = TimeSpan & {
 
 export type DescribedGap = GapSpan & { readonly reason?: string | undefined; readonly resolution?: GapResolution | undefined }
 
-interface StatementEntry {
+export interface StatementEntry {
   readonly route: string
   readonly query: Readonly<Record<string, string | undefined>>
   readonly requestedBy: Requester
@@ -50,6 +50,14 @@ export const markResolvedGaps = (gaps: readonly GapSpan[], statements: readonly 
 export const isStatementEntry = ({ data }: Pick<RecordedEvent, 'data'>): boolean => {
   const { route, query, status } = data as unknown as StatementEntry
   return data['method'] === 'POST' && Object.values<string>(statementRoutes).includes(route) && status === undefined && 'from' in query
+}
+
+/** Returns true if an access log entry has the kind and the period of a statement. */
+export const isEntryOf = (event: RecordedEvent, { kind, from, to }: Pick<GapStatement, 'kind' | 'from' | 'to'>): boolean => {
+  const { route, query } = event.data as unknown as StatementEntry
+  return (
+    route === statementRoutes[kind] && Date.parse(query['from']!) === from && Date.parse(query['to']!) === to && isStatementEntry(event)
+  )
 }
 
 /** Reads the authors and reasons of statements from the access log. */
@@ -90,13 +98,11 @@ export class StatementAuthors {
     return event?.data as StatementEntry | undefined
   }
 
-  private async findRevision({ kind, from, to, position }: GapStatement): Promise<number | null> {
-    const end = await bisectStream(this.log, accessLogStream, (event) => event.position < position)
+  private async findRevision(statement: GapStatement): Promise<number | null> {
+    const end = await bisectStream(this.log, accessLogStream, (event) => event.position < statement.position)
     const range = { direction: 'backwards', from: end - 1, limit: maxEntriesSearched } as const
     for await (const event of end === 0 ? [] : this.log.readStream(accessLogStream, range)) {
-      const { route, query } = event.data as unknown as StatementEntry
-      const isMatch = route === statementRoutes[kind] && Date.parse(query['from']!) === from && Date.parse(query['to']!) === to
-      if (isMatch && isStatementEntry(event)) {
+      if (isEntryOf(event, statement)) {
         return event.revision
       }
     }

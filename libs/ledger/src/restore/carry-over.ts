@@ -9,6 +9,7 @@ import { copyErasedEvents, readAtPosition, recordCopiedEvents, type RestoredLedg
 import { readLaterDecisions, singleUseStreamPrefixes, toCarriedEvent } from './decisions.js'
 import { recordLostPeriod } from './instances.js'
 import { haveSameErasureNumbers, planLaterErasures, type LaterErasure } from './later-erasures.js'
+import { separateResolutions, type LostResolution } from './lost-resolutions.js'
 
 interface CarryOverDeps extends RestoredLedger {
   /** Finishes the erasures and retention batches in the store's journal, and removes their data from its file. */
@@ -30,12 +31,20 @@ export interface CarryOverReport {
   /** The events of the replaced ledger that record the decisions, except for used keys and ended sessions. */
   readonly decisions: readonly RecordedEvent[]
   readonly erasures: readonly Omit<LaterErasure, 'request'>[]
+  readonly lostResolutions: readonly LostResolution[]
   readonly usedKeys: number
   /** The number of events that retention had emptied, and that are back. */
   readonly expiredEvents: number
 }
 
-const nothingCarried: CarryOverReport = { isComplete: false, decisions: [], erasures: [], usedKeys: 0, expiredEvents: 0 }
+const nothingCarried: CarryOverReport = {
+  isComplete: false,
+  decisions: [],
+  erasures: [],
+  lostResolutions: [],
+  usedKeys: 0,
+  expiredEvents: 0,
+}
 
 /**
  * Turns a copy of a backup into the restored ledger. Decisions outlive data (docs/adr/024-acknowledged-restores.md), so the copy receives
@@ -61,7 +70,8 @@ const carryOverFrom = async (deps: CarryOverDeps, replaced: ReplacedLedger, back
   const { log } = replaced
 
   // 1. Find out what the backup lacks.
-  const { events: decisions, isComplete: hasAllDecisions } = await readLaterDecisions(store, log)
+  const { events, isComplete: hasAllDecisions } = await readLaterDecisions(store, log)
+  const { decisions, lostResolutions } = separateResolutions(events)
   const laterJobIds = new Set(decisions.filter(({ stream }) => stream === erasureJournalStream).map(({ data }) => data['erasureId']))
   const comparison = await compareLedgers(store, log, laterJobIds)
   const { sharedUpTo, unsharedStreams, expiredEvents } = comparison
@@ -88,6 +98,7 @@ const carryOverFrom = async (deps: CarryOverDeps, replaced: ReplacedLedger, back
     isComplete: isSuccessor && replaced.isComplete && hasAllDecisions && comparison.isComplete && hasAllKeys,
     decisions,
     erasures: erasures.map(({ request: _request, ...erasure }) => erasure),
+    lostResolutions,
     usedKeys,
     expiredEvents,
   }

@@ -31,7 +31,7 @@ const decisionStreams: Readonly<Record<string, Identify>> = {
   // Without its `ErasureCompleted`, an erasure counts as running until the restored file has been compacted too.
   [erasuresStream]: ({ type, data }) => (type === 'ErasureRequested' ? data['erasureId'] : undefined),
   [restoresStream]: ({ data }) => data['number'],
-  // A declared gap, a resolved one, or an outage that was detected later, can lie before the backup.
+  // A declared gap, or an outage that was detected later, can lie before the backup. Resolutions are read only to be listed.
   [coverageStream]: ({ id, data }) => (data['actualCause'] === undefined ? undefined : id),
   // These entries say who declared or resolved a gap, and why.
   [accessLogStream]: (event) => (isStatementEntry(event) ? event.id : undefined),
