@@ -30,7 +30,7 @@ const stepGroups: Record<string, Step>[] = [
   { exportRoom, toggleWebhook },
 ]
 const stepCount = { min: 16, max: 28 }
-const maxSecondsPerStep = 600
+const maxSecondsPerStep = 900
 
 export interface LifetimeView {
   /** Changes with each restart, and is undefined while no instance is healthy. */

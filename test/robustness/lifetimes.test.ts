@@ -3,7 +3,7 @@ import { listShortfalls, type DecisionCounts } from './decision-counts.js'
 import { runLifetime } from './lifetime.js'
 import { chooseSeeds } from './seeds.js'
 import { resolveGaps } from './steps/arrival.js'
-import { competeForRoom, throttledCommand } from './steps/contention.js'
+import { competeForRoom, editDuringTakedown, throttledCommand } from './steps/contention.js'
 import { erase } from './steps/decisions.js'
 import { actAsEmployee, eraseEmployee } from './steps/names.js'
 import { backUp, loseServer, restore } from './steps/operations.js'
@@ -58,7 +58,7 @@ describe.each(['sqlite', 'eventstoredb'] as const)('a random lifetime on %s', (e
     'survives throttling and two requesters with seed %i',
     { timeout: timeoutMs },
     async (seed) => {
-      const extraSteps = { throttledCommand, competeForRoom, retryCommands }
+      const extraSteps = { throttledCommand, competeForRoom, editDuringTakedown, retryCommands }
 
       await expect(runLifetime({ seed, engine, maxShrinks, extraSteps, atEnd: recordConflicts(seed) })).resolves.toBeUndefined()
     },
@@ -70,11 +70,15 @@ describe.each(['sqlite', 'eventstoredb'] as const)('a random lifetime on %s', (e
     await expect(runLifetime({ seed, engine, maxShrinks, extraSteps })).resolves.toBeUndefined()
   })
 
-  it.each(chooseSeeds(fixedResolutionSeeds[engine]))('keeps resolved gaps resolved with seed %i', { timeout: timeoutMs }, async (seed) => {
-    const extraSteps = { resolveGaps, erase, backUp, restore }
+  it.each(chooseSeeds(fixedResolutionSeeds[engine]))(
+    'keeps only backed-up resolutions with seed %i',
+    { timeout: timeoutMs },
+    async (seed) => {
+      const extraSteps = { resolveGaps, erase, backUp, restore }
 
-    await expect(runLifetime({ seed, engine, maxShrinks, extraSteps, atEnd: recordResolutions(seed) })).resolves.toBeUndefined()
-  })
+      await expect(runLifetime({ seed, engine, maxShrinks, extraSteps, atEnd: recordResolutions(seed) })).resolves.toBeUndefined()
+    },
+  )
 
   it.each(chooseSeeds(fixedCheckSeeds[engine]))('remembers its checks with seed %i', { timeout: timeoutMs }, async (seed) => {
     await expect(runLifetime({ seed, engine, maxShrinks, extraSteps: { endWhileDown } })).resolves.toBeUndefined()

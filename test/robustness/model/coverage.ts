@@ -17,6 +17,8 @@ export interface ArrivalHistory {
   declaredGaps: Period[]
   /** The declared gaps that were resolved, and that no later declaration may have touched. */
   resolvedGaps: Period[]
+  /** The declared gaps that no resolution in the ledger can cover. */
+  unresolvedGaps: Period[]
   /** The callbacks that were lost outside any outage. Reconciliation may take two or more for one. */
   isolatedLosses: number
 }
@@ -31,7 +33,10 @@ const getEnd = ({ to }: Gap): number => (to === null ? Infinity : Date.parse(to)
 
 const contains = (gap: Gap, { from, to }: Period): boolean => Date.parse(gap.from) <= from && to <= getEnd(gap)
 
-const checkArrival = (gaps: readonly Gap[], { outages, declaredGaps, resolvedGaps, isolatedLosses }: ArrivalHistory): void => {
+const checkArrival = (
+  gaps: readonly Gap[],
+  { outages, declaredGaps, resolvedGaps, unresolvedGaps, isolatedLosses }: ArrivalHistory,
+): void => {
   const detected = gaps.filter(({ cause }) => cause === 'not-arriving')
   const declared = gaps.filter(({ cause }) => cause === 'declared')
   for (const [periods, candidates] of [
@@ -47,6 +52,10 @@ const checkArrival = (gaps: readonly Gap[], { outages, declaredGaps, resolvedGap
     const { resolution } = declared.find((gap) => contains(gap, period)) ?? {}
     ensure('decisionsLast', resolution?.by && resolution.reason, `A resolution, or its author, is missing from ${JSON.stringify(declared)}`)
   }
+  for (const period of unresolvedGaps) {
+    const gap = declared.find((candidate) => contains(candidate, period))
+    ensure('admitsDoubt', !gap?.resolution, `A resolution has outlived a restore or a declaration: ${JSON.stringify(gap)}`)
+  }
   for (const gap of isolatedLosses < 2 ? detected : []) {
     const outage = outages.find((period) => contains(gap, period))
     const isTight =
@@ -54,6 +63,22 @@ const checkArrival = (gaps: readonly Gap[], { outages, declaredGaps, resolvedGap
     ensure('gapsAreReported', isTight, `No outage explains all of ${JSON.stringify(gap)}`)
   }
 }
+
+type Statements = Pick<ArrivalHistory, 'declaredGaps' | 'resolvedGaps' | 'unresolvedGaps'>
+
+/** The periods keep their identity, by which `restoreStatements` recognizes them. */
+export const copyStatements = ({ declaredGaps, resolvedGaps, unresolvedGaps }: Statements): Statements => ({
+  declaredGaps: [...declaredGaps],
+  resolvedGaps: [...resolvedGaps],
+  unresolvedGaps: [...unresolvedGaps],
+})
+
+/** A restore carries over later declarations, but no later resolution. */
+export const restoreStatements = ({ declaredGaps, resolvedGaps }: Statements, backup: Statements): Statements => ({
+  declaredGaps,
+  resolvedGaps: resolvedGaps.filter((gap) => backup.resolvedGaps.includes(gap)),
+  unresolvedGaps: [...backup.unresolvedGaps, ...declaredGaps.filter((gap) => !backup.declaredGaps.includes(gap))],
+})
 
 export const checkCoverage = (gaps: readonly Gap[], { callbacks, cutoff, arrival }: Model, firstFaultAt: number): void => {
   const isInGap = (time: number): boolean => gaps.some((gap) => Date.parse(gap.from) <= time && time <= getEnd(gap))

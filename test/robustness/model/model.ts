@@ -9,7 +9,7 @@ import {
   type Life,
   type LoggedEvent,
 } from './callback.js'
-import type { ArrivalHistory } from './coverage.js'
+import { copyStatements, restoreStatements, type ArrivalHistory } from './coverage.js'
 import { ensure } from './invariants.js'
 
 export const dayMs = 86_400_000
@@ -42,7 +42,7 @@ export type Snapshot = ReturnType<Model['takeSnapshot']>
  * predict one state. It allows every outcome that is still possible, and narrows them each time it sees the log.
  */
 export class Model {
-  readonly arrival: ArrivalHistory = { outages: [], declaredGaps: [], resolvedGaps: [], isolatedLosses: 0 }
+  readonly arrival: ArrivalHistory = { outages: [], declaredGaps: [], resolvedGaps: [], unresolvedGaps: [], isolatedLosses: 0 }
   readonly holds: Hold[] = []
   readonly erasures = new Set<Erasure>()
 
@@ -171,13 +171,13 @@ export class Model {
 
   takeSnapshot() {
     const recorded = this.callbacks.filter((callback) => isOwed(callback) && callback.status === 'recorded')
-    const { declaredGaps, resolvedGaps } = this.arrival
-    return { takenAt: this.now(), recorded: new Set(recorded), gaps: structuredClone({ declaredGaps, resolvedGaps }) }
+    return { takenAt: this.now(), recorded: new Set(recorded), gaps: copyStatements(this.arrival) }
   }
 
   /** @param inInbox the callbacks that are certain to be in the inbox, which a restore leaves in place */
-  restore({ takenAt, recorded }: Snapshot, inInbox: ReadonlySet<Callback>): void {
+  restore({ takenAt, recorded, gaps }: Snapshot, inInbox: ReadonlySet<Callback>): void {
     this.restoreCount += 1
+    Object.assign(this.arrival, restoreStatements(this.arrival, gaps))
     for (const callback of this.callbacks) {
       if (recorded.has(callback)) {
         callback.status = 'recorded'

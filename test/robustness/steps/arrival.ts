@@ -3,7 +3,7 @@ import { describeCallback } from '../model/callback.js'
 import { clock } from '../simulation/clock.js'
 import { crash, restart } from './operations.js'
 import { anyPerson, anyRoom, defineStep } from './step.js'
-import { changeRoom } from './traffic.js'
+import { changeRoom, report } from './traffic.js'
 
 const configFaults = {
   url: { Url: 'https://another-backend.test/hook' },
@@ -26,13 +26,14 @@ export const outageInFront = defineStep({
   weight: 3,
   isBlocking: true,
   args: {
-    fault: fc.constantFrom('proxy', 'proxy', 'url', 'token', 'commands'),
+    fault: fc.constantFrom('proxy', 'flapping proxy', 'url', 'token', 'commands'),
     interruption: fc.constantFrom('none', 'restart', 'crash'),
     room: anyRoom,
     person: anyPerson,
   },
   run: async (system, instance, { fault, interruption, room, person }) => {
     const { vendor, proxy, model } = system
+    const isProbed = fault.endsWith('proxy')
     const loseChange = (change: 'reopen' | 'handOver'): void => {
       for (const callback of changeRoom(system, system.toRoomId(room), change, system.people[person]).filter(Boolean)) {
         callback!.sentAt.push(clock.now())
@@ -49,7 +50,7 @@ export const outageInFront = defineStep({
     const from = clock.now()
     const correctConfig = vendor.config
     vendor.config = { ...correctConfig, ...configFaults[fault] }
-    proxy!.setBlocked(fault === 'proxy')
+    proxy!.setBlocked(isProbed)
     loseChange('handOver')
     await passSeconds(50)
     if (interruption !== 'none') {
@@ -57,10 +58,16 @@ export const outageInFront = defineStep({
       await system.endFault(instance)
     }
     await passSeconds(70)
+    if (fault === 'flapping proxy') {
+      // Wait until even a restarted service has found the outage. One callback then gets through, which must not erase or silence it.
+      await passSeconds(60)
+      await report(system, instance, changeRoom(system, system.toRoomId(room), 'rename', system.people[person]))
+      await passSeconds(120)
+    }
     loseChange('reopen')
     vendor.config = correctConfig
     proxy!.setBlocked(false)
-    model.arrival.outages.push({ from, to: clock.now(), isProbed: fault === 'proxy' })
+    model.arrival.outages.push({ from, to: clock.now(), isProbed })
     await passSeconds(calmSeconds)
   },
 })
@@ -80,6 +87,7 @@ export const declareGap = defineStep({
     arrival.resolvedGaps = arrival.resolvedGaps.filter((gap) => gap.to < from || gap.from > to)
     if ((await system.call(instance, 'POST', '/v1/coverage', body)).status === 201) {
       arrival.declaredGaps.push({ from, to })
+      arrival.unresolvedGaps.push({ from, to })
     }
   },
 })
@@ -97,6 +105,7 @@ export const resolveGaps = defineStep({
     const { model, people } = system
     const reason = model.mayBeErased(people[person]) ? 'The log was imported' : `Checked with ${people[person]}`
     const period = { from: new Date(0).toISOString(), to: new Date(clock.now()).toISOString() }
+    model.arrival.unresolvedGaps = []
     const { status, body } = await system.call(instance, 'POST', '/v1/coverage/resolutions', { ...period, reason })
     const declaredGaps = status === 201 ? body.items.filter(({ cause }) => cause === 'declared') : []
     model.resolutionCount += Number(declaredGaps.length > 0)

@@ -1,7 +1,8 @@
 import fc from 'fast-check'
 import { ensure } from '../model/invariants.js'
+import { clock } from '../simulation/clock.js'
 import { anyPerson, anyRoom, defineStep } from './step.js'
-import { addCommand, attemptCommand, report } from './traffic.js'
+import { addCommand, attemptCommand, changeRoom, report } from './traffic.js'
 
 /** The vendor throttles a command. Its client retries on every instance at once, or leaves the key to a later `retryCommands`. */
 export const throttledCommand = defineStep({
@@ -23,6 +24,31 @@ export const throttledCommand = defineStep({
         await report(system, instance, writes)
       }
     })
+  },
+})
+
+/** The host edits a new broadcast between a throttled destroy and its retry. */
+export const editDuringTakedown = defineStep({
+  weight: 2,
+  isBlocking: true,
+  args: {},
+  run: async (system, instance) => {
+    const { vendor, people, faults, model } = system
+    await system.finishStepsInFlight()
+    if (faults.size > 0 || model.mayBeErased(people.ben)) {
+      return
+    }
+    await report(system, instance, changeRoom(system, 'hall', 'reopen', people.ben))
+    // Let any backlog drain, so that the broadcast is recorded before the request.
+    await clock.sleep(6_000)
+    const sent = addCommand(system, 'hall', undefined)
+    vendor.throttledRooms.add('hall')
+    await attemptCommand(system, [instance], sent)
+    vendor.throttledRooms.delete('hall')
+    await report(system, instance, changeRoom(system, 'hall', 'rename', people.ben))
+    const { responses, writes } = await attemptCommand(system, [instance], sent)
+    ensure('finishes', responses[0].body?.type !== '/problems/retry-outdated', "The host's edit canceled a takedown")
+    await report(system, instance, writes)
   },
 })
 

@@ -3,6 +3,7 @@ import { globSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { checkSettled } from '../checks.js'
+import { copyStatements } from '../model/coverage.js'
 import { ensure } from '../model/invariants.js'
 import { dayMs } from '../model/model.js'
 import { clock } from '../simulation/clock.js'
@@ -108,7 +109,7 @@ export const backUp = defineStep({
 const repeatLostDecisions = async (system: System, instance: Instance): Promise<void> => {
   system.log('  the replaced ledger was lost')
   system.commands.length = 0
-  Object.assign(system.model.arrival, structuredClone(system.backup!.snapshot.gaps))
+  Object.assign(system.model.arrival, copyStatements(system.backup!.snapshot.gaps))
   system.webhooks.forEach((_, name) => system.webhooks.set(name, 'unknown'))
   await system.endFault(instance)
   await clock.sleep(3_000)
