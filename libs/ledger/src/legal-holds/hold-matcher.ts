@@ -1,5 +1,5 @@
 import { LRUCache } from 'lru-cache'
-import { getRoomIdOfStream } from '#room'
+import { getRoomIdOfStream, toRoomStreamName } from '#room'
 import type { EventLog, RecordedEvent } from '#store'
 import { isRoomIdValue } from '../stored-events/callback-body.js'
 import { readCallbackValues } from '../stored-events/stored-callback.js'
@@ -50,6 +50,16 @@ export class HoldMatcher {
   /** Returns the holds that cover any part of the room. */
   async findForRoom(roomId: string): Promise<readonly string[]> {
     return (await this.loadRoom(roomId)).holdIds
+  }
+
+  /** Returns the holds that cover any of these events in the room's stream. */
+  async findForRevisions(roomId: string, revisions: readonly number[]): Promise<readonly string[]> {
+    const room = await this.loadRoom(roomId)
+    if (room.holdIds.length === 0) {
+      return []
+    }
+    const events = readStoredEvents(this.#log, toRoomStreamName(roomId), revisions)
+    return [...new Set((await Array.fromAsync(events, (event) => room.findForEvent(event))).flat())]
   }
 
   async loadRoom(roomId: string): Promise<RoomHolds> {

@@ -52,10 +52,15 @@ export class RoomHolds {
     return [...this.livesByHold.keys()]
   }
 
-  /** When the first held broadcast began. Undefined if the whole room is held, or nothing. */
-  get heldSince(): string | undefined {
+  /** When the first held broadcast and each earlier one began, newest first. Empty if the whole room is held, or nothing. */
+  get startsUpToHold(): readonly string[] {
     const isWhole = this.livesByHold.values().some((lives) => lives === 'all')
-    return isWhole ? undefined : this.#lookup?.starts.find(({ life }) => this.#findUpTo(life).length > 0)?.at
+    const starts = isWhole ? [] : (this.#lookup?.starts ?? [])
+    const count = starts.findIndex(({ life }) => this.#findUpTo(life).length > 0) + 1
+    return starts
+      .slice(0, count)
+      .map(({ at }) => at)
+      .toReversed()
   }
 
   findForEvent(event: RecordedEvent): readonly string[] {

@@ -1,9 +1,10 @@
 import { randomUUID } from 'node:crypto'
 import { emptiedEventType } from '#room'
 import type { EventReplacement, EventStore } from '#store'
+import { HoldMatcher } from '../legal-holds/hold-matcher.js'
 import { createErasureMetadata } from '../rewrite/erasure-recorder.js'
 import type { ExpiredEvents, PendingBatch, RoomExpiry } from '../rewrite/journal-entries.js'
-import { countExpiredEvents } from './expired-data.js'
+import { containsHeldEvent, countExpiredEvents, toRevisions } from './expired-data.js'
 import type { RewriteJob } from '../rewrite/rewrite-job.js'
 import { eventsPerPage, readLastVisibleEvent, readStoredEvents, toPages } from '../stored-events/stream-pages.js'
 
@@ -21,8 +22,7 @@ export const isLongRoom = ({ streams }: RoomExpiry): boolean => countExpiredEven
 /** Yields the replacements for expired events. Only an event's recording time and Merkle leaf are preserved. */
 async function* readReplacements({ store, batch }: BatchContext, expired: ExpiredEvents): AsyncGenerator<EventReplacement> {
   const { stream, ranges, target, data = {} } = expired
-  const revisions = ranges.flatMap(([first, last]) => Array.from({ length: last - first + 1 }, (_, index) => first + index))
-  for await (const event of readStoredEvents(store, stream, revisions)) {
+  for await (const event of readStoredEvents(store, stream, toRevisions(ranges))) {
     // Once a room has moved, a new room with the same ID has the same revisions.
     const isNew = event.position > batch.position
     if (isNew || (event.type === emptiedEventType && target === undefined)) {
@@ -33,15 +33,15 @@ async function* readReplacements({ store, batch }: BatchContext, expired: Expire
   }
 }
 
-/** Returns true if a stream that would move has received an event since it was found to have expired. */
-const isUsedAgain = async (store: EventStore, { streams }: RoomExpiry): Promise<boolean> => {
-  for (const { stream, ranges } of streams.filter(({ target }) => target !== undefined)) {
+/** Returns true if, since the room was found to have expired, a stream that would move has received an event, or a hold was placed. */
+const isPlanOutdated = async (store: EventStore, room: RoomExpiry, holdMatcher: HoldMatcher): Promise<boolean> => {
+  for (const { stream, ranges } of room.streams.filter(({ target }) => target !== undefined)) {
     const last = await readLastVisibleEvent(store, stream)
     if (last && last.revision !== ranges.at(-1)?.[1]) {
       return true
     }
   }
-  return false
+  return containsHeldEvent(room, holdMatcher)
 }
 
 /** Empties each stream page by page. */
@@ -65,7 +65,7 @@ export const emptyLongRoom = async (context: BatchContext, room: RoomExpiry): Pr
   if (hasStarted) {
     job.addStartedRoom(room.roomId)
   }
-  if (hasStarted || !(await isUsedAgain(store, room))) {
+  if (hasStarted || !(await isPlanOutdated(store, room, await HoldMatcher.load(store)))) {
     await emptyStreams(context, room.streams)
   }
 }
@@ -76,9 +76,10 @@ export const emptyShortRooms = async (context: BatchContext, rooms: readonly Roo
   const groups = Map.groupBy(rooms, ({ streams }) => Math.floor((eventCount += countExpiredEvents(streams)) / eventsPerPage))
   for (const group of groups.values()) {
     await context.job.rewritePage(async () => {
+      const holdMatcher = await HoldMatcher.load(context.store)
       const replacements: EventReplacement[][] = []
       for (const room of group) {
-        for (const expired of (await isUsedAgain(context.store, room)) ? [] : room.streams) {
+        for (const expired of (await isPlanOutdated(context.store, room, holdMatcher)) ? [] : room.streams) {
           replacements.push(await Array.fromAsync(readReplacements(context, expired)))
         }
       }

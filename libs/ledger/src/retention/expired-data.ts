@@ -48,6 +48,9 @@ export const toRanges = (revisions: readonly number[]): ExpiredEvents['ranges'] 
   return ranges
 }
 
+export const toRevisions = (ranges: ExpiredEvents['ranges']): readonly number[] =>
+  ranges.flatMap(([first, last]) => Array.from({ length: last - first + 1 }, (_, index) => first + index))
+
 export const countExpiredEvents = (streams: readonly ExpiredEvents[]): number =>
   streams.flatMap(({ ranges }) => ranges).reduce((total, [first, last]) => total + last - first + 1, 0)
 
@@ -134,8 +137,15 @@ export const planRoomExpiry = async (
   return { roomId, isWholeRoom: false, lives: count, streams: [...onAir, { stream, ranges, data: { lives, until } }] }
 }
 
+/** An operation expires with the facts that decided its result, so a room's plan must not be carried out in part. */
+export const containsHeldEvent = async ({ roomId, streams }: RoomExpiry, holdMatcher: HoldMatcher): Promise<boolean> => {
+  const { ranges } = streams.find(({ stream }) => stream === toRoomStreamName(roomId))!
+  return (await holdMatcher.findForRevisions(roomId, toRevisions(ranges))).length > 0
+}
+
 /**
- * Limits a room's expiry to what no hold covers. Broadcasts expire oldest first, so a held broadcast also keeps the later ones.
+ * Limits a room's expiry to what no hold covers. Broadcasts expire oldest first, so a held broadcast also keeps the later ones. It keeps an
+ * earlier one if one of its operations would expire with that broadcast.
  * @param planBefore Plans the room's expiry with another cutoff.
  */
 export const withoutHeldData = async (
@@ -144,11 +154,17 @@ export const withoutHeldData = async (
   holdMatcher: HoldMatcher,
   planBefore: (cutoff: string) => Promise<RoomExpiry | undefined>,
 ): Promise<RoomExpiry | undefined> => {
-  const { holdIds, heldSince } = await holdMatcher.loadRoom(expiry.roomId)
+  const { holdIds, startsUpToHold } = await holdMatcher.loadRoom(expiry.roomId)
   if (holdIds.length === 0) {
     return expiry
   }
-  return heldSince === undefined ? undefined : planBefore(heldSince < cutoff ? heldSince : cutoff)
+  for (const before of new Set(startsUpToHold.map((start) => (start < cutoff ? start : cutoff)))) {
+    const plan = await planBefore(before)
+    if (!plan || !(await containsHeldEvent(plan, holdMatcher))) {
+      return plan
+    }
+  }
+  return undefined
 }
 
 /** Yields the events of these types that occurred before `to`, in log order. */
