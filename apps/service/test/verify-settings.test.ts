@@ -17,6 +17,8 @@ describe.runIf(process.platform === 'linux')('the file permission check at start
     ['DATA_DIR', 'derived/directory.db', unwritableFile],
     ['DATA_DIR', 'directory.db', unwritableFile],
     ['DATA_DIR', 'sandbox.json', unwritableFile],
+    ['DATA_DIR', 'ledger.json', unreadableFile],
+    ['DATA_DIR', 'event-store-prefix', unreadableFile],
     ['EVENT_STORE_URL', 'room-ledger.db', unwritableFile],
     ['EVENT_STORE_URL', 'room-ledger.db-head', unwritableFile],
     ['EVENT_STORE_URL', 'room-ledger.db-lock', unwritableFile],

@@ -105,6 +105,8 @@ export const isTemporaryProblem = (message: string): boolean =>
 
 /** Matches the service's files in the data directory, except the ledger and the key. This includes read models from earlier releases. */
 const serviceFileNames = /^(directory|audit|projections|inbox)\.db|^sandbox/
+/** The service compares the store with these files. It replaces them instead of writing to them, so they need only be readable. */
+const stateFileNames = ['instance.json', 'ledger.json', 'event-store-prefix']
 
 /** Checks the data directory and the service's files in it. Returns the first problem, or undefined if there is none. */
 export const checkDataDirectory = (dataDir: string): string | undefined => {
@@ -117,8 +119,7 @@ export const checkDataDirectory = (dataDir: string): string | undefined => {
   const derivedFiles = existsSync(derivedDir) ? readdirSync(derivedDir) : []
   return [
     ...serviceFiles.map((name) => checkFileAccess(join(dataDir, name))),
-    // The service replaces this file instead of writing to it.
-    checkFileAccess(join(dataDir, 'instance.json'), constants.R_OK),
+    ...stateFileNames.map((name) => checkFileAccess(join(dataDir, name), constants.R_OK)),
     ...derivedFiles.map((name) => checkFileAccess(join(derivedDir, name), undefined, resolve(derivedDir))),
   ].find((problem) => problem !== undefined)
 }
