@@ -142,8 +142,11 @@ export const createProgram = (): Command => {
     .argument('<directory>', 'a directory that "backup" wrote')
     .option('--reason <text>', 'record the restore in the audit log with this reason, so that signing continues (stored permanently)')
     .option('--move-to <directory>', 'on SQLite, a new directory for the existing data (default: next to DATA_DIR)')
-    .option('--to <url>', 'on EventStoreDB, an empty server to restore to (default: EVENT_STORE_URL)')
-    .option('--to-prefix <prefix>', 'on EventStoreDB, an empty prefix to restore to (default: EVENT_STORE_PREFIX)')
+    .option('--to <url>', 'on EventStoreDB, an empty server to restore to, which retires the configured ledger (default: EVENT_STORE_URL)')
+    .option(
+      '--to-prefix <prefix>',
+      'on EventStoreDB, an empty prefix to restore to, which retires the configured ledger (default: EVENT_STORE_PREFIX)',
+    )
     .option('--dry-run', 'only verify the backup. The service can keep running')
     .action(lazy(async () => (await import('./backup/restore.js')).restoreLedger))
 

@@ -89,7 +89,10 @@ it('removes an erased account from disk by the documented procedure, and misses 
   try {
     expect((await migrate()).stdout).toMatch(/NOT FINISHED|Verified/)
     await restartOneAtATime(oldServer.url, { inboxOnly: true })
-    expect(await migrate()).toMatchObject({ code: 0, stdout: expect.stringContaining('Verified') })
+    expect(await migrate()).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(/Verified[^]*every instance and for the scheduled backup[^]*Stop the old server/),
+    })
     await restartOneAtATime(newServer.url)
   } finally {
     clearInterval(sender)

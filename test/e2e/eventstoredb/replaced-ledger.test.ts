@@ -123,3 +123,15 @@ it('goes back to a replaced ledger with the later decisions, by restoring a copy
   await get('/v1/rooms/lost')
   expect((await get('/v1/legal-holds')).items).toMatchObject([{ holdId }])
 })
+
+it('says that a restore retires the configured ledger before it advises stopping the instances, and before it copies', async () => {
+  const { world, second, run, settings, newPrefix, restoreArgs } = await start()
+
+  expect((await run(restoreArgs(newPrefix))).stderr).toMatch(/retires the configured ledger.*--dry-run[^]*Stop every instance/)
+  expect((await run([...restoreArgs(newPrefix), '--dry-run'])).stdout).not.toContain('retires')
+  await second.stop()
+  await world.restart({}, async () => {
+    expect((await run(restoreArgs(newPrefix))).stdout).toMatch(/retires the configured ledger[^]*Restored \d+ events/)
+    settings['EVENT_STORE_PREFIX'] = newPrefix
+  })
+})

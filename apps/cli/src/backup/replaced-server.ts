@@ -3,7 +3,7 @@ import { isBackedUpStream, markLedgerReplaced, readReplacement, RestoreMarkError
 import { findRunningInstances, readLatestRuns } from '#ledger/restore'
 import type { Settings } from '#platform/settings'
 import type { EventStore } from '#store'
-import { printError, UserError } from '../run-command.js'
+import { print, printError, UserError } from '../run-command.js'
 import { openStoreForCopy } from '../stores.js'
 import { downloadLedger } from './download-ledger.js'
 
@@ -13,6 +13,9 @@ export interface ReplacedState {
   /** The ID of each instance's last run. */
   readonly runIds: readonly string[]
 }
+
+const retirementNotice =
+  'This restore retires the configured ledger: the service will refuse to use it afterward. To test a backup, use --dry-run, or restore it with its own EVENT_STORE_URL and DATA_DIR.'
 
 /** An interrupted restore may have marked the ledger already. */
 const openReplacedServer = ({ eventStore }: Settings): Promise<EventStore> =>
@@ -43,6 +46,7 @@ export const downloadReplacedLedger = async (settings: Settings, path: string): 
     if (!(await readLedgerIdentity(server))) {
       return undefined
     }
+    print(`${retirementNotice}\n`)
     return { position: await downloadLedger(server, path, settings), runIds: (await readLatestRuns(server)).map(({ id }) => id) }
   } catch (error) {
     throw new UserError(
@@ -58,7 +62,7 @@ const assertNotInUse = async (server: EventStore): Promise<void> => {
   if (running.length > 0) {
     const names = running.map(({ instance, host }) => `instance ${instance} on ${host}`).join(' and ')
     throw new UserError(
-      `Nothing was restored, because the ledger is in use by ${names}. Stop every instance, or restart it with --inbox-only, and run this command again.`,
+      `Nothing was restored, because the ledger is in use by ${names}.\n${retirementNotice}\nStop every instance, or restart it with --inbox-only, and run this command again if you do want to replace the ledger.`,
     )
   }
 }

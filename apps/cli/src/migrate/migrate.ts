@@ -53,6 +53,11 @@ export const migrateStore = async (options: MigrateOptions): Promise<number> => 
     return 1
   }
   print('Verified: the same events in the same order.\n')
+  print('The source is still a usable ledger, and whatever is recorded there from now on will be missing from the target.\n')
+  print('To switch, change EVENT_STORE_URL and EVENT_STORE_PREFIX for every instance and for the scheduled backup.\n')
+  if (from.kind === 'eventstoredb') {
+    print('Stop the old server before you start the instances, unless the target or another application is on it.\n')
+  }
   return 0
 }
 
