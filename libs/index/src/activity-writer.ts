@@ -15,9 +15,11 @@ import type { RoomChange, TableWriter } from './room-change.js'
 
 /** Maintains the `actions` and `people` tables. Call it after the room's operations are written. */
 export const createActivityWriter = (db: DatabaseSync): TableWriter => {
-  const insertAction = db.prepare('INSERT OR IGNORE INTO actions VALUES (?, ?, ?, ?, ?, ?)')
+  const insertAction = db.prepare(
+    'INSERT OR IGNORE INTO actions (room_id, revision, person, at, operation_id, view) VALUES (?, ?, ?, ?, ?, ?)',
+  )
   const deleteActions = db.prepare('DELETE FROM actions WHERE room_id = ? AND revision = ?')
-  const insertPerson = db.prepare('INSERT OR IGNORE INTO people VALUES (?)')
+  const insertPerson = db.prepare('INSERT OR IGNORE INTO people (person) VALUES (?)')
   const selectOwnRequest = db.prepare(
     `SELECT 1 FROM operations WHERE operation_id = ? AND ? IN (requested_by, requester_name, on_behalf_of)`,
   )

@@ -9,7 +9,10 @@ const options = { lateMs: defaultLateCallbackMs }
 export const createAnomaliesWriter = (db: DatabaseSync): TableWriter => {
   const selectByRoom = db.prepare('SELECT event_id, kind, view FROM anomalies WHERE room_id = ?')
   const deleteAnomaly = db.prepare('DELETE FROM anomalies WHERE room_id = ? AND event_id = ? AND kind = ?')
-  const insertAnomaly = db.prepare('INSERT INTO anomalies VALUES (?, ?, ?, ?, ?, ?, ?, ?)')
+  const insertAnomaly = db.prepare(
+    `INSERT INTO anomalies (room_id, event_id, kind, known_at, occurred_at, is_reviewed, is_routine, view)
+     VALUES (?, ?, ?, ?, ?, ?, ?, ?)`,
+  )
   const write = (anomaly: Anomaly, view: Uint8Array = packJson(anomaly)): void => {
     const { roomId, eventIds, kind, knownAt, occurredAt, reviews } = anomaly
     const eventId = packId(eventIds.at(-1)!)

@@ -24,12 +24,16 @@ import type { RoomChange } from './room-change.js'
 export const createBroadcastsWriter = (db: DatabaseSync) => {
   // A new broadcast reuses the number of a deleted one. Otherwise, the reader's arrays would grow whenever retention rewrites a room.
   const upsertView = db.prepare(
-    `INSERT INTO broadcasts VALUES ((SELECT min(broadcast) FROM broadcast_figures WHERE life = 0), ?, ?, ?, ?, ?)
+    `INSERT INTO broadcasts (id, room_id, life, end_ms, room_name_json, view)
+     VALUES ((SELECT min(broadcast) FROM broadcast_figures WHERE life = 0), ?, ?, ?, ?, ?)
      ON CONFLICT (room_id, life) DO UPDATE SET end_ms = excluded.end_ms, room_name_json = excluded.room_name_json, view = excluded.view
      WHERE view != excluded.view`,
   )
   const replaceFigures = db.prepare(
-    `INSERT OR REPLACE INTO broadcast_figures
+    `INSERT OR REPLACE INTO broadcast_figures (
+       change, broadcast, owners, on_air, room_id, life, from_ms, to_ms, earliest_ms, latest_ms, seconds, cause, leader, viewers,
+       gifts_sent, gift_coins, gift_senders, likes, has_totals, is_uncertain, recorded_ms, has_on_air_warnings
+     )
      VALUES (NULL, (SELECT id FROM broadcasts WHERE room_id = ? AND life = ?), ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
   )
   const markFiguresDeleted = db.prepare(
@@ -80,7 +84,7 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
     const to = getEarliestBroadcastEnd(broadcast)
     const periods = getKnownOwnerPeriods(broadcast)
     const hasSingleOwner = periods.length === 1 && periods[0]!.from === from && periods[0]!.to === to
-    // The keys must be in column order. The values are bound by position, because binding by name takes four times as long.
+    // The keys must be in the order of `replaceFigures`. Values are bound by position, because binding by name takes four times as long.
     const figures = {
       owners: hasSingleOwner ? null : packJson(periods),
       onAir: broadcast.onAirPeriods ? packJson(broadcast.onAirPeriods.map(getKnownOnAirInterval)) : null,

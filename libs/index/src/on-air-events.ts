@@ -21,12 +21,14 @@ const toOnAirEvent = ({ id, type, data, metadata }: RecordedEvent): IndexedOnAir
  * inserts.
  */
 export const createOnAirEventTable = (db: DatabaseSync) => {
-  const insertEvent = db.prepare('INSERT OR IGNORE INTO on_air_events VALUES (?, ?, ?, ?, ?)')
-  const saveHead = db.prepare('INSERT OR REPLACE INTO on_air_streams VALUES (?, ?, ?)')
+  const insertEvent = db.prepare(
+    'INSERT OR IGNORE INTO on_air_events (room_id, occurred_at, event_id, view, retry_key) VALUES (?, ?, ?, ?, ?)',
+  )
+  const saveHead = db.prepare('INSERT OR REPLACE INTO on_air_streams (room_id, revision, position) VALUES (?, ?, ?)')
   const deleteHead = db.prepare('DELETE FROM on_air_streams WHERE room_id = ?')
   const selectEvents = db.prepare('SELECT view FROM on_air_events WHERE room_id = ? AND occurred_at >= ? AND occurred_at < ?')
   const deleteEvents = db.prepare('DELETE FROM on_air_events WHERE room_id = ?')
-  const insertSeatHolder = db.prepare(`INSERT OR IGNORE INTO participants VALUES (NULL, ?, ?, 'seat')`)
+  const insertSeatHolder = db.prepare(`INSERT OR IGNORE INTO participants (id, room_id, account, role) VALUES (NULL, ?, ?, 'seat')`)
   const deleteSeatHolders = db.prepare(`DELETE FROM participants WHERE room_id = ? AND role = 'seat'`)
   // Most ledgers never record on-air events. For those ledgers, this flag avoids one query per broadcast. It is never reset, because the
   // transaction that removes the last event may be rolled back.

@@ -13,7 +13,12 @@ interface TrailChange {
 /** Maintains the `owner_changes` table. Call it after the room's operations are written, because it reads the requester from them. */
 export const createOwnerChangesWriter = (db: DatabaseSync) => {
   const selectOperation = db.prepare('SELECT view FROM operations WHERE operation_id = ? AND room_id = ?')
-  const upsertRow = db.prepare('INSERT OR REPLACE INTO owner_changes VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)')
+  const upsertRow = db.prepare(
+    `INSERT OR REPLACE INTO owner_changes (
+       room_id, at, sequence, life, revision, from_account, to_account, actor, requested_by, on_behalf_of, requester_name, view
+     )
+     VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
+  )
   // Usually, only the end of the owner's period changes. Unlike the upsert, this statement leaves the table's indexes alone.
   const updateView = db.prepare(
     `UPDATE owner_changes SET view = ? WHERE room_id = ? AND at = ? AND sequence = ?

@@ -23,17 +23,21 @@ interface NamedOwner {
  */
 export const createOwnersWriter = (db: DatabaseSync): TableWriter => {
   const deleteOwnership = db.prepare('DELETE FROM ownerships WHERE account = ? AND since = ? AND room_id = ? AND event_id = ?')
-  const upsertOwnership = db.prepare('INSERT OR REPLACE INTO ownerships VALUES (?, ?, ?, ?, ?, ?, ?)')
+  const upsertOwnership = db.prepare(
+    'INSERT OR REPLACE INTO ownerships (account, since, room_id, event_id, life, is_first, view) VALUES (?, ?, ?, ?, ?, ?, ?)',
+  )
   // Unlike the upsert, this statement leaves the table's index alone.
   const updateOwnership = db.prepare(
     'UPDATE ownerships SET view = ? WHERE (account, since, room_id, event_id, +life, +is_first) = (?, ?, ?, ?, ?, ?)',
   )
-  const insertParticipant = db.prepare(`INSERT OR IGNORE INTO participants VALUES (NULL, ?, ?, 'owner')`)
-  const replaceNamedOwner = db.prepare('INSERT OR REPLACE INTO named_owners VALUES (?, ?, ?, ?, ?)')
+  const insertParticipant = db.prepare(`INSERT OR IGNORE INTO participants (id, room_id, account, role) VALUES (NULL, ?, ?, 'owner')`)
+  const replaceNamedOwner = db.prepare(
+    'INSERT OR REPLACE INTO named_owners (account, room_id, known_at, since, until) VALUES (?, ?, ?, ?, ?)',
+  )
   // Extend the stored time range instead of replacing it. A compacted state lacks the room's older events, and the same account may have
   // owned the room back then too. The newest ownership period always has the latest end.
   const extendNamedOwner = db.prepare(
-    `INSERT INTO named_owners VALUES (?, ?, ?, ?, ?) ON CONFLICT DO UPDATE SET
+    `INSERT INTO named_owners (account, room_id, known_at, since, until) VALUES (?, ?, ?, ?, ?) ON CONFLICT DO UPDATE SET
        known_at = min(known_at, excluded.known_at), since = min(coalesce(since, excluded.since), coalesce(excluded.since, since)),
        until = CASE WHEN excluded.since IS NULL THEN until ELSE excluded.until END`,
   )

@@ -11,7 +11,9 @@ export const shouldSnapshotEveryRoom = ({ engine }: Pick<EventLog, 'engine'>): b
  * checksum does not match, it is treated as missing.
  */
 export const createRoomSnapshotStore = (db: DatabaseSync) => {
-  const upsertSnapshot = db.prepare('INSERT OR REPLACE INTO room_states VALUES (?, ?, ?, ?, ?)')
+  const upsertSnapshot = db.prepare(
+    'INSERT OR REPLACE INTO room_states (room_id, revision, position, state, sha256) VALUES (?, ?, ?, ?, ?)',
+  )
   const selectSnapshot = db.prepare('SELECT revision, position, state, sha256 FROM room_states WHERE room_id = ?')
   return {
     write: (roomId: string, { state, revision, position }: VersionedState<RoomState>): void => {

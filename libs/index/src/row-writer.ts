@@ -22,7 +22,9 @@ export const createRowWriter = (db: DatabaseSync, broadcasts: BroadcastsWriter) 
   ]
     .map((create) => create(db))
     .concat(broadcasts.write)
-  const upsertLastCallback = db.prepare('INSERT INTO callbacks_heard VALUES (1, ?) ON CONFLICT DO UPDATE SET at = max(at, excluded.at)')
+  const upsertLastCallback = db.prepare(
+    'INSERT INTO callbacks_heard (id, at) VALUES (1, ?) ON CONFLICT DO UPDATE SET at = max(at, excluded.at)',
+  )
   const deleteStatements = [
     ...perRoomTables.map((table) => `DELETE FROM ${table} WHERE room_id = ?`),
     `DELETE FROM rooms WHERE status IN ('active', 'destroyed') AND room_id = ?`,
@@ -82,7 +84,8 @@ const createRoomsWriter = (db: DatabaseSync): TableWriter => {
     `UPDATE rooms SET (${detailColumns}) = (?, ?, ?, ?, ?) WHERE status = ? AND room_id = ? AND +owner IS ? AND +created_at = ?`,
   )
   const upsertView = db.prepare(
-    'INSERT INTO room_views VALUES (?, ?, ?) ON CONFLICT DO UPDATE SET recorded_at = excluded.recorded_at, view = excluded.view',
+    `INSERT INTO room_views (room_id, recorded_at, view)
+     VALUES (?, ?, ?) ON CONFLICT DO UPDATE SET recorded_at = excluded.recorded_at, view = excluded.view`,
   )
   return ({ roomId, state, previous, recordedAt }) => {
     const room = toRoomView(roomId, state)
@@ -117,7 +120,12 @@ const createRoomsWriter = (db: DatabaseSync): TableWriter => {
 }
 
 const createOperationsWriter = (db: DatabaseSync): TableWriter => {
-  const insertRow = db.prepare('INSERT OR REPLACE INTO operations VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)')
+  const insertRow = db.prepare(
+    `INSERT OR REPLACE INTO operations (
+       operation_id, room_id, status, is_open, requested_by, requested_at, on_behalf_of, folded_reason, view, requester_name
+     )
+     VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
+  )
   return ({ state, previous }) => {
     for (const [index, operation] of state.operations.entries()) {
       if (previous?.operations[index] === operation) {
@@ -135,9 +143,9 @@ const createOperationsWriter = (db: DatabaseSync): TableWriter => {
 
 /** Maintains two tables: the rooms that need a reconciliation check, and the unreported changes that reconciliation has found. */
 const createReconciliationWriter = (db: DatabaseSync): TableWriter => {
-  const markForReconciliation = db.prepare('INSERT OR IGNORE INTO rooms_to_ask_about VALUES (?)')
+  const markForReconciliation = db.prepare('INSERT OR IGNORE INTO rooms_to_ask_about (room_id) VALUES (?)')
   const unmarkForReconciliation = db.prepare('DELETE FROM rooms_to_ask_about WHERE room_id = ?')
-  const insertRow = db.prepare('INSERT INTO unreported_changes VALUES (?, ?, ?, ?)')
+  const insertRow = db.prepare('INSERT INTO unreported_changes (room_id, event_id, recorded_at, is_unexplained_owner) VALUES (?, ?, ?, ?)')
   const deleteRows = db.prepare('DELETE FROM unreported_changes WHERE room_id = ? AND event_id = ?')
   return ({ roomId, state, previous }) => {
     if (needsReconciliation(state)) {

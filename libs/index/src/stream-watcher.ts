@@ -40,9 +40,11 @@ export const createStreamWatcher = (db: DatabaseSync, { store, logger, reindex, 
   const selectDue = db.prepare(`
     SELECT stream, problem, first_revision AS firstRevision, checked_at IS NULL AS hasChanged FROM watched_streams
     WHERE checked_at IS NULL OR (problem IN (${changingProblems}) AND checked_at < ?) ORDER BY checked_at LIMIT ?`)
-  const saveCondition = db.prepare('INSERT OR REPLACE INTO watched_streams VALUES (?, ?, ?, ?, ?, ?)')
+  const saveCondition = db.prepare(
+    'INSERT OR REPLACE INTO watched_streams (stream, problem, first_revision, position, reason, checked_at) VALUES (?, ?, ?, ?, ?, ?)',
+  )
   const deleteWatched = db.prepare('DELETE FROM watched_streams WHERE stream = ?')
-  const saveForeignEvent = db.prepare('INSERT OR REPLACE INTO foreign_events VALUES (?, ?, ?, ?)')
+  const saveForeignEvent = db.prepare('INSERT OR REPLACE INTO foreign_events (stream, revision, position, reason) VALUES (?, ?, ?, ?)')
   const deleteForeignEvents = db.prepare('DELETE FROM foreign_events WHERE stream = ?')
   const watchedStreams = new Set(
     db

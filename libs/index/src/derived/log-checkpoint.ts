@@ -17,7 +17,7 @@ export const readLogCheckpoint = (db: DatabaseSync): LogCheckpoint | undefined =
 /** Creates a function that saves the checkpoint. Call it in the same transaction that writes the rows. */
 export const createLogCheckpointWriter = (db: DatabaseSync): ((checkpoint: LogCheckpoint) => void) => {
   const deleteCheckpoint = db.prepare('DELETE FROM checkpoint')
-  const insertCheckpoint = db.prepare('INSERT INTO checkpoint VALUES (?, ?, ?, ?)')
+  const insertCheckpoint = db.prepare('INSERT INTO checkpoint (position, stream, revision, event_id) VALUES (?, ?, ?, ?)')
   return ({ position, stream, revision, id }) => {
     deleteCheckpoint.run()
     insertCheckpoint.run(String(position), stream, revision, id)
