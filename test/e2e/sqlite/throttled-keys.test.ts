@@ -11,15 +11,16 @@ describe('the key of a throttled command', () => {
   }
 
   it('sends the command after a restart, and still returns that operation after an hour', async () => {
-    vi.useFakeTimers({ toFake: ['Date'], shouldAdvanceTime: true })
-    onTestFinished(() => vi.useRealTimers())
+    const realNow = Date.now
+    const now = vi.spyOn(Date, 'now')
+    onTestFinished(() => now.mockRestore())
     const { world, steps, repeat } = await start()
     const otherRoomId = await steps.openRoom()
     const repeatTooLate = await steps.sendRejected(() => steps.destroy(otherRoomId))
     await world.restart()
     const { body } = await repeat().expect(200)
 
-    vi.setSystemTime(Date.now() + 3_600_000)
+    now.mockImplementation(() => realNow() + 3_600_000)
 
     expect((await repeat().expect(200)).body.operationId).toBe(body.operationId)
     expect(await repeatTooLate()).toMatchObject(outdated)
