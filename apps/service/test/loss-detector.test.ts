@@ -1,14 +1,15 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { LossDetector } from '../src/callbacks/loss-detector.js'
 
 const toTime = (minute) => new Date(minute * 60_000).toISOString()
 
 /** Reconciliation found one change of each type, a minute apart. The ID of each change is its minute, and also its room. */
-const createDetector = (types) => {
+const createDetector = (types, { caughtUp = true, gaps = [], since = toTime(0) } = {}) => {
   const changes = types.map((_, index) => ({ roomId: `${index + 1}`, eventId: `${index + 1}`, foundAt: toTime(index + 1) }))
-  const roomIndex = { listUnreported: (_, limit) => changes.toReversed().slice(0, limit) }
+  const roomIndex = { listUnreported: (_, limit) => changes.toReversed().slice(0, limit), status: () => ({ caughtUp }) }
   const load = async (id) => ({ facts: [{ id, type: types[id - 1], metadata: { occurredAfter: toTime(id - 1) } }] })
-  return new LossDetector(roomIndex, { load }, { since: toTime(0), evidence: {} }, { arrival: { noteLoss: () => undefined } }, {})
+  const coverage = { since, evidence: {}, findGaps: () => gaps }
+  return new LossDetector(roomIndex, { load }, coverage, { arrival: { noteLoss: () => undefined } }, { report: () => ({ minutes: [] }) })
 }
 
 describe('the search for a loss during an outage', () => {
@@ -22,4 +23,17 @@ describe('the search for a loss during an outage', () => {
   it('ignores attributes, and changes after the outage', async () => {
     expect(await createDetector([...attributes, 'OwnerChanged']).hasLossIn(outage)).toBe(false)
   })
+})
+
+it.each([
+  ['the index is rebuilding', { caughtUp: false }],
+  ['another gap explains them', { gaps: [{ cause: 'not-running' }] }],
+  ['they may be older than the coverage', { since: toTime(2.5) }],
+])('takes several lost owner changes for an outage, unless %s', async (_, options) => {
+  vi.useFakeTimers({ toFake: ['Date'], now: Date.parse(toTime(4)) })
+  onTestFinished(() => vi.useRealTimers())
+  const losses = ['OwnerChanged', 'OwnerChanged', 'OwnerChanged']
+
+  expect(await createDetector(losses).findOutages()).toMatchObject([{ problem: 'callbacks-missing' }])
+  expect(await createDetector(losses, options).findOutages()).toEqual([])
 })

@@ -107,6 +107,16 @@ describe('the REST client', () => {
     })
   })
 
+  it.each([
+    ['no URL and no commands', {}, []],
+    ['a URL and an empty list of commands', { Url: 'https://ledger.test', CallbackCommandList: [] }, []],
+    ['a URL without its commands', { Url: 'https://ledger.test' }, ['commands']],
+    ['signing without its token', { IsTokenEnable: true }, ['token']],
+  ])('names the unreadable parts of a callback configuration with %s', async (_, response, unreadable) => {
+    const { live } = await startClient([ok(response)])
+    expect((await live.inspectCallbackConfig()).unreadable).toEqual(unreadable)
+  })
+
   it('treats a response as unreadable if it contains no room or a room with a different ID', async () => {
     const { live } = await startClient([ok({ RoomInfo: { RoomId: 'other' } }), ok({}), ok(), ok({ RoomInfo: { RoomName: 'n' } })])
     const unknownOutcome = { outcome: 'unknown', cause: 'unreadable-answer', vendor: vendorOk }

@@ -29,6 +29,14 @@ describe('the room history, when listing changes', () => {
     ])
   })
 
+  it('calls a previous null erased, unless it is a deleted metadata key', () => {
+    const earlier = [created('ann', { roomName: null }).at(1), metadataSet({ topic: 'A' }).at(2), metadataDeleted('topic').at(3)]
+    expect(listChanges([...earlier, metadataSet({ topic: 'B' }).at(4), renamed('New', 5)]).slice(-2)).toEqual([
+      [change('metadata.topic', null, 'B')],
+      [{ ...change('roomName', null, 'New'), beforeErased: true }],
+    ])
+  })
+
   it('lists only the fields whose value changed', () => {
     const update = updated({ roomName: 'A', category: [1, 2], notice: 'n' }).at(2)
     expect(listChanges([created('ann', { roomName: 'A', category: [1, 2] }).at(1), update])[1]).toEqual([change('notice', null, 'n')])

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { buildBroadcasts, findUnreportedChanges, type RoomEvent } from '../src/index.js'
-import { at, created, destroyed, observed, ownerChanged, updated } from './fixtures.js'
+import { buildBroadcasts, findUnreportedChanges, isDestroyProvenBy, type RoomEvent } from '../src/index.js'
+import { accepted, at, buildObservation, created, destroyed, observed, ownerChanged, requested, updated } from './fixtures.js'
 import { decideCheck, given } from './given-when-then.js'
 
 const room = given(created('anna').at(400), updated({ roomName: 'First' }).at(50_000))
@@ -39,6 +39,15 @@ describe("a reconciliation check that finds a later CreateTime than the open lif
       { endedAt: at(600_300), seconds: 599.9, uncertain: false },
       { ...start, status: 'live' },
     ])
+  })
+
+  it.each([
+    ['proves a destroy that was requested up to the second of CreateTime', 600_999, true],
+    ['does not prove a destroy that was requested later', 601_000, false],
+  ])('%s', (_, ms, isProven) => {
+    const { state } = room.and(requested('RoomDestructionRequested', 'op', {}, ms), accepted('op', ms))
+
+    expect(isDestroyProvenBy(state, state.operations[0], buildObservation(response))).toBe(isProven)
   })
 
   it('does not yield to the destroy of the new life', () => {
