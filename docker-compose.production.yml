@@ -1,5 +1,5 @@
 # Runs Room Ledger in production: one instance on SQLite or on your EventStoreDB, without a sandbox.
-# docs/how-to/go-to-production.md describes .env.
+# docs/how-to/run-with-compose.md explains how to create .env.
 #
 #   docker compose -f docker-compose.production.yml up --wait
 #   docker compose -f docker-compose.production.yml --profile monitoring up --wait   adds Prometheus and Grafana

@@ -8,7 +8,7 @@
 # The default server image, KurrentDB 26, is built for AMD64. To use EventStoreDB 24.10, see docker-compose.eventstoredb-24.yml.
 #
 # ALL KEYS AND SECRETS IN THIS FILE ARE PUBLIC, so every port is published on loopback only.
-# docs/how-to/run-on-eventstoredb.md and docs/how-to/run-a-cluster.md list what to change for production.
+# docs/how-to/run-on-eventstoredb.md lists what to change for production.
 # For a production setup, see docker-compose.production.yml.
 name: room-ledger
 include: [deploy/monitoring/docker-compose.yml]

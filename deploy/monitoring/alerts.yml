@@ -245,4 +245,4 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Checkpoints from {{ $labels.instance }} are not reaching AUDIT_CHECKPOINT_SINK'
-          runbook: docs/reference/settings.md
+          runbook: docs/reference/checkpoint-sink.md

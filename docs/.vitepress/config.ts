@@ -1,17 +1,16 @@
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 
-/** The sidebar's section titles by directory, in the order that a new user needs them. */
-const sections = { tutorial: 'Tutorials', 'how-to': 'How-to guides', reference: 'Reference', explanation: 'Concepts', adr: 'Decisions' }
-
-/** Builds a section's sidebar entries from the page titles, so there is no list to maintain. */
-const listPages = (directory: string) =>
-  readdirSync(new URL(`../${directory}/`, import.meta.url))
-    .filter((file) => file.endsWith('.md'))
-    .map((file) => ({
-      text: /^# (.+)/.exec(readFileSync(new URL(`../${directory}/${file}`, import.meta.url), 'utf8'))![1]!,
-      link: `/${directory}/${file.replace(/\.md$/, '')}`,
-    }))
+/** The sidebar repeats the sections and links of the index page, so there is only one list to maintain. */
+const sidebar = readFileSync(new URL('../README.md', import.meta.url), 'utf8')
+  .split(/^## /m)
+  .slice(1)
+  .map((section) => {
+    const title = section.split(/\r?\n/)[0]!
+    const items = [...section.matchAll(/\[([^\]]+)\]\(([\w/-]+)\.md\)/g)].map(([, text, page]) => ({ text, link: `/${page}` }))
+    return { text: title, items, collapsed: ['Reference', 'Decisions'].includes(title) }
+  })
+  .filter(({ items }) => items.length > 0)
 
 /** Maps the paths of pages in earlier releases to their replacements, so that old links keep working. */
 const redirects = {
@@ -29,6 +28,7 @@ const redirects = {
   'how-to/replay-a-day': 'how-to/receive-webhooks',
   'how-to/run-the-chaos-suites': 'explanation/architecture',
   'how-to/run-with-systemd': 'how-to/go-to-production',
+  'reference/on-air': 'how-to/record-time-on-air',
 }
 
 /** `npm run docs` downloads VitePress and builds the site with this configuration. The build fails if a link is broken. */
@@ -43,7 +43,7 @@ export default {
     }
   },
   themeConfig: {
-    sidebar: Object.entries(sections).map(([directory, text]) => ({ text, items: listPages(directory), collapsed: directory === 'adr' })),
+    sidebar,
     search: { provider: 'local' },
   },
 }

@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs'
+import { existsSync, globSync, readFileSync, statSync } from 'node:fs'
 import { readdir, readFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { expect, it } from 'vitest'
@@ -47,6 +47,17 @@ it('the documentation links only to pages and headings that exist', async () => 
   )
   expect(links.flat().length).toBeGreaterThan(200)
   expect(brokenLinks.flat()).toEqual([])
+})
+
+it('messages, alerts, and deployment files name only pages and headings that exist', () => {
+  const files = globSync(['{apps,libs}/*/src/**', 'deploy/**', '*.yml']).filter((file) => statSync(file).isFile())
+  const links = files.flatMap((file) => [...readFileSync(file, 'utf8').matchAll(/(docs\/[\w/-]+\.md)(?:#([\w-]+))?/g)])
+  const brokenLinks = links.filter(
+    ([, page, heading]) => !existsSync(page) || (heading && !listHeadingAnchors(readFileSync(page, 'utf8')).includes(heading)),
+  )
+
+  expect(links.length).toBeGreaterThan(100)
+  expect(brokenLinks.map(([link]) => link)).toEqual([])
 })
 
 it.each(['docs/explanation/architecture.md', 'CONTRIBUTING.md'])('%s mentions only files and directories that exist', async (page) => {

@@ -12,6 +12,7 @@ import { startDouble } from '../double/index.js'
 import { readCodeBlock, writeNpx } from '../support/documented-programs.js'
 import { withRequiredPrograms } from '../support/required-programs.js'
 import { programBuildDirectory, runProgram, waitForUrl } from '../support/program.js'
+import { closedAddress } from '../support/unreachable.js'
 import { chartDirectory, renderChart } from './support/chart.js'
 import { root } from './support/compose-model.js'
 
@@ -83,6 +84,18 @@ withRequiredPrograms(['helm', 'openssl'], 'the Helm chart', () => {
     expect(getEnv(getContainer(renderChart('env: { LIVE_RATE_LIMIT: 7 }')))['LIVE_RATE_LIMIT']).toBe('7')
   })
 
+  it("the guide's values turn on what init does, and the chart's defaults do not", () => {
+    const recommended = {
+      LIVE_RECORD_ON_AIR: 'true',
+      LIVE_CALLBACK_PROBE: 'true',
+      REQUIRE_REASON: 'true',
+      LIVE_CALLBACK_PATH_SECRET_FILE: expect.any(String),
+    }
+
+    expect(getEnv(getContainer(renderChart(documentedValues)))).toMatchObject(recommended)
+    expect(Object.keys(getEnv(getContainer(renderChart()))).filter((name) => name in recommended)).toEqual([])
+  })
+
   it("the Helm chart renders the guide's example for TKE", async () => {
     const { Service, Ingress } = renderChart(await readCodeBlock(guide, 'type: NodePort'))
 
@@ -139,7 +152,12 @@ withRequiredPrograms(['helm', 'openssl'], 'the Helm chart', () => {
       const double = store === 'eventstoredb' ? await startDouble() : undefined
       onTestFinished(() => double?.close())
       const { secretDirectory, apiKey } = await createSecretFiles(directory, double?.url)
-      const resources = renderChart(documentedValues, '--set', `store=${store},env.LIVE_BASE_URL=${sandbox.url}`)
+      // The probe must not call the guide's host name.
+      const resources = renderChart(
+        documentedValues,
+        '--set',
+        `store=${store},env.LIVE_BASE_URL=${sandbox.url},env.PUBLIC_URL=http://${closedAddress}`,
+      )
       const container = getContainer(resources)
 
       const pods = []
@@ -147,7 +165,8 @@ withRequiredPrograms(['helm', 'openssl'], 'the Helm chart', () => {
         pods.push(await startPod(container, join(directory, `pod-${ordinal}`), secretDirectory))
       }
       const token = (await readFile(join(secretDirectory, 'LIVE_CALLBACK_TOKEN'), 'utf8')).trim()
-      sandbox.setCallback(`${pods[0].url}/callbacks/live`, token)
+      const pathSecret = (await readFile(join(secretDirectory, 'LIVE_CALLBACK_PATH_SECRET'), 'utf8')).trim()
+      sandbox.setCallback(`${pods[0].url}/callbacks/live/${pathSecret}`, token)
       const action = { roomId: 'live-42', account: 'anna', action: 'create' }
       await fetch(`${sandbox.url}/_sandbox/act`, { method: 'POST', body: JSON.stringify(action) })
 

@@ -13,6 +13,8 @@ it('the documentation site builds and includes redirects for moved pages', async
     await run('npm', ['run', 'docs', '--', '--outDir', siteDirectory])
     const pages = (await readdir(siteDirectory, { recursive: true })).filter((file) => file.endsWith('.html'))
     expect(pages).toContain('how-to/go-to-production.html')
+    const guide = await readFile(join(siteDirectory, 'how-to/go-to-production.html'), 'utf8')
+    expect(guide).toMatch(/>Compliance<\/h2>.*?href="\/how-to\/erase-a-person\.html".*?>Install<\/h2>/s)
 
     const redirectTargets = await Promise.all(
       pages.map(

@@ -26,7 +26,9 @@ describe('docs/reference/settings.md', () => {
     expect(numericSettings.length).toBeGreaterThan(5)
     for (const [, name, defaultValue, min, max] of numericSettings.map((match) => match.map((part) => part.replaceAll(/(\d)_/g, '$1')))) {
       // An empty cell stands for 0, which turns the feature off.
-      const documentedDefaults = findRow(name!).split('|')[2]!.trim() || '0'
+      const defaultCell = findRow(name!).split('|')[2]!.trim() || '0'
+      // Leaving RECONCILE_RATE unset differs from setting its default, so its description has the number.
+      const documentedDefaults = defaultCell === 'unset' ? /unset, the rate is (\d+)/.exec(findRow(name!))![1]! : defaultCell
       expect(documentedDefaults.split(', ')).toContain(defaultValue)
       expect(findRow(name!)).toContain(`${min}–${max}`)
     }

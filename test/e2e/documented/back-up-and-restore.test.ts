@@ -165,7 +165,7 @@ withRequiredPrograms(['curl'], 'the production and backup guides', () => {
   it('a restore needs no separate acknowledgment if the command is run with a reason', async () => {
     await stop('SIGTERM')
 
-    const output = await run(`from=${await getBackupPath()}\n${await readCodeBlock(restoreGuide, 'restore "$from"')}`)
+    const output = await run((await readCodeBlock(restoreGuide, '--dry-run')) + (await readCodeBlock(restoreGuide, 'restore "$from"')))
     await start()
 
     expect(output).toContain('Recorded restore 2')

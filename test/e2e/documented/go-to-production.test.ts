@@ -1,5 +1,5 @@
 import { globSync } from 'node:fs'
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
@@ -57,12 +57,24 @@ it("creates an installation with the reference's example of init", async () => {
   const { directory, run } = await openShell()
   await writeFile(join(directory, 'vendor-key.txt'), '\uFEFFthe-vendor-key\r\n')
 
-  expect(await run(await readCodeBlock('docs/reference/command-line.md', 'room-ledger init')).ended).toEqual([0, null])
+  expect(await run(`umask 002\n${await readCodeBlock('docs/reference/command-line.md', 'room-ledger init')}`).ended).toEqual([0, null])
   expect(await readFile(join(directory, '.env'), 'utf8')).toContain('\nLIVE_SECRET_KEY=the-vendor-key\n')
+  expect((await stat(join(directory, 'operator.key'))).mode & 0o777).toBe(0o600)
 })
 
-it('copies only deployment files that exist', async () => {
-  const paths = (await readFile(guide, 'utf8')).match(/(?<=room-ledger\/)deploy\/\S+/g)!
+it.each(['002', '077'])("installs a package that the service's user can read but not change, under umask %s", async (umask) => {
+  const { directory, run } = await openShell()
+  const rootCommands = 'npm() { mkdir package; }; useradd() { :; }; install() { :; }'
+
+  await run(`umask ${umask}; ${rootCommands}\n${await readCodeBlock(guide, 'useradd')}`).ended
+
+  expect((await stat(join(directory, 'package'))).mode & 0o777).toBe(0o755)
+})
+
+const deploymentGuides = ['go-to-production', 'run-with-compose', 'run-several-instances', 'run-a-trial', 'restore-a-ledger']
+
+it.each(deploymentGuides)('%s copies only deployment files that exist', async (page) => {
+  const paths = (await readFile(`docs/how-to/${page}.md`, 'utf8')).match(/(?<=room-ledger\/| )deploy\/\S+/g)!
 
   expect(paths.filter((path) => globSync(path).length === 0)).toEqual([])
 })

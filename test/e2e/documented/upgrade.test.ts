@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
@@ -18,7 +18,8 @@ it('the upgrade guide installs the new systemd units, except one that the operat
   }
   const [, commands] = /```sh\n([^`]*npm install --global[^`]*)```/.exec(readFileSync('docs/how-to/upgrade.md', 'utf8'))!
   const script = `
-    npm() { if [ "$1" = root ]; then echo "${directory}"; else cp deploy/systemd/* "${packaged}"; fi; }
+    umask 077
+    npm() { if [ "$1" = root ]; then echo "${directory}"; else for file in deploy/systemd/*; do cat $file > "${directory}/room-ledger/$file"; done; fi; }
     systemctl() { :; }
     ${commands!.replaceAll('/etc/systemd/system', installed)}`
 
@@ -26,6 +27,7 @@ it('the upgrade guide installs the new systemd units, except one that the operat
 
   expect(readFileSync(join(installed, 'room-ledger-backup.service'), 'utf8')).toBe('--keep 30\n')
   expect(output).toContain('room-ledger-backup.service')
+  expect(statSync(join(installed, 'room-ledger.socket')).mode & 0o777).toBe(0o644)
   for (const unit of ['room-ledger.service', 'room-ledger.socket']) {
     expect(readFileSync(join(installed, unit), 'utf8')).toBe(readFileSync(join('deploy/systemd', unit), 'utf8'))
   }

@@ -1,0 +1,62 @@
+import { stat, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import { readCodeBlock, startExternalProgram, writeNpx } from '../../support/documented-programs.js'
+import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/on-air-steps.js'
+import { programBuildDirectory } from '../../support/program.js'
+import { withRequiredPrograms } from '../../support/required-programs.js'
+import { createWorld, type World } from '../../support/world.js'
+
+withRequiredPrograms(['curl', 'openssl', 'sha256sum'], 'the guides for erasure, evidence, and missing callbacks', () => {
+  let world: World
+  beforeAll(async () => {
+    world = await createWorld({ RECONCILE_RATE: '0' })
+    await writeNpx(world.directory, programBuildDirectory)
+  })
+  afterAll(() => world.close())
+
+  const run = async (page: string, marker: string): Promise<string> => {
+    const code = (await readCodeBlock(`docs/how-to/${page}.md`, marker)).replaceAll('http://127.0.0.1:3000', world.url)
+    const env = { PATH: `${world.directory}:${process.env['PATH']}`, LEDGER_URL: world.url, API_KEY: world.secret, ROOM: 'lost' }
+    const shell = startExternalProgram('sh', ['-euc', `umask 002\n${code}`], { cwd: world.directory, env })
+    expect([await shell.ended, shell.output()]).toEqual([[0, null], expect.any(String)])
+    return shell.output()
+  }
+  const buildBroadcast = (roomId: string, owner: string) => [
+    buildCreateCallback(roomId, owner, Date.now() - 120_000),
+    buildDestroyCallback(roomId, Date.now() - 60_000),
+  ]
+
+  it('erases an account, which a second dry run confirms', async () => {
+    await sendCallbacks(world, ...buildBroadcast('evening-show', 'ann'))
+
+    expect(await run('erase-a-person', 'dryRun')).toMatch(/"events":[1-9]/)
+    expect(await run('erase-a-person', '/v1/erasures"')).toContain('"status":"done"')
+    expect(await run('erase-a-person', 'dryRun')).toContain('"events":0')
+  })
+
+  it("verifies a room's evidence, whose key has the fingerprint that the operator computes", async () => {
+    await sendCallbacks(world, ...buildBroadcast('morning-show', 'ben'))
+
+    await run('verify-an-export', '-o evidence.zip')
+    const report = await run('verify-an-export', 'verify evidence.zip')
+    const [fingerprint] = /^\w{64}/.exec(await run('verify-an-export', 'openssl'))!
+
+    expect(report).toMatch(/^Verified[^]*Who owned the room[^]*ben/)
+    expect(report.replaceAll(' ', '')).toContain(fingerprint)
+  })
+
+  it('imports lost callbacks with a private key file, and resolves their gap', async () => {
+    const page = 'find-a-missing-callback'
+    const lines = buildBroadcast('lost', 'carla').map((callback) => JSON.stringify(callback))
+    await writeFile(join(world.directory, 'callbacks.ndjson'), lines.join('\n'))
+
+    await run(page, '/v1/coverage"')
+    await run(page, 'room-ledger import')
+    await run(page, '/resolutions')
+
+    expect(await run(page, '/reconcile')).toContain('"to":"carla"')
+    expect(JSON.parse(await run(page, 'briefRestarts')).items).toMatchObject([{ resolution: { reason: 'Imported the log of that day' } }])
+    expect((await stat(join(world.directory, 'admin.key'))).mode & 0o777).toBe(0o600)
+  })
+})
