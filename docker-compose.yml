@@ -274,7 +274,7 @@ services:
     profiles: [cluster]
     volumes: ['cluster-audit-key:/keys']
 
-  # Creates the certificate authority and any missing node certificates, and renews them on request. See docs/how-to/run-a-cluster.md.
+  # Creates the certificate authority and any missing node certificates, and renews them on request. See deploy/cluster/README.md.
   certificates:
     profiles: [cluster]
     image: eventstore/es-gencert-cli:1.0.2 # BSD-3-Clause

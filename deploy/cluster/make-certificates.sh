@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Manages the certificates of the EventStoreDB cluster with es-gencert-cli. See docs/how-to/run-a-cluster.md.
+# Manages the certificates of the EventStoreDB cluster with es-gencert-cli. See deploy/cluster/README.md.
 #
 #   make              creates the certificate authority (CA) and each node's certificate, if they are missing
 #   renew             issues new certificates for all nodes from the existing CA

@@ -1,4 +1,4 @@
-# Prometheus alert rules. `runbook` is the path of a page in this repository. docs/reference/metrics.md explains each metric.
+# Prometheus alert rules. `runbook` is the path of a page in this repository. docs/reference/metrics.md lists the metrics.
 #
 # `increase` misses what a counter counted before its first scrape, so each rule on a counter also matches a new series (`or … unless`).
 groups:
