@@ -15,9 +15,9 @@ withRequiredPrograms(['curl', 'openssl', 'sha256sum'], 'the guides for erasure, 
   })
   afterAll(() => world.close())
 
-  const run = async (page: string, marker: string): Promise<string> => {
+  const run = async (page: string, marker: string, variables = {}): Promise<string> => {
     const code = (await readCodeBlock(`docs/how-to/${page}.md`, marker)).replaceAll('http://127.0.0.1:3000', world.url)
-    const env = { PATH: `${world.directory}:${process.env['PATH']}`, LEDGER_URL: world.url, API_KEY: world.secret, ROOM: 'lost' }
+    const env = { PATH: `${world.directory}:${process.env['PATH']}`, LEDGER_URL: world.url, API_KEY: world.secret, ...variables }
     const shell = startExternalProgram('sh', ['-euc', `umask 002\n${code}`], { cwd: world.directory, env })
     expect([await shell.ended, shell.output()]).toEqual([[0, null], expect.any(String)])
     return shell.output()
@@ -31,7 +31,10 @@ withRequiredPrograms(['curl', 'openssl', 'sha256sum'], 'the guides for erasure, 
     await sendCallbacks(world, ...buildBroadcast('evening-show', 'ann'))
 
     expect(await run('erase-a-person', 'dryRun')).toMatch(/"events":[1-9]/)
-    expect(await run('erase-a-person', '/v1/erasures"')).toContain('"status":"done"')
+    const [, erasureId] = /"erasureId":"(.+?)"/.exec(await run('erase-a-person', '/v1/erasures"'))!
+    await expect
+      .poll(() => run('erase-a-person', '$ERASURE_ID', { ERASURE_ID: erasureId }), { timeout: 60_000 })
+      .toContain('"status":"done"')
     expect(await run('erase-a-person', 'dryRun')).toContain('"events":0')
   })
 
@@ -42,7 +45,7 @@ withRequiredPrograms(['curl', 'openssl', 'sha256sum'], 'the guides for erasure, 
     const report = await run('verify-an-export', 'verify evidence.zip')
     const [fingerprint] = /^\w{64}/.exec(await run('verify-an-export', 'openssl'))!
 
-    expect(report).toMatch(/^Verified[^]*Who owned the room[^]*ben/)
+    expect(report).toMatch(/^Verified[^]*Who owned the room[^]*ben/m)
     expect(report.replaceAll(' ', '')).toContain(fingerprint)
   })
 
@@ -55,7 +58,7 @@ withRequiredPrograms(['curl', 'openssl', 'sha256sum'], 'the guides for erasure, 
     await run(page, 'room-ledger import')
     await run(page, '/resolutions')
 
-    expect(await run(page, '/reconcile')).toContain('"to":"carla"')
+    expect(await run(page, '/reconcile', { ROOM: 'lost' })).toContain('"to":"carla"')
     expect(JSON.parse(await run(page, 'briefRestarts')).items).toMatchObject([{ resolution: { reason: 'Imported the log of that day' } }])
     expect((await stat(join(world.directory, 'admin.key'))).mode & 0o777).toBe(0o600)
   })
