@@ -9,6 +9,27 @@ permissions:
   contents: read
 
 jobs:
+  readme:
+    # Runs the README's commands as an ordinary user.
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { os: ubuntu-latest, node: 20, install: npm ci }
+          - { os: ubuntu-latest, node: 24, install: npm ci --ignore-scripts }
+          - { os: macos-latest, node: 20, install: npm ci }
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: ${{ matrix.node }}
+      - run: umask 002 && ${{ matrix.install }} && npm test
+      - run: umask 002 && .ci/try-demo
+
   test:
     strategy:
       fail-fast: false
@@ -16,8 +37,7 @@ jobs:
         part: [check, unit, service, eventstoredb, 'service:eventstoredb', programs, manual, browser, robustness, chaos, load]
     runs-on: ubuntu-latest
     timeout-minutes: 30
-    # The scripts in .ci install the programs that the tests need, which requires Debian and root. The image has no micromamba, so the
-    # tests that need Caddy, DuckDB, Helm, or MinIO are reported as not run.
+    # The scripts in .ci install the programs that the tests need, which requires Debian and root.
     container:
       image: node:24-bookworm
       # The tests kill processes, and their orphans must be reaped.
@@ -26,9 +46,22 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          # The upgrade test builds the last release.
+          fetch-depth: 0
       # The workspace belongs to the runner's user, and Git rejects a repository that another user owns.
       - run: chown -R root .
+      # Caddy, DuckDB, Helm, and MinIO come from conda-forge.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
       - run: .ci/install-compose && .ci/install-programs
+      - name: Build the last release
+        if: matrix.part == 'chaos'
+        run: |
+          git worktree add --detach /opt/last-release ca70b809 # 0.6.0
+          (cd /opt/last-release && npm ci)
+          echo TEST_LAST_RELEASE=/opt/last-release >> "$GITHUB_ENV"
       - run: npm ci
       - run: npm run test:all -- ${{ matrix.part }}
         env:
