@@ -2,12 +2,15 @@ import { call, type ReleaseApi } from './erased-data.js'
 
 const dayMs = 86_400_000
 
-/** Declares a coverage gap, leaves a remembered check in `checks.json`, and adds a download to the access log. */
+/** Declares two coverage gaps and resolves one, leaves a remembered check in `checks.json`, and adds a download to the access log. */
 export const addCoverageAndAccessRecords = async (release: ReleaseApi): Promise<void> => {
   // The gap lies within the broadcast that was imported for two days ago.
   const from = Date.now() - 2 * dayMs + 600_000
   const period = { from: new Date(from).toISOString(), to: new Date(from + 300_000).toISOString() }
   await call(release, '/v1/coverage', { ...period, reason: 'The proxy was down' })
+  const filledPeriod = { from: new Date(from + 600_000).toISOString(), to: new Date(from + 900_000).toISOString() }
+  await call(release, '/v1/coverage', { ...filledPeriod, reason: 'The certificate had expired' })
+  await call(release, '/v1/coverage/resolutions', { ...filledPeriod, reason: 'Imported the log' })
   // The first check stores the values that no callback reports. The second finds nothing new.
   await call(release, '/v1/rooms/karaoke-night/reconcile', {})
   await call(release, '/v1/rooms/karaoke-night/reconcile', {})

@@ -1,3 +1,4 @@
+import { rejects } from 'node:assert/strict'
 import { createHash } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { onAirRoomId } from './erased-data.js'
@@ -99,7 +100,12 @@ export const runReleaseScenario = async ({ url, sandbox, key, readToken, paths }
   const showRoom = { roomId: 'show', seatTemplate: 'Karaoke', owner: 'anna' }
   await sendCommand('POST', '/v1/rooms', { ...showRoom, roomName: 'The show', reason: 'Monday' }, 'Mia Chen')
   await sendCommand('PATCH', '/v1/rooms/show', { roomName: 'The great show', category: [1, 4], notice: 'At seven' })
-  await sendCommand('PUT', '/v1/rooms/show/owner', { newOwner: 'ben', reason: 'anna is ill' }, 'Mia Chen')
+  // The vendor throttles the first attempt, so the key also gets the claim of a retry.
+  const transfer = () => sendCommand('PUT', '/v1/rooms/show/owner', { newOwner: 'ben', reason: 'anna is ill' }, 'Mia Chen')
+  await sendControlRequest('PUT', 'faults', { failWith: { code: 70050, probability: 1 } })
+  await rejects(transfer, /"status":429/)
+  await sendControlRequest('PUT', 'faults', {})
+  await transfer()
   await sendCommand('DELETE', '/v1/rooms/show?reason=over', undefined, 'Noah')
   await sleep(1100)
   await sendCommand('POST', '/v1/rooms', { ...showRoom, owner: '144115216631667826' })
