@@ -30,7 +30,9 @@ export const withRequiredPrograms = (programs: readonly string[], title: string,
   if (missingNames === '') {
     return defineTests()
   }
-  describe.skipIf(missingNames)(`${title} (needs ${missingNames})`, () => defineTests())
+  describe.skipIf(missingNames)(`${title} (needs ${missingNames})`, () => {
+    defineTests()
+  })
   if (process.env['CI']) {
     it(`${title}: has the required programs installed`, () => {
       expect.fail(`This machine lacks ${missingNames}. The scripts in .ci install the programs if they run as root and find micromamba.`)
