@@ -218,7 +218,8 @@ describe('fault injection', () => {
   it('injects a fault at about the configured probability', async () => {
     await vendor.create('r')
     await setFaults({ failWith: { code: 100001, probability: 0.3 } })
-    const codes = await Promise.all(Array.from({ length: 400 }, () => vendor.code('get_room_info', { RoomId: 'r' })))
+    // The calls are sequential, because macOS queues at most 128 new connections.
+    const codes = await Array.fromAsync({ length: 400 }, () => vendor.code('get_room_info', { RoomId: 'r' }))
     const failureCount = codes.filter((code) => code === 100001).length
     expect(failureCount).toBeGreaterThan(80)
     expect(failureCount).toBeLessThan(160)
