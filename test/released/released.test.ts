@@ -297,10 +297,15 @@ describe.each(releases)('the service, on a data directory from release $release'
   }
 
   it('returns the same data as the old release for the same API requests', async () => {
-    // The durations of a live broadcast count up to now, so only their shape is compared.
+    // The durations of a live broadcast count up to now, so only their shape is compared. It also overlaps the gap since the
+    // fixture was made, once that gap is longer than a brief restart.
     const maskLiveDurations = (_: string, value: Record<string, unknown> | null): unknown =>
       value?.['status'] === 'live'
-        ? JSON.parse(JSON.stringify(value).replaceAll(/"(seconds|secondsAtLeast|onAirSeconds)":[\d.]+/g, '"$1":0'))
+        ? JSON.parse(
+            JSON.stringify(value)
+              .replaceAll(/"(seconds|secondsAtLeast|onAirSeconds)":[\d.]+/g, '"$1":0')
+              .replaceAll('"overlapsGap":false', '"overlapsGap":true'),
+          )
         : value
     // Ignore ports, opaque cursors, the version, the wording of notes and remaining steps, and one renamed anomaly kind.
     const normalize = (value: unknown): unknown =>
