@@ -1,11 +1,12 @@
 import { Inject, Injectable } from '@nestjs/common'
 import type { AuditLog } from '#audit'
 import type { RoomIndex } from '#index'
-import { getParameterKind, type AccessLog, type AccountErasureService } from '#ledger'
-import { AUDIT_LOG, ROOM_INDEX } from '../infrastructure/tokens.js'
+import { getParameterKind, type AccessLog, type AccountErasureService, type RoomLedger } from '#ledger'
+import { AUDIT_LOG, ROOM_INDEX, ROOM_LEDGER } from '../infrastructure/tokens.js'
 import { ERASURES } from './tokens.js'
 
 const uuidPattern = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i
+const batchWaitMs = 1_000
 
 /** Detects request parameters that may contain an erased ID, so that the ID is not written to the access log again. */
 @Injectable()
@@ -14,6 +15,7 @@ export class ErasedIdentifierDetector {
     @Inject(ERASURES) private readonly erasures: AccountErasureService,
     @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
     @Inject(AUDIT_LOG) private readonly auditLog: AuditLog,
+    @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
   ) {}
 
   /**
@@ -23,9 +25,16 @@ export class ErasedIdentifierDetector {
    * @throws StoreUnavailableError
    */
   async mayBeErased(parameter: string, value: string, accessLog: Pick<AccessLog, 'list'>): Promise<boolean> {
-    if (!this.erasures.isAnyRecorded()) {
+    if (!this.erasures.isAnyRecorded() || !(await this.isUnknown(parameter, value, accessLog))) {
       return false
     }
+    // The read models work in batches, so they may lack an ID that was recorded a moment ago.
+    const position = this.ledger.lastWrittenPosition()
+    await Promise.all([this.roomIndex, this.auditLog].map((readModel) => readModel.waitFor(position, batchWaitMs)))
+    return this.isUnknown(parameter, value, accessLog)
+  }
+
+  private async isUnknown(parameter: string, value: string, accessLog: Pick<AccessLog, 'list'>): Promise<boolean> {
     if (parameter === 'eventId' || (parameter === 'after' && uuidPattern.test(value))) {
       return this.auditLog.indexOf(value) === undefined
     }

@@ -1,12 +1,13 @@
 import type { Provider } from '@nestjs/common'
 import type { KeyedMutex } from '#async'
+import type { RoomIndex } from '#index'
 import { createOperationRunner, createPageCache, type OperationRunner, type PageCache, type RoomLedger, type Reconciler } from '#ledger'
 import type { LiveEngineClient } from '#live-engine'
 import { registerCounter, LOGGER, type Logger, type Settings } from '#platform'
 import type { EventStore } from '#store'
 import { Clock } from '../infrastructure/clock.js'
 import { ShutdownSignal } from '../infrastructure/shutdown-signal.js'
-import { EVENT_STORE, LIVE_ENGINE, ROOM_LEDGER, ROOM_MUTEX, SETTINGS } from '../infrastructure/tokens.js'
+import { EVENT_STORE, LIVE_ENGINE, ROOM_INDEX, ROOM_LEDGER, ROOM_MUTEX, SETTINGS } from '../infrastructure/tokens.js'
 import { RECONCILER } from '../reconciliation/tokens.js'
 import { OPERATION_RUNNER, PAGE_CACHE } from './tokens.js'
 
@@ -18,11 +19,12 @@ const unrecordedOutcomes = registerCounter(
 
 export const operationRunnerProvider: Provider<OperationRunner> = {
   provide: OPERATION_RUNNER,
-  inject: [SETTINGS, EVENT_STORE, ROOM_LEDGER, ROOM_MUTEX, LIVE_ENGINE, RECONCILER, Clock, ShutdownSignal, LOGGER],
+  inject: [SETTINGS, EVENT_STORE, ROOM_LEDGER, ROOM_INDEX, ROOM_MUTEX, LIVE_ENGINE, RECONCILER, Clock, ShutdownSignal, LOGGER],
   useFactory: (
     settings: Settings,
     store: EventStore,
     ledger: RoomLedger,
+    roomIndex: RoomIndex,
     roomMutex: KeyedMutex,
     live: LiveEngineClient,
     reconciler: Reconciler,
@@ -39,6 +41,7 @@ export const operationRunnerProvider: Provider<OperationRunner> = {
       now: clock.now,
       requireReason: settings.requireReason,
       scheduleReconcile: reconciler.scheduleReconcile,
+      wakeRoomIndex: () => void roomIndex.waitFor(ledger.lastWrittenPosition(), 0),
       shutdownSignal: shutdown.signal,
       onOutcomeNotRecorded: ({ operationId, kind }, error) => {
         unrecordedOutcomes.inc({ kind })

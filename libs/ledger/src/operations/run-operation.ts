@@ -58,6 +58,8 @@ interface OperationRunnerDeps extends VendorCallDeps {
    * complete them.
    */
   readonly shutdownSignal: AbortSignal
+  /** Makes the room index read the new events now, because the operation reconciler finds open operations there. */
+  readonly wakeRoomIndex?: () => void
   /** Called if the store fails after the vendor call. The operation stays open until a callback or a reconciliation check resolves it. */
   readonly onOutcomeNotRecorded: (operation: Operation, error: StoreUnavailableError) => void
 }
@@ -107,6 +109,7 @@ export const createOperationRunner = (deps: OperationRunnerDeps) => {
         // The vendor may have carried out the command, so return the open operation instead of an error that invites a retry.
         deps.onOutcomeNotRecorded(operation, error)
       })
+      deps.wakeRoomIndex?.()
     }
     return operation
   }

@@ -11,7 +11,7 @@ export interface ReadConsistencyBarrierDeps {
   readonly store: EventStore
   readonly ledger: RoomLedger
   readonly roomIndex: Pick<RoomIndex, 'status' | 'waitFor'>
-  /** How long a read without `minPosition` waits for this instance's own writes. Default: 500. */
+  /** How long a read waits for this instance's own writes. Default: 500. */
   readonly ownWritesWaitMs?: number | undefined
 }
 
@@ -27,7 +27,7 @@ const pollIntervalMs = 50
 
 /**
  * Provides read-your-writes consistency. The returned function resolves when the read model has reached `minPosition`, a `position` from
- * an earlier response. It returns a `Refusal` if the position is invalid or is not reached by the deadline. Without `minPosition`, it waits up
+ * an earlier response. It returns a `Refusal` if the position is invalid or is not reached by the deadline. It also waits up
  * to `ownWritesWaitMs` for this instance's own writes, and then lets the read proceed.
  */
 export const createReadConsistencyBarrier = ({ store, ledger, roomIndex, ownWritesWaitMs = 500 }: ReadConsistencyBarrierDeps) => {
@@ -58,19 +58,19 @@ export const createReadConsistencyBarrier = ({ store, ledger, roomIndex, ownWrit
   }
 
   return async (model: ReadModel, minPosition?: string, deadline = new Deadline(maxCatchUpWaitMs)): Promise<Refusal | undefined> => {
-    if (minPosition === undefined) {
-      if (model === 'ledger') {
-        return undefined
+    const lastWrittenPosition = ledger.lastWrittenPosition()
+    if (minPosition !== undefined) {
+      const target = decodePosition(minPosition)
+      if (!target) {
+        return { refused: 'bad-position' }
       }
-      await waitForModel(model, ledger.lastWrittenPosition(), Math.min(ownWritesWaitMs, deadline.remainingMs))
-      return undefined
+      const position = await findInLog(target.stream, target.revision, deadline)
+      if (position === undefined || !(await waitForModel(model, position, deadline.remainingMs))) {
+        return { refused: 'not-caught-up' }
+      }
     }
-    const target = decodePosition(minPosition)
-    if (!target) {
-      return { refused: 'bad-position' }
-    }
-    const position = await findInLog(target.stream, target.revision, deadline)
-    return position !== undefined && (await waitForModel(model, position, deadline.remainingMs)) ? undefined : { refused: 'not-caught-up' }
+    await waitForModel(model, lastWrittenPosition, Math.min(ownWritesWaitMs, deadline.remainingMs))
+    return undefined
   }
 }
 export type ReadConsistencyBarrier = ReturnType<typeof createReadConsistencyBarrier>
