@@ -52,9 +52,10 @@ const recentWriteMs = 2_000
 const maxCachedRevisions = 10_000
 
 /**
- * Throttles commit notifications, so that under load other threads process new events in a few large transactions, not many small ones.
+ * Throttles commit notifications, so that the read models process new events in a few large transactions, not many small ones. A caller
+ * that waits for a read model wakes it sooner. Subscribers on this thread, such as the feed, hear of every commit at once.
  */
-const notificationDelay = { initialMs: 20, maxMs: 100 }
+const notificationDelay = { initialMs: 250, maxMs: 500 }
 
 /** The delay between attempts to replace the file with its compacted copy. Each failed attempt blocks the event loop for 100 ms. */
 const replaceRetryDelay = { initialMs: 50, maxMs: 1_000 }
