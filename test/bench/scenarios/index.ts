@@ -24,6 +24,7 @@ import { measureScale } from './scale.js'
 import { measureWorkloadShapes } from './shapes.js'
 import { runFullSoak, runRoomSoak } from './soak.js'
 import { measureStartup } from './start.js'
+import { measureSteadyRate, measureSteadyRateOnEventStore } from './steady-rate.js'
 import { measureSync, measureSyncQueries } from './sync.js'
 import { measureViewerCallbacks } from './viewers.js'
 import { measureEventStoreSize, measureExpiredRooms } from './aged-eventstore.js'
@@ -36,6 +37,8 @@ export type Benchmark = (bench: Bench) => Promise<readonly Measurement[]> | Asyn
 /** The benchmarks, in the order in which they run. */
 export const benchmarks: Readonly<Record<string, Benchmark>> = {
   callbacks: measureCallbacks,
+  'steady-rate': measureSteadyRate,
+  'steady-rate-eventstore': measureSteadyRateOnEventStore,
   inbox: measureInboxOverhead,
   'inbox-drain': measureInboxDrain,
   shapes: measureWorkloadShapes,

@@ -1,0 +1,112 @@
+import assert from 'node:assert/strict'
+import { randomBytes, randomInt } from 'node:crypto'
+import { setTimeout as delay } from 'node:timers/promises'
+import { activitySettings } from '../../support/activity.js'
+import { readCpuTimeMs, readPeakResidentMb } from '../../support/process-stats.js'
+import { createCallbackClient, runAtRate } from '../../support/vendor-load.js'
+import { copyIndexedLedger } from '../aged-ledger.js'
+import type { Bench } from '../bench.js'
+import { createCallbackSender } from '../callback-load.js'
+import { compareBuilds, noRegression } from '../compare-builds.js'
+import { callbackAt, type CallbackSeries } from '../generator/series.js'
+import { waitUntilIdle } from '../idle.js'
+import { percentile, type Measurement } from '../measurement.js'
+import type { SlicedRun } from '../rounds.js'
+import type { Service } from '../service.js'
+
+const callbacksPerSecond = 20
+const sliceSeconds = 5
+const openRooms = 500
+const burstSize = 2_000
+
+/** Measures the everyday load of an application on an aged ledger. The baseline is the `--release` checkout, if given. */
+export const measureSteadyRate = (bench: Bench): Promise<Measurement[]> =>
+  compareBuilds(bench, (build) =>
+    measureBuild(bench, async () => bench.service(await copyIndexedLedger(bench, bench.events / 10), activitySettings, build)),
+  )
+
+export const measureSteadyRateOnEventStore = async (bench: Bench): Promise<Measurement[]> => {
+  const server = process.env['TEST_EVENTSTORE_URL']
+  if (server === undefined) {
+    console.error('  Skipped because TEST_EVENTSTORE_URL is not set.')
+    return []
+  }
+  return compareBuilds(bench, (build) => {
+    const settings = { EVENT_STORE_URL: server, EVENT_STORE_PREFIX: `steady${randomBytes(4).toString('hex')}` }
+    return measureBuild(bench, async () => bench.service(await bench.createDirectory('steady'), settings, build))
+  })
+}
+
+async function* measureBuild(bench: Bench, startService: () => Promise<Service>): SlicedRun<Measurement[]> {
+  const service = await startService()
+  await service.caughtUp()
+  const series: CallbackSeries = { run: 'steady', shape: 'lives', rooms: openRooms, startedAt: Date.now() }
+  const sendBurst = createCallbackSender(bench, service, { ...series, run: 'burst' })
+  const burstOptions = { connections: 32, count: burstSize, seconds: 600 }
+  const vendor = createCallbackClient(service.url, 32)
+  let sentCount = 0
+  const sendNext = async (): Promise<void> => void (await vendor.send({ ...callbackAt(series, sentCount++), EventTime: Date.now() }))
+  /** Returns the CPU time per callback. */
+  const sendSteadily = async (): Promise<number> => {
+    const cpuMsBefore = readCpuTimeMs(service.pid)
+    const { length } = await runAtRate(callbacksPerSecond, sliceSeconds, sendNext)
+    await waitUntilIdle(service.pid)
+    return (readCpuTimeMs(service.pid) - cpuMsBefore) / length
+  }
+  const read = async (path: string) => {
+    const response = await service.get(path)
+    assert.ok(response.ok)
+    return response.json()
+  }
+  const timeList = (): Promise<number> => timeTask(async () => assert.equal((await read('/v1/rooms?status=active')).indexLag, undefined))
+  /** The offset is random, so that the reads do not always meet a batch at the same point. */
+  const timeListEachSecond = (): Promise<number[]> =>
+    Promise.all(Array.from({ length: sliceSeconds }, (_, second) => delay(second * 1000 + randomInt(1000)).then(timeList)))
+  const timeFeedDelivery = async (): Promise<number> => {
+    const { cursor } = await read('/v1/events?after=now')
+    return timeTask(() => Promise.all([read(`/v1/events?wait=5&after=${encodeURIComponent(cursor)}`), sendNext()]))
+  }
+
+  // Warm up the service, and open the rooms.
+  await sendBurst(burstOptions)
+  await repeat(openRooms, sendNext)
+  await repeat(20, timeList)
+
+  const slices: Record<'alone' | 'withReader' | 'burst' | 'newList' | 'cachedList' | 'feed', number | number[]>[] = []
+  while (slices.length < (bench.isQuick ? 1 : 4)) {
+    service.suspend()
+    yield
+    service.resume()
+    await waitUntilIdle(service.pid)
+    const alone = await sendSteadily()
+    const [withReader, newList] = await Promise.all([sendSteadily(), timeListEachSecond()])
+    const cachedList = await repeat(20, timeList)
+    const feed = await repeat(10, timeFeedDelivery)
+    slices.push({ alone, withReader, newList, cachedList, feed, burst: (await sendBurst(burstOptions)).cpuMs })
+  }
+  const peakMb = readPeakResidentMb(service.pid)
+  await vendor.close()
+  await service.stop()
+
+  const collect = (name: keyof (typeof slices)[number]): number[] => slices.flatMap((slice) => slice[name])
+  const label = `${callbacksPerSecond} callbacks a second`
+  return [
+    { what: `${label}: CPU time per callback`, unit: 'ms', values: [mean(collect('alone'))], target: noRegression },
+    { what: `${label}, with a list each second: CPU time per callback`, unit: 'ms', values: [mean(collect('withReader'))] },
+    { what: `${label}, with a list each second: its p95`, unit: 'ms', values: [percentile(collect('newList'), 0.95)] },
+    { what: 'a cached list: p50', unit: 'ms', values: [percentile(collect('cachedList'), 0.5)] },
+    { what: 'from a callback to the feed: p50', unit: 'ms', values: [percentile(collect('feed'), 0.5)] },
+    { what: 'bursts: CPU time per callback', unit: 'ms', values: [mean(collect('burst'))], target: noRegression },
+    { what: 'peak memory', unit: 'MB', values: [peakMb], target: noRegression },
+  ]
+}
+
+const repeat = <Result>(length: number, task: () => Promise<Result>): Promise<Result[]> => Array.fromAsync({ length }, task)
+
+const mean = (values: readonly number[]): number => values.reduce((sum, value) => sum + value) / values.length
+
+const timeTask = async (task: () => Promise<unknown>): Promise<number> => {
+  const startedAt = performance.now()
+  await task()
+  return performance.now() - startedAt
+}
