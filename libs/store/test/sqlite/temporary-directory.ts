@@ -1,9 +1,10 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
 
-export const createTemporaryDirectory = (): string => mkdtempSync(join(tmpdir(), 'room-ledger-sqlite-'))
+/** Returns a path without symbolic links, as the store's messages do. */
+export const createTemporaryDirectory = (): string => mkdtempSync(join(realpathSync(tmpdir()), 'room-ledger-sqlite-'))
 
 export const removeDirectory = (path: string): void => rmSync(path, { recursive: true, force: true })
 
