@@ -60,11 +60,14 @@ it('messages, alerts, and deployment files name only pages and headings that exi
   expect(brokenLinks.map(([link]) => link)).toEqual([])
 })
 
-it.each(['docs/explanation/architecture.md', 'CONTRIBUTING.md'])('%s mentions only files and directories that exist', async (page) => {
-  const paths = [...(await readFile(page, 'utf8')).matchAll(/`((?:apps|deploy|libs|test)\/[\w./-]+)`/g)].map(([, path]) => path!)
-  expect(paths.length).toBeGreaterThan(10)
-  expect(paths.filter((path) => !existsSync(path))).toEqual([])
-})
+it.each(['docs/explanation/architecture.md', 'CONTRIBUTING.md', 'docs/contributing/recipes.md'])(
+  '%s mentions only files and directories that exist',
+  async (page) => {
+    const paths = [...(await readFile(page, 'utf8')).matchAll(/`((?:apps|deploy|libs|test)\/[\w./-]+)`/g)].map(([, path]) => path!)
+    expect(paths.length).toBeGreaterThan(10)
+    expect(paths.filter((path) => !existsSync(path))).toEqual([])
+  },
+)
 
 it('the architecture page describes every library', async () => {
   const [, table] = (await readFile('docs/explanation/architecture.md', 'utf8')).split('## Libraries')
