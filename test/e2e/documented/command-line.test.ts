@@ -24,7 +24,7 @@ const commands = [
 const subcommands = {
   keys: ['add', 'list', 'rotate', 'remove'],
   projections: ['list', 'status', 'rebuild'],
-  webhooks: ['list', 'show', 'set', 'test', 'seek', 'skip', 'secret', 'delete'],
+  webhooks: ['list', 'show', 'set', 'test', 'pause', 'resume', 'seek', 'skip', 'secret', 'attempts', 'delete'],
 }
 const allCommands = [...commands, ...Object.entries(subcommands).flatMap(([group, names]) => names.map((name) => `${group} ${name}`))]
 
