@@ -5,7 +5,8 @@ on:
     branches: [main]
   pull_request:
     paths: [package.json, package-lock.json]
-  # Advisories also appear while nothing changes.
+  # Advisories also appear while nothing changes. In a public repository, GitHub disables the schedule after 60 days without activity,
+  # until someone enables the workflow again.
   schedule:
     - cron: '17 5 * * 1'
 
