@@ -1,7 +1,17 @@
 import { randomUUID } from 'node:crypto'
 import { expect, it } from 'vitest'
 import { filterForeignEvents } from '#store'
-import { accepted, at, created, destroyed, observed, recorded, requested, roomId as fixtureRoomId } from '../../room/test/fixtures.js'
+import {
+  accepted,
+  at,
+  created,
+  destroyed,
+  observed,
+  ownerChanged,
+  recorded,
+  requested,
+  roomId as fixtureRoomId,
+} from '../../room/test/fixtures.js'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createApiClientEventMetadata } from '../src/common/envelope.js'
 import { planRoomExpiry, readExpiredCallbacks } from '../src/retention/expired-data.js'
@@ -21,8 +31,17 @@ it("expires the seat events of a room whose stream contains only another program
   expect(expired.map(({ stream }) => stream)).toEqual(['onAir-unknown'])
 })
 
-it('postpones the expiry of a broadcast while a request whose result depends on it is newer than the cutoff', async () => {
+const createPlanner = async (events) => {
   const store = createMemoryStore()
+  await store.append(
+    `room-${fixtureRoomId}`,
+    events.map(({ type, data, metadata }) => ({ id: randomUUID(), type, data, metadata })),
+    'any',
+  )
+  return (cutoffMs: number) => planRoomExpiry(store, { roomId: fixtureRoomId, cutoff: at(cutoffMs) })
+}
+
+it('postpones the expiry of a broadcast while a request whose result depends on it is newer than the cutoff', async () => {
   const check = { source: 'reconciliation', timeSource: 'observed', occurredAt: at(26_000), operationId: 'op' } as const
   const events = [
     created('anna').at(0),
@@ -32,13 +51,25 @@ it('postpones the expiry of a broadcast while a request whose result depends on 
     recorded(observed(false), check),
     created('carla').at(30_000),
   ]
-  await store.append(
-    `room-${fixtureRoomId}`,
-    events.map(({ type, data, metadata }) => ({ id: randomUUID(), type, data, metadata })),
-    'any',
-  )
-  const planAt = (cutoffMs: number) => planRoomExpiry(store, { roomId: fixtureRoomId, cutoff: at(cutoffMs) })
+  const planAt = await createPlanner(events)
 
   expect(await planAt(20_000)).toBeUndefined()
   expect(await planAt(28_000)).toMatchObject({ lives: 1 })
+})
+
+it.each([
+  ['a room', [], { isWholeRoom: true }],
+  ['a broadcast', [created('dora').at(30_000)], { lives: 1 }],
+])('postpones the expiry of %s while a change after its destroy is newer than the cutoff', async (_, laterEvents, plan) => {
+  const check = observed(false).at(29_000, { source: 'reconciliation', timeSource: 'observed' })
+  const planAt = await createPlanner([
+    created('anna').at(0),
+    destroyed().at(10_000),
+    ownerChanged('ben', 'cy').at(25_000),
+    check,
+    ...laterEvents,
+  ])
+
+  expect(await planAt(20_000)).toBeUndefined()
+  expect(await planAt(28_000)).toMatchObject(plan)
 })

@@ -96,7 +96,7 @@ const withoutRecentDecisions = (
 
 /**
  * Finds what has expired in a room, without regard to legal holds. A whole room has expired if it was destroyed before the cutoff, has not
- * been created again, and has no open operation.
+ * been created or changed since, and has no open operation.
  * @throws StoreUnavailableError
  */
 export const planRoomExpiry = async (
@@ -105,11 +105,18 @@ export const planRoomExpiry = async (
 ): Promise<RoomExpiry | undefined> => {
   const stream = toRoomStreamName(roomId)
   const events = readRoomEvents(await Array.fromAsync(readStoredEvents(log, stream), toOutline), isRoomNotFound)
-  const { life, operations, emptied } = foldRoom(events)
+  const { life, facts, operations, emptied } = foldRoom(events)
+  // A change long after a destroy can be all that is known of a newer broadcast.
+  const recentFacts = facts.filter(({ metadata }) => metadata.timeSource === 'eventTime' && metadata.occurredAt >= cutoff)
   // A recent request stays, and it would be open again without the fact that confirmed it.
   const recentOperations = operations.filter(({ requestedAt }) => requestedAt >= cutoff)
   const isOver = life ? life.status === 'destroyed' && life.updatedAt < cutoff : emptied !== undefined && emptied.endedAt < cutoff
-  if (isOver && !recentOperations.some(({ confirmation }) => confirmation) && !operations.some(isOperationOpen)) {
+  if (
+    isOver &&
+    recentFacts.length === 0 &&
+    !recentOperations.some(({ confirmation }) => confirmation) &&
+    !operations.some(isOperationOpen)
+  ) {
     const target = `${expiredRoomStreamPrefix}${randomUUID()}`
     const until = life?.updatedAt ?? emptied!.endedAt
     const expired = withoutRecentDecisions(events, operations, cutoff)
@@ -125,7 +132,8 @@ export const planRoomExpiry = async (
   }
 
   const expiredLives = findExpiredRoomLives(events, cutoff)
-  if (!expiredLives || recentOperations.some(({ requestEventId }) => expiredLives.eventIds.has(requestEventId))) {
+  const recentIds = [...recentFacts.map(({ id }) => id), ...recentOperations.map(({ requestEventId }) => requestEventId)]
+  if (!expiredLives || recentIds.some((id) => expiredLives.eventIds.has(id))) {
     return undefined
   }
   const { lives, until, count, nextLifeStart, eventIds } = expiredLives
