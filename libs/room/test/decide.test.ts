@@ -159,3 +159,11 @@ describe('duplicate detection', () => {
     expect(decideVendorEvent(foldRoom([fact(change, 2000, {}, { id: 'other' })]), callback(change, 2000))).toHaveLength(1)
   })
 })
+
+it('ignores the retry of a callback whose time has become plausible since it was recorded', () => {
+  const retry = callback(change, 120_000)
+  const state = foldRoom([created('anna').at(0), change.at(1_000, { timeSource: 'received', claimedAt: at(120_000) }, { id: retry.id })])
+
+  expect(decideVendorEvent(state, retry)).toEqual([])
+  expect(decideVendorEvent(state, { ...retry, id: 'another callback' })).toHaveLength(1)
+})

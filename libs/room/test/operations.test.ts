@@ -219,3 +219,10 @@ describe('the statistics of a broadcast', () => {
     expect(getStatistics(events)).toEqual({ statistics, statisticsSource: 'callback' })
   })
 })
+
+it('collects no evidence for a finished operation while another one is open', () => {
+  const finished = [requested('RoomDestructionRequested', 'op', {}, 0), rejected(1)]
+  const later = [requested('RoomUpdateRequested', 'open', { notice: 'New' }, 2), destroyed().at(10_000)]
+
+  expect(foldOperation([...finished, ...later])).toEqual(foldOperation(finished))
+})

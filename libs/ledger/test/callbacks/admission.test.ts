@@ -109,3 +109,14 @@ it('skips a duplicate whose event is erased between the admission check and the 
   expect(await receive(callbacks[1]!)).toEqual({ kind: 'duplicate', cause: 'erased' })
   expect(serializeEvents(await events())).not.toContain(account)
 })
+
+it('skips an erased callback that the index still lists under the ID that an earlier release gave it', async () => {
+  const { store, callbacks, erase } = await recordBroadcasts(1)
+  await erase()
+  const erasedCreate = (await Array.fromAsync(store.readAll())).find(({ type }) => type === 'RoomCreated')
+  const formerId = createTestReceiver(store).read(callbacks[0], now).fact.formerId()
+  const readEvents = ([{ eventIds }]) => (eventIds.includes(formerId) ? [erasedCreate] : [])
+  const eventIndex = { readEvents, position: () => 0n, status: () => ({ caughtUp: true }) }
+
+  expect(await createTestReceiver(store, { eventIndex }).receive(callbacks[0])).toMatchObject({ cause: 'erased' })
+})

@@ -12,10 +12,14 @@ export const today = '2026-03-27T08:00:00.000Z'
  */
 export const createTestReceiver = (
   store: EventStore,
-  { keep = [], days = 0 }: { readonly keep?: readonly string[]; readonly days?: number } = {},
+  { keep = [], days = 0, eventIndex }: { readonly keep?: readonly string[]; readonly days?: number; readonly eventIndex?: object } = {},
 ) => {
   const now = () => today
   const ledger = createRoomLedger(store, { sdkAppId: 1, now })
   const read = createCallbackReader({ sdkAppId: 1, adminAccount: 'admin', keep, isPlausible: isPlausibleTime })
-  return { ledger, ...createCallbackReceiver({ ledger, store, now, sdkAppId: 1, read, retention: { days, scope: 'rooms' } }) }
+  return {
+    ledger,
+    read,
+    ...createCallbackReceiver({ ledger, store, now, sdkAppId: 1, read, eventIndex, retention: { days, scope: 'rooms' } }),
+  }
 }
