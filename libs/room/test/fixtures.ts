@@ -54,7 +54,7 @@ export const fact = (
   identity: { id?: string; revision?: number } = {},
 ): RecordedFact => recorded(event, { occurredAt: at(ms), ...metadata }, identity) as RecordedFact
 
-const roomId = 'r'
+export const roomId = 'r'
 /** Adds a non-enumerable `at` method to a fact, so that `created('anna').at(0)` builds a recorded fact and equality is unaffected. */
 const withAtMethod = <Event extends Fact>(event: Event) =>
   Object.defineProperty(event, 'at', {
