@@ -35,6 +35,8 @@ export interface Erasure {
   mayBeNamed: boolean
 }
 
+const mayHaveExpired = ({ status, mayExpire }: Callback): boolean => status === 'expired' || mayExpire
+
 export type Snapshot = ReturnType<Model['takeSnapshot']>
 
 /**
@@ -131,7 +133,7 @@ export class Model {
       account,
       requestedAt: this.now(),
       covered: new Set(this.callbacks.filter(({ status }) => status !== 'absent' && status !== 'unknown')),
-      followsExpiry: this.callbacks.some(({ status, mayExpire }) => status === 'expired' || mayExpire),
+      followsExpiry: this.callbacks.some(mayHaveExpired),
       mayBeNamed: named.some(({ status }) => status === 'unknown'),
     }
     this.erasures.add(erasure)
@@ -176,6 +178,7 @@ export class Model {
 
   /** @param inInbox the callbacks that are certain to be in the inbox, which a restore leaves in place */
   restore({ takenAt, recorded, gaps }: Snapshot, inInbox: ReadonlySet<Callback>): void {
+    const expired = this.callbacks.filter(mayHaveExpired)
     this.restoreCount += 1
     Object.assign(this.arrival, restoreStatements(this.arrival, gaps))
     for (const callback of this.callbacks) {
@@ -186,7 +189,8 @@ export class Model {
       }
     }
     for (const erasure of this.erasures.values().filter(({ requestedAt }) => requestedAt >= takenAt)) {
-      erasure.mayBeNamed ||= erasure.followsExpiry
+      // An emptied event no longer shows what an erasure had changed, so it comes back as the backup has it.
+      erasure.mayBeNamed ||= erasure.followsExpiry || expired.some(({ body }) => mentions(body, erasure.account))
       // To the restored ledger, a callback of the lost period is one that it has never recorded.
       erasure.covered = erasure.covered.intersection(recorded)
     }
