@@ -50,6 +50,12 @@ describe('POST /v1/callbacks/import', () => {
   const getRoom = async (roomId: string) => (await world.api('get', `/v1/rooms/${roomId}`).expect(200)).body
   const getHistory = async (roomId: string) => (await world.api('get', `/v1/rooms/${roomId}/history`).expect(200)).body.items
 
+  it("ignores the ledger's own probes in a proxy's log", async () => {
+    const body = { CallbackCommand: 'RoomLedger.Test' }
+    const lines = [body, { body, command: body.CallbackCommand }].map((line) => JSON.stringify(line))
+    expect(await send(...lines)).toEqual([{ result: 'ignored' }, { result: 'ignored' }])
+  })
+
   it('builds a room from year-old callbacks without losing precision in large numbers', async () => {
     const receivedAt = new Date(startedAt + 5_000).toISOString()
     const lines = [

@@ -8,6 +8,7 @@ import {
   memberStateCallbackType,
   restApiPlatformName,
   seatsChangedCallbackType,
+  testCallbackCommand,
   toCanonicalCommand,
   vendorSystemAccount,
 } from '../wire/commands.js'
@@ -75,6 +76,10 @@ export const createCallbackReader = (options: CallbackReaderOptions) => {
 
     const body = new FieldReader(parsed.value)
     const classified = classifyCallback(raw.command, body.text('CallbackCommand'), parsed.value, keep)
+    // A proxy's log also has the ledger's own probes.
+    if (classified.command === testCallbackCommand && raw.receivedFrom === importedCallbackSource) {
+      return { kind: 'ignored', command: testCallbackCommand }
+    }
     if (classified.kind === 'unrecognised') {
       return 'MemberList' in parsed.value ? protectViewers(withEvidence(classified), options) : withEvidence(classified)
     }
