@@ -117,6 +117,12 @@ describe('a browser session', () => {
     await world.restart()
   })
 
+  it('names PUBLIC_URL if a proxy drops the port of a sign-in', async () => {
+    const headers = { Host: 'ledger.example.org', Origin: 'http://ledger.example.org:8080' }
+    const { body } = await world.anonymous.post('/session').set(headers).send({ apiKey: world.secret }).expect(403)
+    expect(body.detail).toContain('set PUBLIC_URL')
+  })
+
   it('is ignored if the request has its own credential', async () => {
     const cookie = await signIn()
     await world.reader('get', '/v1/quarantine').set('Cookie', cookie).expect(403)

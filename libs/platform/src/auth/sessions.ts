@@ -9,6 +9,7 @@ import { createSealedCookie, type CookieContent } from './sealed-cookie.js'
 import { hasGrantExpired, limitGrant, type Grant, type RenewableSession, type SessionRenewer } from './session-renewer.js'
 
 const maxSessionMs = 12 * 3_600_000
+const proxyHint = "Behind a proxy, set PUBLIC_URL to the console's URL, including its port."
 const safeMethods = ['GET', 'HEAD', 'OPTIONS']
 
 /** The maximum number of revoked sessions to remember. Anonymous clients cannot fill the list, because signing out requires a session. */
@@ -146,8 +147,7 @@ export const createSessionManager = ({ secret, apiKeys, signOuts, renewer, oidc,
     if (!safeMethods.includes(request.method) && classifyOrigin(request, publicUrl) !== 'same-origin') {
       throw new Problem({
         type: 'forbidden',
-        detail:
-          'Cross-site request blocked. A write request that uses a session cookie must have an Origin or Sec-Fetch-Site header showing that it is same-origin.',
+        detail: `Cross-site request blocked. A write request that uses a session cookie must have an Origin or Sec-Fetch-Site header showing that it is same-origin. ${proxyHint}`,
       })
     }
     return session
@@ -178,7 +178,7 @@ export const createSessionManager = ({ secret, apiKeys, signOuts, renewer, oidc,
       if (classifyOrigin(request, publicUrl) === 'cross-origin') {
         throw new Problem({
           type: 'forbidden',
-          detail: "Cross-site request blocked. You can sign in or out only from this service's own pages.",
+          detail: `Cross-site request blocked. You can sign in or out only from this service's own pages. ${proxyHint}`,
         })
       }
     },
