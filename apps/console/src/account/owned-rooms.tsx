@@ -1,6 +1,7 @@
 import { useState } from 'react'
 import { buildChangeOwnerCommand } from '../commands/command.js'
 import { CommandDialog } from '../commands/command-dialog.js'
+import type { RoomState } from '../commands/conflicts.js'
 import { OperationProgress } from '../commands/progress.js'
 import { api, type Schemas } from '../api/client.js'
 import { flattenPages, paginationOptions, useLoadMore } from '../api/pagination.js'
@@ -16,7 +17,7 @@ export const OwnedRooms = ({ account }: { readonly account: string }) => {
   const { account: texts, fields, rooms } = useUiStrings()
   const canCommand = useHasScope()('rooms:command')
   const [selectedIds, setSelectedIds] = useState<readonly string[]>([])
-  const [isTransferring, setTransferring] = useState(false)
+  const [roomsToTransfer, setRoomsToTransfer] = useState<readonly RoomState[]>()
   const [operations, setOperations] = useState<readonly Schemas['Operation'][]>([])
   const init = { params: { query: { owner: account, status: 'live', limit: 500 } } } as const
   const query = api.useInfiniteQuery('get', '/v1/broadcasts', init, {
@@ -27,6 +28,14 @@ export const OwnedRooms = ({ account }: { readonly account: string }) => {
   const owned = (query.data ? flattenPages(query.data) : []).filter(({ owners }) => owners.at(-1)?.account === account)
   // Derive the selection from the current list, so that a room whose owner has changed since it was selected is not transferred.
   const selectedRooms = owned.filter(({ roomId }) => selectedIds.includes(roomId))
+  const toRoomState = ({ roomId, life, roomName }: Schemas['Broadcast']): RoomState => ({
+    roomId,
+    life,
+    status: 'active',
+    owner: account,
+    info: { roomName },
+    pendingOperations: [],
+  })
   const toggle = (roomId: string) =>
     setSelectedIds(selectedIds.includes(roomId) ? selectedIds.filter((id) => id !== roomId) : [...selectedIds, roomId])
   const columns: readonly TableColumn<Schemas['Broadcast']>[] = [
@@ -59,7 +68,7 @@ export const OwnedRooms = ({ account }: { readonly account: string }) => {
             <Button
               label={texts.transfer(selectedRooms.length)}
               disabled={selectedRooms.length === 0}
-              onClick={() => setTransferring(true)}
+              onClick={() => setRoomsToTransfer(selectedRooms.map(toRoomState))}
             />
           </>
         )
@@ -86,15 +95,18 @@ export const OwnedRooms = ({ account }: { readonly account: string }) => {
           />
         )}
       </QueryResult>
-      {isTransferring && (
+      {roomsToTransfer && (
         <CommandDialog
-          title={texts.transfer(selectedRooms.length)}
-          onClose={() => setTransferring(false)}
+          title={texts.transfer(roomsToTransfer.length)}
+          rooms={roomsToTransfer}
+          onClose={() => setRoomsToTransfer(undefined)}
           onSent={(started) => {
-            setOperations((previous) => [...started, ...previous])
+            // After a conflict, submitting again also returns the operations that had started.
+            const startedIds = new Set(started.map(({ operationId }) => operationId))
+            setOperations((previous) => [...started, ...previous.filter(({ operationId }) => !startedIds.has(operationId))])
             setSelectedIds([])
           }}
-          command={(read) => selectedRooms.map(({ roomId }) => buildChangeOwnerCommand(roomId, read('newOwner')))}
+          command={(read) => roomsToTransfer.map(({ roomId }) => buildChangeOwnerCommand(roomId, read('newOwner')))}
         >
           <IdField suggest="accounts" label={fields.newOwner} name="newOwner" required />
         </CommandDialog>

@@ -1,44 +1,54 @@
 import { useState, type ReactNode } from 'react'
-import { toProblem, type Schemas } from '../api/client.js'
+import type { Schemas } from '../api/client.js'
 import { useSession } from '../api/session.js'
 import { Dialog, Field, DialogForm, createFieldReader, SubmitButton, type FieldReader } from '../components/form.js'
 import { Button, CodeBlock, CopyButton, ErrorNotice, Notice } from '../components/page.js'
 import { useUiStrings } from '../preferences/preferences.js'
 import { formatAsCurl, useSendCommands, type RoomCommand } from './command.js'
+import { ConflictNotice } from './conflict-notice.js'
+import type { RoomState } from './conflicts.js'
+
+/** A rejected operation that is sent again as a new one. */
+export interface Retry extends Pick<Schemas['Operation'], 'parameters' | 'reason'> {
+  /** The room as it was known when the operation was requested. */
+  readonly seenRoom?: RoomState | undefined
+}
 
 interface CommandDialogProps {
   /** The name of the action, used for both the dialog title and the submit button. */
   readonly title: string
-  /** The room's current state. If the room changes while the dialog is open, the command is sent only if the user insists. */
-  readonly room?: Schemas['Room'] | undefined
+  /** The current room of each command. After a change that matters to a command, that command is sent only if the user insists. */
+  readonly rooms?: readonly RoomState[]
   /** Builds the commands from the form. Returns undefined if the form has no changes. */
   readonly command: (read: FieldReader, form: FormData) => RoomCommand | readonly RoomCommand[] | undefined
   readonly isDangerous?: boolean
-  readonly reason?: string | null
+  readonly retry?: Retry | undefined
   readonly children?: ReactNode
   readonly onClose: () => void
   readonly onSent?: (operations: readonly Schemas['Operation'][]) => void
 }
 
-/** The dialog shared by all commands. It adds the reason and On-Behalf-Of fields, the equivalent curl command, and error handling. */
-export const CommandDialog = ({ title, room, command, isDangerous, reason, children, onClose, onSent }: CommandDialogProps) => {
+/** The dialog shared by all commands. It adds the current owner, the common fields, the equivalent curl command, and error handling. */
+export const CommandDialog = ({ title, rooms = [], command, isDangerous, retry, children, onClose, onSent }: CommandDialogProps) => {
   const { commands: texts, fields, cancel } = useUiStrings()
   const user = useSession()?.user
-  const [seenRoom, setSeenRoom] = useState(room)
+  const [seenRooms, setSeenRooms] = useState(retry?.seenRoom ? [retry.seenRoom] : rooms)
   const [isUnchanged, setUnchanged] = useState(false)
   const [curl, setCurl] = useState('')
-  const { mutate, error, isPending } = useSendCommands((operations) => {
-    onClose()
-    onSent?.(operations)
-  })
-  const isConflict = toProblem(error).status === 412
-  const describeConflict = (): string => {
-    if (room?.status === 'destroyed') {
-      return texts.conflictDestroyed
+  const {
+    mutate,
+    data: result,
+    error,
+    isPending,
+  } = useSendCommands((sent) => {
+    if (sent.conflicts.length === 0) {
+      onClose()
     }
-    const isOnlyPending = room?.revision === seenRoom?.revision && room?.pendingOperations.length
-    return isOnlyPending ? texts.conflictPending : texts.conflictDetail(room?.owner ?? '–', room?.info.roomName ?? '–')
-  }
+    onSent?.(sent.operations)
+  })
+  const conflicts = result?.conflicts ?? []
+  const isConflict = conflicts.length > 0
+  const findConflictingRoom = ({ roomId }: RoomState) => conflicts.find(({ room }) => room.roomId === roomId)?.room
   /** Builds the commands from the form, and shows a notice if there are none. */
   const buildCommands = (data: FormData): readonly RoomCommand[] => {
     const read = createFieldReader(data)
@@ -49,30 +59,33 @@ export const CommandDialog = ({ title, room, command, isDangerous, reason, child
   const send = (read: FieldReader, form: HTMLFormElement) => {
     const commands = buildCommands(new FormData(form))
     // The conflict notice describes the current room, so submitting again accepts that state.
-    const acceptedRoom = isConflict ? room : seenRoom
+    const acceptedRooms = seenRooms.map((seenRoom) => findConflictingRoom(seenRoom) ?? seenRoom)
     if (commands.length > 0) {
-      setSeenRoom(acceptedRoom)
-      mutate({ commands, seenRoom: acceptedRoom, onBehalfOf: read('onBehalfOf') })
+      setSeenRooms(acceptedRooms)
+      mutate({ commands, seenRooms: acceptedRooms, onBehalfOf: read('onBehalfOf') })
     }
   }
   return (
     <Dialog title={title} onClose={onClose}>
-      <DialogForm error={error} onSubmit={send} onChange={() => setCurl('')}>
+      <DialogForm error={error ?? result} onSubmit={send} onChange={() => setCurl('')}>
+        {rooms.length === 1 && <CurrentOwner room={findConflictingRoom(rooms[0]!) ?? rooms[0]!} />}
         {children}
-        <Field label={fields.reason} name="reason" maxLength={500} defaultValue={reason ?? ''} />
+        <Field label={fields.reason} name="reason" maxLength={500} defaultValue={retry?.reason ?? ''} />
         {user?.mayActFor && <Field label={fields.onBehalfOf} name="onBehalfOf" placeholder={texts.onBehalfOfPlaceholder} />}
-        {isUnchanged && <Notice title={texts.unchanged} role="alert" />}
+        {isUnchanged && (
+          <div ref={reveal}>
+            <Notice title={texts.unchanged} role="alert" />
+          </div>
+        )}
         {isConflict ? (
-          <Notice title={texts.conflict} role="alert">
-            {describeConflict()}
-          </Notice>
+          <ConflictNotice title={retry ? texts.retryConflict : texts.conflict} conflicts={conflicts} isBatch={rooms.length > 1} />
         ) : (
           <ErrorNotice error={error} />
         )}
-        <div className="row">
+        <div className="row dialog-buttons">
           {!isConflict && <SubmitButton label={title} isDangerous={isDangerous} disabled={isPending} />}
           {/* The second click of a double click on the submit button must not overrule the conflict. */}
-          {isConflict && room?.status !== 'destroyed' && (
+          {conflicts.some(({ room }) => room.status !== 'destroyed') && (
             <Button
               kind="main"
               label={texts.overruleConflict}
@@ -87,14 +100,24 @@ export const CommandDialog = ({ title, room, command, isDangerous, reason, child
           />
         </div>
         {curl && (
-          <>
+          <div ref={reveal} className="stack">
             <CodeBlock>{curl}</CodeBlock>
             <CopyButton text={curl} />
-          </>
+          </div>
         )}
       </DialogForm>
     </Dialog>
   )
+}
+
+/** The buttons are always in view, but the output of a click can lie below the visible part of a long form. */
+const reveal = (element: HTMLElement | null): void => void element?.scrollIntoView({ block: 'nearest' })
+
+const CurrentOwner = ({ room: { roomId, info, owner, status } }: { readonly room: RoomState }) => {
+  const texts = useUiStrings().commands
+  const name = info.roomName || roomId
+  const ownerText = owner === null ? texts.unknownOwner(name) : texts.currentOwner(name, owner)
+  return <p className="quiet">{status === 'destroyed' ? texts.roomDestroyed(name) : ownerText}</p>
 }
 
 const withReason = (command: RoomCommand, reason: string): RoomCommand => {

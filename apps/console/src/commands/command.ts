@@ -10,6 +10,8 @@ import {
   type Problem,
   type Schemas,
 } from '../api/client.js'
+import { createRoomQueryPredicate } from '../api/live-events.js'
+import { fetchRoomState, hasUnseenOperations, listRelevantChanges, type RoomConflict, type RoomState } from './conflicts.js'
 
 type Operation = Schemas['Operation']
 
@@ -41,45 +43,25 @@ export const formatAsCurl = ({ method, path, body }: RoomCommand): string =>
 
 interface Submission {
   readonly commands: readonly RoomCommand[]
-  /** The room as the user last saw it. */
-  readonly seenRoom?: Schemas['Room'] | undefined
+  /** The room of each command, as the user last saw it. A command that creates a room has none. */
+  readonly seenRooms: readonly RoomState[]
   readonly onBehalfOf?: string | undefined
 }
 
-/** Returns the `ETag` of the room that the user saw, or a tag that matches nothing if the room has changed since. */
-const fetchEtag = async ({ roomId, revision, vendorHeardAt, pendingOperations }: Schemas['Room']): Promise<string> => {
-  const response = await fetchFromService(withBasePath(roomPath(roomId)), {})
-  const room = (await response.json()) as Schemas['Room']
-  if (!response.ok) {
-    throw room as unknown as Problem
-  }
-  if (room.revision !== revision || room.vendorHeardAt !== vendorHeardAt) {
-    return '"changed"'
-  }
-  // A proxy may remove the header. In the room's first generation, the revision serves as well.
-  const etag = response.headers.get('ETag') ?? `"${revision}"`
-  // The suffix states that the user has seen the open operations. Without it, the service rejects a conflict with another person's.
-  const seenIds = new Set(pendingOperations.map(({ operationId }) => operationId))
-  return room.pendingOperations.every(({ operationId }) => seenIds.has(operationId)) ? etag : etag.replace(/\.p[\da-f]+/, '')
+interface SubmissionResult {
+  readonly operations: readonly Operation[]
+  readonly conflicts: readonly RoomConflict[]
 }
+
+type RequestHeaders = Readonly<Record<string, string>>
 
 /**
  * Sends one command.
  *
- * @param idempotencyKey Requests with the same key resolve to the same operation.
  * @throws A `Problem`, or a `TypeError` if the service is unreachable. After a `TypeError`, the request is safe to retry.
  */
-const sendCommand = async (
-  { method, path, body }: RoomCommand,
-  { seenRoom, onBehalfOf }: Submission,
-  idempotencyKey: string,
-): Promise<Operation> => {
-  const headers = {
-    'Idempotency-Key': idempotencyKey,
-    ...(seenRoom && { 'If-Match': await fetchEtag(seenRoom) }),
-    ...(onBehalfOf && { 'On-Behalf-Of': encodeURIComponent(onBehalfOf) }),
-    ...(body && { 'Content-Type': 'application/json' }),
-  }
+const sendCommand = async ({ method, path, body }: RoomCommand, commonHeaders: RequestHeaders): Promise<Operation> => {
+  const headers = { ...commonHeaders, ...(body && { 'Content-Type': 'application/json' }) }
   const response = await fetchFromService(withBasePath(path), { method, headers, ...(body && { body: JSON.stringify(body) }) })
   const result: unknown = await response.json()
   if (!response.ok) {
@@ -89,6 +71,34 @@ const sendCommand = async (
     throw new ForeignResponseError()
   }
   return result as Operation
+}
+
+/** Any event changes a room's `ETag`, so an unrelated one that arrives between the read and the command needs another attempt. */
+const maxAttempts = 5
+
+/** Sends a command, unless its room has changed in a way that matters since the user saw it. */
+const sendUnlessChanged = async (command: RoomCommand, seenRoom: RoomState, headers: RequestHeaders): Promise<Operation | RoomConflict> => {
+  let { room, etag } = await fetchRoomState(seenRoom.roomId)
+  for (let attempt = 1; ; attempt += 1) {
+    // The suffix states that the user has seen the open operations. Without it, the service rejects a conflict with another person's.
+    const seenEtag = hasUnseenOperations(seenRoom, room) ? etag?.replace(/\.p[\da-f]+/, '') : etag
+    // The change may be this very command, whose response was lost. With a tag that matches nothing, its key still returns the operation.
+    const ifMatch = listRelevantChanges(seenRoom, room, command.body).length > 0 ? '"changed"' : seenEtag
+    try {
+      return await sendCommand(command, ifMatch ? { ...headers, 'If-Match': ifMatch } : headers)
+    } catch (error) {
+      if (toProblem(error).status !== 412 || attempt === maxAttempts) {
+        throw error
+      }
+    }
+    const current = await fetchRoomState(seenRoom.roomId)
+    const changes = listRelevantChanges(seenRoom, current.room, command.body)
+    if (changes.length > 0 || current.etag === etag) {
+      return { room: current.room, changes }
+    }
+    room = current.room
+    etag = current.etag
+  }
 }
 
 /**
@@ -114,36 +124,42 @@ const createIdempotencyKey = (): string => crypto.getRandomValues(new Uint32Arra
 const startedOperationsKey = ['started operations']
 
 /** Sends commands. Resubmitting the same commands after a network failure reuses their idempotency keys, so each runs only once. */
-export const useSendCommands = (onSent: (operations: readonly Operation[]) => void) => {
+export const useSendCommands = (onSent: (result: SubmissionResult) => void) => {
   const queryClient = useQueryClient()
   const lastSubmission = useRef({ text: '', key: '' })
-  return useMutation<readonly Operation[], Problem | TypeError, Submission>({
-    mutationFn: async (submission) => {
-      const text = JSON.stringify([submission.commands, submission.onBehalfOf])
+  return useMutation<SubmissionResult, Problem | TypeError, Submission>({
+    mutationFn: async ({ commands, seenRooms, onBehalfOf }) => {
+      const text = JSON.stringify([commands, onBehalfOf])
       if (lastSubmission.current.text !== text) {
         lastSubmission.current = { text, key: createIdempotencyKey() }
       }
-      const requests = submission.commands.map((command, index) =>
-        sendCommand(command, submission, `${lastSubmission.current.key}-${index}`),
-      )
-      try {
-        return await Promise.all(requests.length > 1 ? requests.map((request) => request.catch(fetchRejectedOperation)) : requests)
-      } catch (error) {
-        const problem = toProblem(error)
-        if (problem.status === 412 && submission.seenRoom) {
-          // The dialog describes the conflict from the cached room, so that room must be current first.
-          const queryKey = ['get', '/v1/rooms/{roomId}', { params: { path: { roomId: submission.seenRoom.roomId } } }]
-          await queryClient.refetchQueries({ queryKey, exact: true }, { throwOnError: true })
+      const requests = commands.map((command, index): Promise<Operation | RoomConflict> => {
+        const headers = {
+          'Idempotency-Key': `${lastSubmission.current.key}-${index}`,
+          ...(onBehalfOf && { 'On-Behalf-Of': encodeURIComponent(onBehalfOf) }),
         }
-        if (requests.length === 1 && isKeyUsedUp(problem)) {
+        const seenRoom = seenRooms[index]
+        return seenRoom ? sendUnlessChanged(command, seenRoom, headers) : sendCommand(command, headers)
+      })
+      try {
+        const results = await Promise.all(requests.length > 1 ? requests.map((request) => request.catch(fetchRejectedOperation)) : requests)
+        return {
+          operations: results.filter((result) => 'operationId' in result),
+          conflicts: results.filter((result) => 'changes' in result),
+        }
+      } catch (error) {
+        if (requests.length === 1 && isKeyUsedUp(toProblem(error))) {
           lastSubmission.current.text = ''
         }
         throw error
       }
     },
-    onSuccess: (operations) => {
-      queryClient.setQueryData<readonly Operation[]>(startedOperationsKey, (previous = []) => [...previous, ...operations])
-      onSent(operations)
+    onSuccess: (result) => {
+      for (const { room } of result.conflicts) {
+        void queryClient.invalidateQueries({ predicate: createRoomQueryPredicate(room.roomId) })
+      }
+      queryClient.setQueryData<readonly Operation[]>(startedOperationsKey, (previous = []) => [...previous, ...result.operations])
+      onSent(result)
     },
   })
 }

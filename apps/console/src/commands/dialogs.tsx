@@ -5,20 +5,26 @@ import { Field, MultilineField, Select } from '../components/form.js'
 import { IdField } from '../components/pickers.js'
 import { useUiStrings } from '../preferences/preferences.js'
 import { buildChangeOwnerCommand, roomPath } from './command.js'
-import { CommandDialog } from './command-dialog.js'
+import { CommandDialog, type Retry } from './command-dialog.js'
+import type { RoomState } from './conflicts.js'
 
 interface DialogProps {
-  readonly room: Schemas['Room']
+  readonly room: RoomState
+  readonly retry?: Retry
   readonly onClose: () => void
 }
 
 /** @param props.newOwner The initial value of the "New owner" field. */
-export const ChangeOwnerDialog = ({ room, newOwner, onClose }: DialogProps & { readonly newOwner?: string | undefined }) => {
+export const ChangeOwnerDialog = ({
+  room,
+  retry,
+  newOwner = retry?.parameters.newOwner,
+  onClose,
+}: DialogProps & { readonly newOwner?: string | undefined }) => {
   const { commands: texts, fields, operations } = useUiStrings()
   const command = (read: (name: string) => string) => buildChangeOwnerCommand(room.roomId, read('newOwner'))
   return (
-    <CommandDialog title={operations.kinds['change-owner']} room={room} onClose={onClose} command={command}>
-      <p className="quiet">{texts.currentOwner(room.info.roomName || room.roomId, room.owner ?? '–')}</p>
+    <CommandDialog title={operations.kinds['change-owner']} rooms={[room]} retry={retry} onClose={onClose} command={command}>
       <IdField
         suggest="accounts"
         label={fields.newOwner}
@@ -31,17 +37,24 @@ export const ChangeOwnerDialog = ({ room, newOwner, onClose }: DialogProps & { r
   )
 }
 
-export const DestroyRoomDialog = ({ room, onClose }: DialogProps) => {
+const DestroyRoomDialog = ({ room, retry, onClose }: DialogProps) => {
   const command = () => ({ method: 'DELETE', path: roomPath(room.roomId) }) as const
   return (
-    <CommandDialog title={useUiStrings().operations.kinds['destroy-room']} room={room} isDangerous onClose={onClose} command={command}>
+    <CommandDialog
+      title={useUiStrings().operations.kinds['destroy-room']}
+      rooms={[room]}
+      retry={retry}
+      isDangerous
+      onClose={onClose}
+      command={command}
+    >
       <ConfirmRoomIdField roomId={room.roomId} />
     </CommandDialog>
   )
 }
 
 /** Requires the user to type the room ID, because destroying a room cannot be undone. */
-export const ConfirmRoomIdField = ({ roomId }: { readonly roomId: string }) => {
+const ConfirmRoomIdField = ({ roomId }: { readonly roomId: string }) => {
   const texts = useUiStrings().commands
   const validate = (input: HTMLInputElement) => input.setCustomValidity(input.value.trim() === roomId ? '' : texts.typeToConfirm(roomId))
   return (
@@ -52,7 +65,7 @@ export const ConfirmRoomIdField = ({ roomId }: { readonly roomId: string }) => {
   )
 }
 
-export const EditRoomDialog = ({ room, onClose }: DialogProps) => {
+const EditRoomDialog = ({ room, retry, onClose }: DialogProps) => {
   // Remember the initial values, so that only the fields that the user edited are sent.
   const [{ info }] = useState(room)
   const command = (_: unknown, form: FormData) => {
@@ -60,11 +73,14 @@ export const EditRoomDialog = ({ room, onClose }: DialogProps) => {
     return Object.keys(body).length > 0 ? ({ method: 'PATCH', path: roomPath(room.roomId), body } as const) : undefined
   }
   return (
-    <CommandDialog title={useUiStrings().operations.kinds['update-room']} room={room} onClose={onClose} command={command}>
-      <InfoFields info={info} />
+    <CommandDialog title={useUiStrings().operations.kinds['update-room']} rooms={[room]} retry={retry} onClose={onClose} command={command}>
+      <InfoFields info={{ ...info, ...retry?.parameters }} />
     </CommandDialog>
   )
 }
+
+/** The dialog of each command for an existing room. */
+export const roomDialogs = { 'change-owner': ChangeOwnerDialog, 'update-room': EditRoomDialog, 'destroy-room': DestroyRoomDialog }
 
 /** Creates a room, then navigates to the room's page, which shows the command's progress. */
 export const CreateRoomDialog = ({ onClose }: Pick<DialogProps, 'onClose'>) => {

@@ -1,15 +1,17 @@
-import { useQueryClient } from '@tanstack/react-query'
-import { useEffect, useState, type ReactNode } from 'react'
+import { useMutation, useQueryClient } from '@tanstack/react-query'
+import { useEffect, type ReactNode } from 'react'
 import { api, toProblem, type Schemas } from '../api/client.js'
 import { createRoomQueryPredicate } from '../api/live-events.js'
 import { useHasScope } from '../api/session.js'
-import { Button } from '../components/page.js'
+import { Dialog } from '../components/form.js'
+import { Button, ErrorNotice } from '../components/page.js'
 import { Badge, FieldValue, RoomLink, type StatusTone } from '../components/inline.js'
 import { useUiStrings } from '../preferences/preferences.js'
 import { getFieldLabel } from '../texts/format.js'
-import { buildChangeOwnerCommand, roomPath, useStartedOperations, type RoomCommand } from './command.js'
+import { useStartedOperations } from './command.js'
 import { CommandDialog } from './command-dialog.js'
-import { ConfirmRoomIdField } from './dialogs.js'
+import { fetchRoomState, type RoomState } from './conflicts.js'
+import { roomDialogs } from './dialogs.js'
 
 type Operation = Schemas['Operation']
 
@@ -78,41 +80,62 @@ export const OperationProgress = ({
   )
 }
 
-const toCommand = ({ kind, roomId, parameters }: Operation): RoomCommand => {
-  const path = roomPath(roomId)
-  if (kind === 'create-room') {
-    return { method: 'POST', path: '/v1/rooms', body: { roomId, ...parameters } }
-  }
-  if (kind === 'update-room') {
-    return { method: 'PATCH', path, body: parameters }
-  }
-  return kind === 'change-owner' ? buildChangeOwnerCommand(roomId, String(parameters['newOwner'])) : { method: 'DELETE', path }
-}
-
-/** A button that retries a rejected operation as a new operation, after showing its parameters for confirmation. */
+/** A button that retries a rejected operation as a new operation, in the command's own dialog. */
 export const RetryButton = ({ operation }: { readonly operation: Operation }) => {
   const { states, operations } = useUiStrings()
   const canCommand = useHasScope()('rooms:command')
-  const [isOpen, setOpen] = useState(false)
-  const { kind, roomId, status, reason } = operation
+  const { kind, roomId, status, requestedAt } = operation
+  // This is not a query, because each click needs the current room instead of a cached one.
+  const {
+    mutate,
+    data: rooms,
+    error,
+    reset,
+  } = useMutation({
+    mutationFn: async () => {
+      const [current, seen] = await Promise.all([fetchRoomState(roomId), fetchRoomState(roomId, requestedAt)])
+      return { room: current.room, seenRoom: seen.room }
+    },
+  })
   // An erasure has removed part of such a command.
   const isErased = Object.values(operation.parameters).some((value) => value === null || /^erased:\d+$/.test(String(value)))
   if (!canCommand || status !== 'rejected' || isErased) {
     return null
   }
-  const isDangerous = kind === 'destroy-room'
-  const dialog = { title: operations.kinds[kind], isDangerous, reason, onClose: () => setOpen(false), command: () => toCommand(operation) }
   return (
     <>
-      <Button label={states.retry} onClick={() => setOpen(true)} />
-      {isOpen && (
-        <CommandDialog {...dialog}>
-          <RoomLink roomId={roomId} />
-          <OperationParameters operation={operation} />
-          {isDangerous && <ConfirmRoomIdField roomId={roomId} />}
-        </CommandDialog>
+      <Button label={states.retry} onClick={() => mutate()} />
+      {rooms && <RetryDialog operation={operation} {...rooms} onClose={reset} />}
+      {error && (
+        <Dialog title={operations.kinds[kind]} onClose={reset}>
+          <ErrorNotice error={error} onRetry={mutate} />
+        </Dialog>
       )}
     </>
+  )
+}
+
+interface RetryDialogProps {
+  readonly operation: Operation
+  readonly room: RoomState
+  readonly seenRoom: RoomState
+  readonly onClose: () => void
+}
+
+const RetryDialog = ({ operation, room, seenRoom, onClose }: RetryDialogProps) => {
+  const { kinds } = useUiStrings().operations
+  const { kind, roomId, parameters, reason } = operation
+  if (kind !== 'create-room') {
+    const RoomDialog = roomDialogs[kind]
+    return <RoomDialog room={room} retry={{ parameters, reason, seenRoom }} onClose={onClose} />
+  }
+  // A creation can undo nothing, because the vendor rejects an ID that is in use.
+  const command = () => ({ method: 'POST', path: '/v1/rooms', body: { roomId, ...parameters } }) as const
+  return (
+    <CommandDialog title={kinds[kind]} retry={operation} command={command} onClose={onClose}>
+      <RoomLink roomId={roomId} />
+      <OperationParameters operation={operation} />
+    </CommandDialog>
   )
 }
 

@@ -1,13 +1,12 @@
 import { useState } from 'react'
 import { useQueryClient } from '@tanstack/react-query'
 import { RefreshCw } from 'lucide-react'
-import { ChangeOwnerDialog, DestroyRoomDialog, EditRoomDialog } from '../commands/dialogs.js'
+import { roomDialogs } from '../commands/dialogs.js'
 import { api, toProblem, type Schemas } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
 import { Button } from '../components/page.js'
 import { useUiStrings } from '../preferences/preferences.js'
 
-const dialogs = { 'change-owner': ChangeOwnerDialog, 'update-room': EditRoomDialog, 'destroy-room': DestroyRoomDialog }
 const buttonKinds = { 'change-owner': 'main', 'update-room': 'second', 'destroy-room': 'danger' } as const
 
 interface ReconcileButtonProps {
@@ -20,9 +19,9 @@ interface ReconcileButtonProps {
 export const RoomActions = ({ room, onChecked }: Pick<ReconcileButtonProps, 'onChecked'> & { readonly room: Schemas['Room'] }) => {
   const { kinds } = useUiStrings().operations
   const canCommand = useHasScope()('rooms:command') && room.status !== 'destroyed'
-  const [openDialog, setOpenDialog] = useState<keyof typeof dialogs>()
-  const OpenDialog = openDialog && dialogs[openDialog]
-  const renderCommandButton = (name: keyof typeof dialogs) =>
+  const [openDialog, setOpenDialog] = useState<keyof typeof roomDialogs>()
+  const OpenDialog = openDialog && roomDialogs[openDialog]
+  const renderCommandButton = (name: keyof typeof roomDialogs) =>
     canCommand && <Button kind={buttonKinds[name]} label={kinds[name]} onClick={() => setOpenDialog(name)} />
   return (
     <>
