@@ -19,6 +19,7 @@ import {
 } from './shared.js'
 import { useOwnerTrail } from './owner-trail.js'
 import { HistoryEntryDetails } from './evidence.js'
+import { isPlainCheck, listShownChanges, type LoadedHistory } from './late-changes.js'
 
 /** Lists a room's events, newest first by default, with old and new values. Each command is grouped with its outcome. */
 export const RoomHistory = ({ roomId, position }: RoomSectionProps) => {
@@ -65,6 +66,8 @@ export const RoomHistory = ({ roomId, position }: RoomSectionProps) => {
   )
 }
 
+const getShownType = (entry: HistoryEntry): string => (isPlainCheck(entry) ? 'RoomObserved' : entry.type)
+
 const keyOf = ({ key }: Group): string => key
 
 interface HistoryTableProps {
@@ -78,16 +81,18 @@ interface HistoryTableProps {
 const HistoryTable = ({ entries, inferredOwners, ...paging }: HistoryTableProps) => {
   const { history: texts, eventTypes, fields } = useUiStrings()
   const groups = useMemo(() => groupByOperation(entries), [entries])
+  const { at } = usePointInTimeParams()
+  const loaded = { entries, isComplete: !paging.hasMore && at === undefined }
   const columns: readonly TableColumn<Group>[] = [
     { title: texts.time, className: 'when', cell: (group) => <TimeCell entry={summarizeGroup(group).main} /> },
-    { title: texts.event, className: 'wide', cell: (group) => <EventCell group={group} inferredOwners={inferredOwners} /> },
-    { title: texts.actor, className: 'text inline', cell: (group) => <ActorLabel {...summarizeGroup(group).main} /> },
+    { title: texts.event, className: 'wide', cell: (group) => <EventCell group={group} loaded={loaded} inferredOwners={inferredOwners} /> },
+    { title: texts.actor, className: 'text inline', cell: (group) => <ActorCell entry={summarizeGroup(group).main} /> },
   ]
   const wordsOf = useCallback(
     ({ entries }: Group) =>
       toSearchText([
         entries,
-        entries.map(({ type }) => getFieldLabel(eventTypes, type)),
+        entries.map((entry) => getFieldLabel(eventTypes, getShownType(entry))),
         entries.map((entry) => (entry.life === null ? [] : entry.changes.map(({ field }) => getFieldLabel(fields, field)))),
       ]),
     [eventTypes, fields],
@@ -95,25 +100,37 @@ const HistoryTable = ({ entries, inferredOwners, ...paging }: HistoryTableProps)
   return <Table label={texts.title} columns={columns} rows={groups} keyOf={keyOf} {...paging} rowHeight={56} getSearchText={wordsOf} />
 }
 
-const EventCell = ({ group, inferredOwners }: Pick<HistoryTableProps, 'inferredOwners'> & { readonly group: Group }) => {
+const ActorCell = ({ entry }: { readonly entry: HistoryEntry }) => {
+  const { sources } = useUiStrings()
+  return isPlainCheck(entry) && !entry.requestedBy ? <span className="quiet">{sources.reconciliation}</span> : <ActorLabel {...entry} />
+}
+
+interface EventCellProps extends Pick<HistoryTableProps, 'inferredOwners'> {
+  readonly group: Group
+  readonly loaded: LoadedHistory
+}
+
+const EventCell = ({ group, loaded, inferredOwners }: EventCellProps) => {
   const { eventTypes, rooms, history, fields } = useUiStrings()
   const { main, outcome } = summarizeGroup(group)
-  const changes = main.life === null ? [] : main.changes.filter(({ before, after }) => !isEmptyValue(before) || !isEmptyValue(after))
+  const isCheck = isPlainCheck(main)
+  const changes = listShownChanges(main, loaded).filter(({ before, after }) => !isEmptyValue(before) || !isEmptyValue(after))
+  const isAlreadyRecorded = changes.length > 0 && changes.every(({ lateness }) => lateness === 'already-recorded')
   const erasedFields = (main.life !== null && main.erasedFields) || []
   const hadKnownOwner = changes.some(({ field, before }) => field === 'owner' && before !== null)
   const unreportedOwner = hadKnownOwner ? inferredOwners.get(main.eventId) : undefined
   return (
     <>
       <span className="row">
-        <strong>{eventTypes[main.type as keyof typeof eventTypes] ?? main.type}</strong>
+        <strong>{getFieldLabel(eventTypes, getShownType(main))}</strong>
         {outcome && <Badge>{eventTypes[outcome.type as keyof typeof eventTypes]}</Badge>}
         {unreportedOwner && <Badge tone="warn">{rooms.flags.gap}</Badge>}
         {'imported' in main && main.imported && <ImportedBadge />}
-        {main.late && <Badge tone="warn">{rooms.flags.late}</Badge>}
-        {main.afterDestroy && <Badge tone="warn">{history.afterDestroy}</Badge>}
+        {main.late && !isCheck && <Badge tone="warn">{rooms.flags.late}</Badge>}
+        {main.afterDestroy && !isCheck && <Badge tone="warn">{history.afterDestroy}</Badge>}
       </span>
       <ul className="changes">
-        {changes.map(({ field, before, beforeErased, after, applied }) => (
+        {changes.map(({ field, before, beforeErased, after, lateness }) => (
           <li key={field}>
             <span className="quiet">{getFieldLabel(fields, field)}:</span>{' '}
             {!isEmptyValue(before) && (
@@ -125,7 +142,7 @@ const EventCell = ({ group, inferredOwners }: Pick<HistoryTableProps, 'inferredO
               </>
             )}
             {after === null ? <span className="quiet">{history.deleted}</span> : <FieldValue field={field} value={after} />}{' '}
-            {!applied && <span className="quiet">{history.superseded}</span>}
+            {lateness === 'superseded' && <span className="quiet">{history.superseded}</span>}
             {beforeErased && <span className="quiet">{history.beforeErased}</span>}
           </li>
         ))}
@@ -133,6 +150,7 @@ const EventCell = ({ group, inferredOwners }: Pick<HistoryTableProps, 'inferredO
           <li className="quiet">{history.erasedFields(erasedFields.map((field) => getFieldLabel(fields, field)))}</li>
         )}
       </ul>
+      {isAlreadyRecorded && <span className="line quiet small">{history.alreadyRecorded}</span>}
       {unreportedOwner && <span className="line unsure small">{history.unreportedOwner(unreportedOwner)}</span>}
       <Details entries={group.entries} />
     </>
@@ -142,8 +160,8 @@ const EventCell = ({ group, inferredOwners }: Pick<HistoryTableProps, 'inferredO
 /** Shows when an event occurred, as an exact time or a range. Also shows when it was stored, if that was noticeably later. */
 const TimeCell = ({ entry }: { readonly entry: HistoryEntry }) => {
   const texts = useUiStrings().trail
-  const { type, occurredAt, recordedAt, late } = entry
-  if ('occurredAfter' in entry && entry.occurredAfter !== undefined && type !== 'RoomObserved') {
+  const { occurredAt, recordedAt, late } = entry
+  if ('occurredAfter' in entry && entry.occurredAfter !== undefined && !isPlainCheck(entry)) {
     return <TimeOrRange at={null} within={{ after: entry.occurredAfter, by: occurredAt }} />
   }
   return (
@@ -169,7 +187,7 @@ const Details = ({ entries }: { readonly entries: readonly HistoryEntry[] }) => 
   )
 }
 
-/** One row of the history. It contains either all entries of one operation or a single standalone entry. */
+/** One row of the history. It contains either all entries of one operation or check, or a single standalone entry. */
 interface Group {
   readonly key: string
   readonly entries: readonly HistoryEntry[]
@@ -184,9 +202,12 @@ const isFact = ({ type }: HistoryEntry): boolean => !type.includes('Request')
 const findMainFact = (entries: readonly HistoryEntry[]): HistoryEntry | undefined =>
   entries.filter(isFact).toSorted((a, b) => b.changes.length - a.changes.length)[0]
 
-/** Groups entries by operation. The entries can be in any order, and each group takes the position of its first entry. */
+/** One check can record several events, which have the same time. */
+const getGroupKey = (entry: HistoryEntry): string => entry.operationId ?? (isPlainCheck(entry) ? entry.occurredAt : entry.eventId)
+
+/** Groups entries by operation or check. The entries can be in any order, and each group takes the position of its first entry. */
 const groupByOperation = (entries: readonly HistoryEntry[]): readonly Group[] =>
-  [...Map.groupBy(entries, ({ operationId, eventId }) => operationId ?? eventId)].map(([key, entries]) => ({ key, entries }))
+  [...Map.groupBy(entries, getGroupKey)].map(([key, entries]) => ({ key, entries }))
 
 /**
  * Picks the entry to display for a group. This is the group's room event if there is one. Otherwise, it is the command request, which is
