@@ -112,6 +112,7 @@ withRequiredPrograms(['chromium'], 'the Audit page', () => {
       await page.getByLabel('Type').selectOption('Gap in the owner trail')
       await page.getByText(/^Gap in the owner trail: 1$/).waitFor()
       expect(new URL(page.url()).search).toBe('?kind=owner-gap')
+      await page.getByRole('table', { name: 'Anomalies' }).getByText('no later than').first().waitFor()
       await page.getByLabel('Review status').selectOption('Reviewed')
       await page.getByText('No anomalies match these filters.').waitFor()
       await page.getByLabel('Review status').selectOption('Not reviewed')

@@ -107,6 +107,40 @@ withRequiredPrograms(['chromium'], 'the notice about incomplete results', () => 
       expect(await roomPage.locator('.gap-line, .coverage-gap, .notice').count()).toBe(0)
     })
 
+    it('leads an auditor to the resolved gaps, and names the resolution in the access log', async () => {
+      const page = await openConsoleAs('auditor', setup, '/audit/owner-changes')
+      const tabs = page.locator('.tabs').getByRole('link')
+      await tabs.first().waitFor()
+      expect(await tabs.allTextContents()).toContain('Coverage')
+      await page.getByText('An administrator has resolved 2 gaps').waitFor()
+
+      await tabs.getByText('Coverage').click()
+      await expect.poll(() => page.getByRole('row', { name: /Resolved.*The log was imported/ }).count()).toBe(2)
+      await expectAccessible(page)
+
+      await tabs.getByText('Access log').click()
+      await page.getByRole('button', { name: 'Show', exact: true }).click()
+      await page.getByRole('row', { name: /Resolved coverage gaps.*The log was imported/ }).waitFor()
+      expect(await page.getByText('Resolved coverage gaps').count()).toBe(1)
+    })
+
+    it.each([
+      ['auditor', '/audit/access-log', 1],
+      ['investigator', '/accounts/anna', 3],
+    ])("begins each of the %s's CSV files on %s with a byte order mark", async (role, path, linkCount) => {
+      const page = await openConsoleAs(role, setup, path)
+      if (role === 'auditor') {
+        await page.getByRole('button', { name: 'Show', exact: true }).click()
+      }
+      const links = page.locator('a[href*="format=csv"]')
+      await expect.poll(() => links.count()).toBeGreaterThanOrEqual(linkCount)
+
+      for (const link of await links.all()) {
+        const { text } = await setup.world.api('get', await link.getAttribute('href')).expect(200)
+        expect(text[0]).toBe('\uFEFF')
+      }
+    })
+
     it('waits for totals that the service withholds during a rebuild', async () => {
       const page = await openConsoleAs('analyst', setup, '/keys')
       await page.route(/\/v1\/broadcasts/, (route) =>

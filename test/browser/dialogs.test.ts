@@ -1,4 +1,4 @@
-import type { Page } from 'playwright-core'
+import type { Locator, Page } from 'playwright-core'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { withRequiredPrograms } from '../support/required-programs.js'
 import { eventually } from '../support/eventually.js'
@@ -13,6 +13,10 @@ withRequiredPrograms(['chromium'], 'console dialogs', () => {
     })
 
     const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true })
+    const expectInView = async (element: Locator) => {
+      const { y, height } = await element.boundingBox()
+      expect(y + height).toBeLessThan(element.page().viewportSize().height)
+    }
     const expectFocus = (page: Page, name: string) =>
       page
         .locator(':focus')
@@ -28,6 +32,16 @@ withRequiredPrograms(['chromium'], 'console dialogs', () => {
       await page.close()
     })
 
+    it('keeps the buttons of a long form and their result in view', async () => {
+      const page = await openConsoleAs('support', setup, '/rooms/asked')
+      await button(page, 'Edit room').click()
+
+      await expectInView(getSubmitButton(page))
+      await getSubmitButton(page).click()
+      await expectInView(page.getByText('There are no changes to save'))
+      await page.close()
+    })
+
     it('suggests accounts and rooms for a partial owner name, and opens a suggestion with the keyboard', async () => {
       const search = async () => (await setup.world.api('get', '/v1/search?q=nn')).body.rooms
       await eventually(search, (rooms) => rooms.length === 1)
@@ -39,6 +53,9 @@ withRequiredPrograms(['chromium'], 'console dialogs', () => {
       await suggestions.getByRole('link', { name: 'First asked' }).waitFor()
       expect(await suggestions.getByRole('link').allTextContents()).toEqual(['anna', 'First asked'])
       await expectAccessible(page)
+      // While an input method composes, the arrow keys choose a character.
+      await page.locator(':focus').dispatchEvent('keydown', { key: 'ArrowDown', isComposing: true })
+      expect(await page.locator('input:focus').count()).toBe(1)
       await page.keyboard.press('ArrowDown')
       await page.keyboard.press('ArrowDown')
       await page.keyboard.press('Enter')

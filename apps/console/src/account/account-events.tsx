@@ -1,5 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
-import { fetchFromService, withBasePath } from '../api/client.js'
+import { fetchFromService } from '../api/client.js'
+import { buildExportUrl } from '../api/download-urls.js'
 import { EventLink, RoomLink } from '../components/inline.js'
 import { DownloadLink, QueryResult, Section } from '../components/page.js'
 import { Table, type TableColumn } from '../components/table.js'
@@ -25,7 +26,7 @@ const maxShownEvents = 200
 /** Lists the events that mention the account as an owner, an admin, or the actor. */
 export const AccountEvents = ({ account }: { readonly account: string }) => {
   const { account: texts, history, rooms } = useUiStrings()
-  const exportUrl = (format: string) => withBasePath(`/v1/audit/export?${new URLSearchParams({ format, account })}`)
+  const exportUrl = (format: string) => buildExportUrl(format, { account })
   // Never refetch automatically, because every export request is recorded in the access log.
   const query = useQuery({
     queryKey: ['events of', account],

@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import { withBasePath } from '../api/client.js'
+import { buildExportUrl } from '../api/download-urls.js'
 import { useHasScope } from '../api/session.js'
 import { Button, DownloadLink, Section } from '../components/page.js'
 import { useUiStrings } from '../preferences/preferences.js'
@@ -27,7 +27,7 @@ export const PersonalData = ({ account }: { readonly account: string }) => {
                 <DownloadLink
                   key={format}
                   label={texts.exportAll(format.toUpperCase())}
-                  href={withBasePath(`/v1/audit/export?${new URLSearchParams({ subject: account, format })}`)}
+                  href={buildExportUrl(format, { subject: account })}
                   fileName={`${account}-personal-data.${format}`}
                 />
               ))}

@@ -2,7 +2,8 @@ import { useQueryClient } from '@tanstack/react-query'
 import { ScrollText } from 'lucide-react'
 import { useState } from 'react'
 import { formatCredential } from '#room'
-import { withBasePath, api, type Schemas } from '../api/client.js'
+import { api, type Schemas } from '../api/client.js'
+import { buildCsvUrl } from '../api/download-urls.js'
 import { paginationOptions, type PagedQuery } from '../api/pagination.js'
 import { Field, Form, type FieldReader } from '../components/form.js'
 import { DownloadLink, EmptyState, Section } from '../components/page.js'
@@ -47,13 +48,7 @@ export const AccessLogPage = () => {
             <Field key={name} label={fields[name]} name={name} />
           ))}
           <button type="submit">{texts.show}</button>
-          {query && (
-            <DownloadLink
-              label={downloadCsv}
-              href={withBasePath(`/v1/audit/access-log?${new URLSearchParams({ ...query, format: 'csv' })}`)}
-              fileName="access-log.csv"
-            />
-          )}
+          {query && <DownloadLink label={downloadCsv} href={buildCsvUrl('/v1/audit/access-log', query)} fileName="access-log.csv" />}
         </Form>
         <p className="quiet small">{texts.accessLogLimits}</p>
         {query ? <AccessTable query={query} /> : <EmptyState icon={ScrollText} title={texts.accessLogHint} />}
@@ -65,6 +60,9 @@ export const AccessLogPage = () => {
 const AccessTable = ({ query }: { readonly query: Readonly<Record<string, string>> }) => {
   const { audit: texts, history, actor } = useUiStrings()
   const entries = api.useInfiniteQuery('get', '/v1/audit/access-log', { params: { query } }, options) as unknown as PagedQuery<AccessEntry>
+  // A statement about coverage has two entries: the request, and then the statement with its period and reason.
+  const describeCall = ({ call, filter, status }: Pick<AccessEntry, 'call' | 'filter' | 'status'>) =>
+    ('from' in filter && status === null && texts.statements[call]) || texts.calls[call]
   const columns: readonly TableColumn<AccessEntry>[] = [
     { title: history.time, className: 'when', cell: ({ at }) => <Time at={at} /> },
     {
@@ -77,7 +75,7 @@ const AccessTable = ({ query }: { readonly query: Readonly<Record<string, string
       className: 'text',
       cell: ({ call, filter, status }) => (
         <>
-          {texts.calls[call]}{' '}
+          {describeCall({ call, filter, status })}{' '}
           {status !== null && status >= 400 && <Badge tone="warn">{status === 403 ? texts.denied : texts.failed(status)}</Badge>}
           <code className={texts.calls[call] ? 'line quiet' : 'line'}>
             {[call, ...Object.entries(filter).map((entry) => entry.join('='))].join(' ')}
@@ -93,7 +91,7 @@ const AccessTable = ({ query }: { readonly query: Readonly<Record<string, string
       query={entries}
       keyOf={({ eventId }) => eventId}
       emptyText={query['by'] ? `${texts.noAccesses} ${texts.checkOnBehalfOf}` : texts.noAccesses}
-      getSearchText={(entry) => toSearchText([entry, texts.calls[entry.call]])}
+      getSearchText={(entry) => toSearchText([entry, describeCall(entry)])}
     />
   )
 }

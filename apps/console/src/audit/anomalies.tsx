@@ -11,6 +11,7 @@ import { PeriodPicker } from '../components/period-picker.js'
 import { Sentence, toPlainText } from '../components/sentence.js'
 import { Table, toSearchText, type TableColumn } from '../components/table.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
+import { TimeOrRange } from '../room/shared.js'
 import { kindsBySeverity, toneByKind, useAnomaliesBySeverity } from './anomalies-by-severity.js'
 import { AuditLayout } from './audit-layout.js'
 import { useAuditPeriod } from './audit-list.js'
@@ -69,7 +70,7 @@ const AnomalyInbox = () => {
     },
     { title: history.event, className: 'wide', cell: (anomaly) => <AnomalyDescription anomaly={anomaly} /> },
     { title: rooms.room, className: 'narrow self-evident', cell: ({ roomId }) => <RoomLink roomId={roomId} /> },
-    { title: event.occurred, className: 'when inline', cell: ({ occurredAt }) => <Time at={occurredAt} /> },
+    { title: event.occurred, className: 'when inline', cell: (anomaly) => <OccurrenceTime anomaly={anomaly} /> },
     { title: texts.detected, className: 'recent inline', cell: ({ knownAt }) => <Time at={knownAt} isRelative /> },
   ]
   const emptyMessage = <EmptyState icon={CircleCheck} title={kind || roomId || reviewed || range ? texts.noMatch : texts.noAnomalies} />
@@ -122,6 +123,15 @@ const AnomalyInbox = () => {
       )}
     </section>
   )
+}
+
+/** For a change that no callback reported, `occurredAt` is only the time by which it had happened. */
+const OccurrenceTime = ({ anomaly }: { readonly anomaly: Anomaly }) => {
+  if (anomaly.kind === 'owner-change-unreported') {
+    return <TimeOrRange at={null} within={anomaly.within} />
+  }
+  const isUpperBound = anomaly.kind === 'owner-gap' || anomaly.kind === 'confirmed-by-reconciliation'
+  return isUpperBound ? <TimeOrRange at={null} within={{ after: null, by: anomaly.occurredAt }} /> : <Time at={anomaly.occurredAt} />
 }
 
 interface ReviewFormProps {

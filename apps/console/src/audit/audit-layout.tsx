@@ -17,6 +17,7 @@ export const AuditLayout = ({ children }: { readonly children: ReactNode }) => {
     ['/audit/people', people.title],
     ['/audit/evidence', evidenceDownload.title],
     ['/audit/anomalies', texts.anomalies],
+    ['/coverage', texts.tabs.coverage],
     ['/audit/legal-holds', legalHolds.title],
     ['/audit/erasures', erasures.title],
     ['/audit/access-log', texts.accessLog],

@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react'
-import { withBasePath } from '../api/client.js'
+import { buildCsvUrl } from '../api/download-urls.js'
 import { paginationOptions, type PagedQuery } from '../api/pagination.js'
 import { useFilters, type SearchParams } from '../components/filters.js'
 import { DownloadLink } from '../components/page.js'
@@ -35,13 +35,12 @@ export const ListSummary = ({ path, filter, query, formatCount, children }: List
   if (total === undefined || indexLag !== undefined) {
     return null
   }
-  const params = Object.entries({ ...filter, format: 'csv', bom: 'true' }).filter(([, value]) => value)
   return (
     <>
       <PrintedScope filter={filter} />
       <p className="row">
         <strong role="status">{formatCount(total)}</strong>
-        <DownloadLink kind="plain" label={downloadCsv} href={withBasePath(`${path}?${new URLSearchParams(params)}`)} />
+        <DownloadLink kind="plain" label={downloadCsv} href={buildCsvUrl(path, filter)} />
         {children}
       </p>
     </>

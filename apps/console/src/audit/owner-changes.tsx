@@ -57,7 +57,7 @@ export const OwnerChangesPage = () => {
         <ListSummary path={path} filter={filter} query={query} formatCount={texts.count}>
           <EvidencePageLink search={roomAndPeriod} />
         </ListSummary>
-        <CoverageLines data={query.data} />
+        <CoverageLines data={query.data} mentionsResolved />
         <PagedTable
           label={texts.title}
           columns={columns}

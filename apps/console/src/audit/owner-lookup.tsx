@@ -92,7 +92,7 @@ const LookupResult = ({ roomId, at }: OwnerQuery) => {
         <>
           <Result lookup={lookup} />
           {lookup.owners.length > 0 && <OwnersTable owners={lookup.owners} />}
-          <CoverageLines data={lookup} />
+          <CoverageLines data={lookup} mentionsResolved />
           <EarlierKnowledge lookup={lookup} />
         </>
       )}

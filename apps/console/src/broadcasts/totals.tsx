@@ -1,7 +1,8 @@
 import { keepPreviousData } from '@tanstack/react-query'
 import { Radio } from 'lucide-react'
 import type { ReactNode } from 'react'
-import { api, withBasePath, type Schemas } from '../api/client.js'
+import { api, type Schemas } from '../api/client.js'
+import { buildCsvUrl } from '../api/download-urls.js'
 import { flattenPages, paginationOptions, useLoadMore } from '../api/pagination.js'
 import { Duration } from '../components/duration.js'
 import { useFilters } from '../components/filters.js'
@@ -23,8 +24,7 @@ export interface BroadcastFilter extends Pick<Period, 'from' | 'to' | 'end'> {
 /** Returns the URL that downloads all results of a broadcast endpoint as a CSV file that Excel reads correctly in any language. */
 export const toCsvUrl = (path: string, { end, ...selection }: BroadcastFilter, options: object): string => {
   // The page's figures end when they were loaded, but a file must have everything up to the moment of its download.
-  const params = Object.entries({ ...options, ...selection, to: end }).flatMap(([name, value]) => (value ? [[name, String(value)]] : []))
-  return withBasePath(`${path}?${new URLSearchParams([...params, ['format', 'csv'], ['bom', 'true'], ['wholeSeconds', 'true']])}`)
+  return buildCsvUrl(path, { ...options, ...selection, to: end, wholeSeconds: true })
 }
 
 interface TotalsDownloadProps {

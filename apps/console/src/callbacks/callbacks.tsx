@@ -125,20 +125,20 @@ const VendorSetup = ({ report: { address, neverReceived, since } }: { readonly r
   const texts = useUiStrings().callbacks
   const formatTime = useTimeFormat()
   return (
-    <Section title={texts.callbackUrl}>
-      <CallbackUrl address={address} />
+    <>
+      <Section title={texts.callbackUrl}>
+        <CallbackUrl address={address} />
+      </Section>
       {neverReceived.length > 0 && (
-        <>
-          <h3>{texts.notReceivedSince(formatTime(since))}</h3>
-          <p className="quiet">{texts.notReceivedDetail}</p>
+        <Section title={texts.unseenTypes} description={`${texts.notReceivedSince(formatTime(since))} ${texts.notReceivedDetail}`}>
           <p className="row">
             {neverReceived.map((command) => (
               <Badge key={command}>{command}</Badge>
             ))}
           </p>
-        </>
+        </Section>
       )}
-    </Section>
+    </>
   )
 }
 

@@ -30,7 +30,8 @@ export const useDebouncedSearch = (input: string) => {
 export const handlePickerArrowKeys = (event: KeyboardEvent): void => {
   const step = { ArrowDown: 1, ArrowUp: -1 }[event.key]
   const picker = document.activeElement?.closest('.picker')
-  if (!step || !picker) {
+  // While an input method composes text, the arrow keys choose among its candidates.
+  if (!step || !picker || event.isComposing) {
     return
   }
   event.preventDefault()

@@ -2,17 +2,28 @@ import { Link } from '@tanstack/react-router'
 import { useState } from 'react'
 import { useCoverageGaps, type CoverageGap } from '../api/coverage.js'
 import { useHasScope } from '../api/session.js'
+import { AuditLayout } from '../audit/audit-layout.js'
 import { Duration } from '../components/duration.js'
 import { useFilters } from '../components/filters.js'
 import { Badge } from '../components/inline.js'
-import { Button, Page, QueryResult } from '../components/page.js'
+import { Button, Page, QueryResult, Section } from '../components/page.js'
 import { Table, type TableColumn } from '../components/table.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 import { getFieldLabel } from '../texts/format.js'
 import { ResolveDialog } from './resolve-dialog.js'
 
+/** The page is an audit tab for a user who has those tabs. Any reader of rooms can open it too. */
+export const CoveragePage = () =>
+  useHasScope()('audit:read') ? (
+    <AuditLayout>
+      <CoverageGaps frame={Section} />
+    </AuditLayout>
+  ) : (
+    <CoverageGaps frame={Page} />
+  )
+
 /** Lists the coverage gaps of the period in the URL, newest first. An administrator can resolve those that have ended. */
-export const CoveragePage = () => {
+const CoverageGaps = ({ frame: Frame }: { readonly frame: typeof Page }) => {
   const { coverage: texts, trail, room } = useUiStrings()
   const [{ from, to, at }] = useFilters()
   const { query, gaps } = useCoverageGaps({ from, to, at })
@@ -52,7 +63,7 @@ export const CoveragePage = () => {
     </Link>
   )
   return (
-    <Page
+    <Frame
       title={texts.title}
       description={texts.description}
       actions={
@@ -76,7 +87,7 @@ export const CoveragePage = () => {
         )}
       </QueryResult>
       {gapsToResolve && <ResolveDialog gaps={gapsToResolve} onClose={() => setGapsToResolve(undefined)} />}
-    </Page>
+    </Frame>
   )
 }
 

@@ -32,7 +32,7 @@ const menuPages = [
 ] as const satisfies readonly { name: string; icon: LucideIcon; group: string }[]
 
 /** The menu item to highlight on the detail pages whose paths do not start with the name of a menu page. */
-const parentPages: Readonly<Record<string, string>> = { accounts: 'broadcasts', events: 'audit' }
+const parentPages: Readonly<Record<string, string>> = { accounts: 'broadcasts', events: 'audit', coverage: 'audit' }
 
 /** Returns the user's menu. For a user who can manage legal holds but not read the audit pages, Audit leads to the holds. */
 export const useMenuPages = () => {

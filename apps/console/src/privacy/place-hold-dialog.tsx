@@ -74,7 +74,8 @@ const HoldSize = ({ subject }: { readonly subject: Subject }) => {
     gcTime: 0,
   })
   const isEmpty = data?.warning !== undefined && data.covers.rooms === 0
-  const size = data && 'broadcasts' in data ? texts.size(data.broadcasts ?? 0, data.covers.rooms) : '–'
+  // The blank keeps the line's height, so that the buttons do not move when the size arrives.
+  const size = data && 'broadcasts' in data ? texts.size(data.broadcasts ?? 0, data.covers.rooms) : '\u00A0'
   return (
     <span aria-live="polite" className={isEmpty ? 'line unsure' : 'line quiet small'}>
       {isEmpty ? texts.checkId : size}

@@ -69,9 +69,10 @@ export const callbacksPageTexts = {
       refused: ['Rejected', '已拒绝'],
       failed: ['Failed', '失败'],
     },
+    unseenTypes: ['Callback types not seen yet', '尚未出现的回调类型'],
     notReceivedSince: (startedAt: string) => [
-      `Not received since the service started on ${startedAt}`,
-      `自服务于 ${startedAt} 启动以来未收到`,
+      `Not received since the service started on ${startedAt}.`,
+      `自服务于 ${startedAt} 启动以来未收到。`,
     ],
     notReceivedDetail: [
       'Rare callback types are normal here. If you expected one in that time, check that it is enabled in the vendor’s settings.',

@@ -120,8 +120,8 @@ export const healthTexts = {
       backups: {
         title: ['Schedule ledger backups', '定期备份账本'],
         detail: [
-          'The vendor keeps no history. With SQLite, run “room-ledger backup” daily and copy the result to another machine. With EventStoreDB, back up the server and the signing key. Rehearse a restore.',
-          '服务商不保存历史。使用 SQLite 时，请每天运行“room-ledger backup”，并把结果复制到另一台机器。使用 EventStoreDB 时，请备份服务器和签名密钥。请演练一次恢复。',
+          'The vendor keeps no history. Run “room-ledger backup” daily and copy the result to another machine. Rehearse a restore.',
+          '服务商不保存历史。请每天运行“room-ledger backup”，并把结果复制到另一台机器。请演练一次恢复。',
         ],
       },
       onAir: {

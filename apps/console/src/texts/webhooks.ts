@@ -18,6 +18,7 @@ export const webhooksPageTexts = {
     failingSince: ['Failing since', '开始失败的时间'],
     nextAttempt: ['Next attempt', '下次尝试'],
     lastResponse: ['Last response', '最近的响应'],
+    attemptEvents: (count: number) => (count > 1 ? [`${count} events, starting with`, `${count} 个事件，首个为`] : ['Event', '事件']),
     recentResponses: ['Recent responses', '最近的响应'],
     changePosition: ['Resend or skip events', '重发或跳过事件'],
     blockedRooms: ['Blocked rooms', '受阻的房间'],

@@ -2,7 +2,7 @@ import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { api, apiClient, type Schemas } from '../api/client.js'
 import { Dialog, Field, Form } from '../components/form.js'
 import { Button, ErrorNotice } from '../components/page.js'
-import { Badge, SecretValue } from '../components/inline.js'
+import { Badge, EventLink, SecretValue } from '../components/inline.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 
 export type Webhook = Schemas['Webhook']
@@ -69,6 +69,12 @@ export const ManageWebhookDialog = ({ webhook: { name, state, types, lastAnswers
           {lastAnswers.map((attempt) => (
             <p key={attempt.at + attempt.eventId}>
               <DeliveryAttemptResult attempt={attempt} />
+              <span className="line quiet small">
+                {texts.attemptEvents(attempt.events)}{' '}
+                <EventLink eventId={attempt.eventId}>
+                  <code>{attempt.eventId}</code>
+                </EventLink>
+              </span>
             </p>
           ))}
         </section>
