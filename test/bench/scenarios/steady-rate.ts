@@ -73,7 +73,7 @@ async function* measureBuild(bench: Bench, startService: () => Promise<Service>)
   await repeat(20, timeList)
 
   const slices: Record<'alone' | 'withReader' | 'burst' | 'newList' | 'cachedList' | 'feed', number | number[]>[] = []
-  while (slices.length < (bench.isQuick ? 1 : 4)) {
+  while (slices.length < (bench.isQuick ? 1 : 3)) {
     service.suspend()
     yield
     service.resume()
