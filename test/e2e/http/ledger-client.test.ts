@@ -23,7 +23,7 @@ describe('room-ledger/client', () => {
     const operationIds = Object.values(document.paths).flatMap((path) => Object.values(path).map(({ operationId }) => operationId))
 
     expect(Object.keys(ledger).toSorted()).toEqual(
-      [...operationIds, 'followEvents', 'getRoomWithEtag', 'http', 'pages', 'paginate'].toSorted(),
+      [...operationIds, 'followEvents', 'getRoomWithEtag', 'http', 'pages', 'paginate', 'watch'].toSorted(),
     )
   })
 
