@@ -101,15 +101,15 @@ const isRetryOutdated = (
 
 /** A later request for the same value counts even if it was throttled too, because it states the newer intent. */
 const supersedes = (later: Operation, throttled: Operation): boolean => {
+  // A create that is confirmed despite an error code only found that the room already existed.
+  if (later.kind === 'create-room' && later.status === 'confirmed' && later.vendor?.errorCode) {
+    return false
+  }
   if (throttled.kind !== 'destroy-room') {
     return changeSameValue(throttled, later)
   }
-  return later.kind === 'change-owner' || (changesWholeRoom(later) && mayHaveTakenEffect(later))
+  return later.kind === 'change-owner' || (changesWholeRoom(later) && later.status !== 'rejected')
 }
-
-/** A create that is confirmed despite an error code only found that the room already existed. */
-const mayHaveTakenEffect = (operation: Operation): boolean =>
-  isOperationOpen(operation) || (operation.status === 'confirmed' && !operation.vendor?.errorCode)
 
 const changesRequestedValue = (fact: RecordedFact, request: RequestedChange, lifeAtRequest: Life | undefined): boolean => {
   switch (fact.type) {

@@ -116,6 +116,14 @@ describe('a command that the vendor throttled', () => {
     expect(await steps.getVendorRoom(roomId)).toMatchObject({ owner: 'ben' })
   })
 
+  it.each(['change-owner', 'update-room'])('repeats %s after a create that only found the room', async (kind) => {
+    const roomId = await steps.openRoom()
+    const repeat = await steps.sendRejected(() => steps.sendCommand(kind, roomId))
+    await steps.create(roomId).set('Prefer', 'wait=10').expect(200)
+
+    expect((await repeat()).body.status).toBe('confirmed')
+  })
+
   it('does not destroy the next broadcast', async () => {
     const roomId = await steps.openRoom()
     const repeat = await steps.sendRejected(() => steps.destroy(roomId))
