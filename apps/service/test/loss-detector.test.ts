@@ -6,7 +6,11 @@ const toTime = (minute) => new Date(minute * 60_000).toISOString()
 /** Reconciliation found one change of each type, a minute apart. The ID of each change is its minute, and also its room. */
 const createDetector = (types, { caughtUp = true, gaps = [], since = toTime(0) } = {}) => {
   const changes = types.map((_, index) => ({ roomId: `${index + 1}`, eventId: `${index + 1}`, foundAt: toTime(index + 1) }))
-  const roomIndex = { listUnreported: (_, limit) => changes.toReversed().slice(0, limit), status: () => ({ caughtUp }) }
+  const roomIndex = {
+    listUnreported: (_, limit) => changes.toReversed().slice(0, limit),
+    status: () => ({ caughtUp }),
+    catchUp: async () => caughtUp,
+  }
   const load = async (id) => ({ facts: [{ id, type: types[id - 1], metadata: { occurredAfter: toTime(id - 1) } }] })
   const coverage = { since, evidence: {}, findGaps: () => gaps }
   return new LossDetector(roomIndex, { load }, coverage, { arrival: { noteLoss: () => undefined } }, { report: () => ({ minutes: [] }) })
@@ -18,6 +22,10 @@ describe('the search for a loss during an outage', () => {
 
   it('finds a lost owner change, however many attributes have differed since', async () => {
     expect(await createDetector(['OwnerChanged', ...attributes]).hasLossIn(outage)).toBe(true)
+  })
+
+  it('gives no result while the index is behind', async () => {
+    await expect(createDetector([], { caughtUp: false }).hasLossIn(outage)).rejects.toThrow('has not caught up')
   })
 
   it('ignores attributes, and changes after the outage', async () => {

@@ -10,6 +10,7 @@ import { ReceivedCallbackLog } from './received-callback-log.js'
 type UnreportedChange = ReturnType<RoomIndex['listUnreported']>[number]
 
 const maxExamined = 100
+const indexWaitMs = 1_000
 /** The vendor reports the creation time of a room in whole seconds. */
 const createTimePrecisionMs = 1_000
 
@@ -35,6 +36,10 @@ export class LossDetector implements LossSource {
 
   /** Examines every change, because any number of attributes may have differed since a loss. It runs once for an outage. */
   async hasLossIn({ from, to }: TimeSpan): Promise<boolean> {
+    // A withdrawn gap never returns, so a loss must not hide in the index's next batch.
+    if (!(await this.roomIndex.catchUp(indexWaitMs))) {
+      throw new Error('The room index has not caught up, so the search for lost callbacks will be repeated.')
+    }
     for (const change of this.roomIndex.listUnreported(new Date(from).toISOString(), Number.MAX_SAFE_INTEGER)) {
       const period = await this.findPeriod(change)
       if (period !== null && period.from < to) {

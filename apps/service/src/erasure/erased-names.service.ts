@@ -8,6 +8,9 @@ import { ERASURES } from './tokens.js'
 const uuidPattern = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i
 const batchWaitMs = 1_000
 
+const isEventId = (parameter: string, value: string): boolean =>
+  parameter === 'eventId' || (parameter === 'after' && uuidPattern.test(value))
+
 /** Detects request parameters that may contain an erased ID, so that the ID is not written to the access log again. */
 @Injectable()
 export class ErasedIdentifierDetector {
@@ -29,13 +32,16 @@ export class ErasedIdentifierDetector {
       return false
     }
     // The read models work in batches, so they may lack an ID that was recorded a moment ago.
-    const position = this.ledger.lastWrittenPosition()
-    await Promise.all([this.roomIndex, this.auditLog].map((readModel) => readModel.waitFor(position, batchWaitMs)))
+    if (isEventId(parameter, value)) {
+      await this.auditLog.catchUp(batchWaitMs)
+    } else {
+      await this.roomIndex.waitFor(this.ledger.lastWrittenPosition(), batchWaitMs)
+    }
     return this.isUnknown(parameter, value, accessLog)
   }
 
   private async isUnknown(parameter: string, value: string, accessLog: Pick<AccessLog, 'list'>): Promise<boolean> {
-    if (parameter === 'eventId' || (parameter === 'after' && uuidPattern.test(value))) {
+    if (isEventId(parameter, value)) {
       return this.auditLog.indexOf(value) === undefined
     }
     if (parameter === 'by' || parameter === 'onBehalfOf') {
