@@ -73,3 +73,11 @@ it.each([
   expect(await planAt(20_000)).toBeUndefined()
   expect(await planAt(28_000)).toMatchObject(plan)
 })
+
+it('postpones the expiry of a room for a recent callback that has no time of its own', async () => {
+  const change = ownerChanged('ben', 'cy').at(25_000, { timeSource: 'received' })
+  const planAt = await createPlanner([created('anna').at(0), destroyed().at(10_000), change])
+
+  expect(await planAt(20_000)).toBeUndefined()
+  expect(await planAt(28_000)).toMatchObject({ isWholeRoom: true })
+})

@@ -107,7 +107,7 @@ export const planRoomExpiry = async (
   const events = readRoomEvents(await Array.fromAsync(readStoredEvents(log, stream), toOutline), isRoomNotFound)
   const { life, facts, operations, emptied } = foldRoom(events)
   // A change long after a destroy can be all that is known of a newer broadcast.
-  const recentFacts = facts.filter(({ metadata }) => metadata.timeSource === 'eventTime' && metadata.occurredAt >= cutoff)
+  const recentFacts = facts.filter(({ metadata }) => metadata.source === 'callback' && metadata.occurredAt >= cutoff)
   // A recent request stays, and it would be open again without the fact that confirmed it.
   const recentOperations = operations.filter(({ requestedAt }) => requestedAt >= cutoff)
   const isOver = life ? life.status === 'destroyed' && life.updatedAt < cutoff : emptied !== undefined && emptied.endedAt < cutoff
