@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import type { DatabaseSync } from 'node:sqlite'
-import { setTimeout as sleep } from 'node:timers/promises'
+import { setImmediate as yieldToEventLoop, setTimeout as sleep } from 'node:timers/promises'
 import { Backoff, Mutex } from '#async'
 import {
   markErrorAsSensitive,
@@ -193,6 +193,10 @@ export const openProjector = async (
     }
     const subscription = store.follow({ after: status.position, prefixes: [...prefixes, ...monitoredPrefixes], canWait: true, signal })
     for await (const batch of subscription) {
+      if (buildAfter) {
+        // Both projectors receive a batch together, and a query may be waiting for the more urgent one.
+        await yieldToEventLoop()
+      }
       await applyBatch(batch)
       if (signal.aborted) {
         return
