@@ -15,7 +15,8 @@ import type { SlicedRun } from '../rounds.js'
 import type { Service } from '../service.js'
 
 const callbacksPerSecond = 20
-const sliceSeconds = 5
+/** A p95 needs many reads, so the phase with a reader is longer. */
+const phaseSeconds = { alone: 6, withReader: 21 }
 const openRooms = 500
 const burstSize = 2_000
 
@@ -47,9 +48,9 @@ async function* measureBuild(bench: Bench, startService: () => Promise<Service>)
   let sentCount = 0
   const sendNext = async (): Promise<void> => void (await vendor.send({ ...callbackAt(series, sentCount++), EventTime: Date.now() }))
   /** Returns the CPU time per callback. */
-  const sendSteadily = async (): Promise<number> => {
+  const sendSteadily = async (seconds: number): Promise<number> => {
     const cpuMsBefore = readCpuTimeMs(service.pid)
-    const { length } = await runAtRate(callbacksPerSecond, sliceSeconds, sendNext)
+    const { length } = await runAtRate(callbacksPerSecond, seconds, sendNext)
     await waitUntilIdle(service.pid)
     return (readCpuTimeMs(service.pid) - cpuMsBefore) / length
   }
@@ -61,7 +62,7 @@ async function* measureBuild(bench: Bench, startService: () => Promise<Service>)
   const timeList = (): Promise<number> => timeTask(async () => assert.equal((await read('/v1/rooms?status=active')).indexLag, undefined))
   /** The offset is random, so that the reads do not always meet a batch at the same point. */
   const timeListEachSecond = (): Promise<number[]> =>
-    Promise.all(Array.from({ length: sliceSeconds }, (_, second) => delay(second * 1000 + randomInt(1000)).then(timeList)))
+    Promise.all(Array.from({ length: phaseSeconds.withReader }, (_, second) => delay(second * 1000 + randomInt(1000)).then(timeList)))
   const timeFeedDelivery = async (): Promise<number> => {
     const { cursor } = await read('/v1/events?after=now')
     return timeTask(() => Promise.all([read(`/v1/events?wait=5&after=${encodeURIComponent(cursor)}`), sendNext()]))
@@ -73,13 +74,13 @@ async function* measureBuild(bench: Bench, startService: () => Promise<Service>)
   await repeat(20, timeList)
 
   const slices: Record<'alone' | 'withReader' | 'burst' | 'newList' | 'cachedList' | 'feed', number | number[]>[] = []
-  while (slices.length < (bench.isQuick ? 1 : 3)) {
+  while (slices.length < (bench.isQuick ? 1 : 2)) {
     service.suspend()
     yield
     service.resume()
     await waitUntilIdle(service.pid)
-    const alone = await sendSteadily()
-    const [withReader, newList] = await Promise.all([sendSteadily(), timeListEachSecond()])
+    const alone = await sendSteadily(phaseSeconds.alone)
+    const [withReader, newList] = await Promise.all([sendSteadily(phaseSeconds.withReader), timeListEachSecond()])
     const cachedList = await repeat(20, timeList)
     const feed = await repeat(10, timeFeedDelivery)
     slices.push({ alone, withReader, newList, cachedList, feed, burst: (await sendBurst(burstOptions)).cpuMs })
