@@ -69,6 +69,30 @@ withRequiredPrograms(['chromium'], 'conflicts of commands', () => {
       await expect.poll(() => steps.getRoom(kind)).toMatchObject(result)
     })
 
+    it('warns before it retries on a room that has returned to the same owner', async () => {
+      await confirm(steps.create('returned'))
+      await rejectCommand('change-owner', 'returned')
+      await confirm(steps.changeOwner('returned', 'dora'))
+      await confirm(steps.changeOwner('returned', 'anna'))
+      const page = await openRetry('change-owner', 'returned')
+
+      const warning = await submit(page)
+
+      expect(warning).toContain('It changed hands in the meantime')
+      expect(warning).not.toContain('anna')
+      expect(await steps.getRoom('returned')).toMatchObject({ owner: 'anna', pendingOperations: [] })
+      await click(page, 'Continue anyway')
+      await expect.poll(() => steps.getRoom('returned')).toMatchObject({ owner: 'ben' })
+    })
+
+    it('retries without a warning if the room changed hands only before the request', async () => {
+      await confirm(steps.create('settled'))
+      await confirm(steps.changeOwner('settled', 'dora'))
+      await rejectCommand('change-owner', 'settled')
+
+      expect(await submit(await openRetry('change-owner', 'settled'))).toBe('sent')
+    })
+
     it('warns before it retries a destroy on the next broadcast of the same owner', async () => {
       await confirm(steps.create('reused'))
       await rejectCommand('destroy-room', 'reused')
@@ -115,7 +139,7 @@ withRequiredPrograms(['chromium'], 'conflicts of commands', () => {
       expect(warning).not.toMatch(/owner|70/)
     })
 
-    it('holds back the one of several transfers whose room has another owner, and sends each transfer once', async () => {
+    it('holds back the one of several transfers whose room has another owner, and sends each once despite a new reason', async () => {
       await confirm(steps.create('kept', { owner: 'lena' }))
       await confirm(steps.create('taken', { owner: 'lena' }))
       const page = await openConsoleAs('support', setup, '/accounts/lena')
@@ -128,6 +152,7 @@ withRequiredPrograms(['chromium'], 'conflicts of commands', () => {
 
       const readOwners = () => Promise.all(['kept', 'taken'].map(async (roomId) => (await steps.getRoom(roomId)).owner))
       await expect.poll(readOwners).toEqual(['ben', 'dora'])
+      await page.getByLabel('Reason').fill('agreed with dora')
       await click(page, 'Continue anyway')
       await page.getByRole('dialog').waitFor({ state: 'detached' })
       await expect.poll(readOwners).toEqual(['ben', 'ben'])

@@ -101,12 +101,10 @@ export const OwnedRooms = ({ account }: { readonly account: string }) => {
           rooms={roomsToTransfer}
           onClose={() => setRoomsToTransfer(undefined)}
           onSent={(started) => {
-            // After a conflict, submitting again also returns the operations that had started.
-            const startedIds = new Set(started.map(({ operationId }) => operationId))
-            setOperations((previous) => [...started, ...previous.filter(({ operationId }) => !startedIds.has(operationId))])
+            setOperations((previous) => [...started, ...previous])
             setSelectedIds([])
           }}
-          command={(read) => roomsToTransfer.map(({ roomId }) => buildChangeOwnerCommand(roomId, read('newOwner')))}
+          command={(read, _, unsentRooms) => unsentRooms.map(({ roomId }) => buildChangeOwnerCommand(roomId, read('newOwner')))}
         >
           <IdField suggest="accounts" label={fields.newOwner} name="newOwner" required />
         </CommandDialog>

@@ -19,8 +19,12 @@ interface CommandDialogProps {
   readonly title: string
   /** The current room of each command. After a change that matters to a command, that command is sent only if the user insists. */
   readonly rooms?: readonly RoomState[]
-  /** Builds the commands from the form. Returns undefined if the form has no changes. */
-  readonly command: (read: FieldReader, form: FormData) => RoomCommand | readonly RoomCommand[] | undefined
+  /** Builds the commands from the form, one for each of `unsentRooms`. Returns undefined if the form has no changes. */
+  readonly command: (
+    read: FieldReader,
+    form: FormData,
+    unsentRooms: readonly RoomState[],
+  ) => RoomCommand | readonly RoomCommand[] | undefined
   readonly isDangerous?: boolean
   readonly retry?: Retry | undefined
   readonly children?: ReactNode
@@ -48,27 +52,26 @@ export const CommandDialog = ({ title, rooms = [], command, isDangerous, retry, 
   })
   const conflicts = result?.conflicts ?? []
   const isConflict = conflicts.length > 0
-  const findConflictingRoom = ({ roomId }: RoomState) => conflicts.find(({ room }) => room.roomId === roomId)?.room
+  // The conflict notice describes the current rooms, so submitting again accepts their state. The other rooms' commands have been sent.
+  const unsentRooms = isConflict ? conflicts.map(({ room }) => room) : seenRooms
   /** Builds the commands from the form, and shows a notice if there are none. */
   const buildCommands = (data: FormData): readonly RoomCommand[] => {
     const read = createFieldReader(data)
-    const commands = [command(read, data) ?? []].flat().map((built) => withReason(built, read('reason')))
+    const commands = [command(read, data, unsentRooms) ?? []].flat().map((built) => withReason(built, read('reason')))
     setUnchanged(commands.length === 0)
     return commands
   }
   const send = (read: FieldReader, form: HTMLFormElement) => {
     const commands = buildCommands(new FormData(form))
-    // The conflict notice describes the current room, so submitting again accepts that state.
-    const acceptedRooms = seenRooms.map((seenRoom) => findConflictingRoom(seenRoom) ?? seenRoom)
     if (commands.length > 0) {
-      setSeenRooms(acceptedRooms)
-      mutate({ commands, seenRooms: acceptedRooms, onBehalfOf: read('onBehalfOf') })
+      setSeenRooms(unsentRooms)
+      mutate({ commands, seenRooms: unsentRooms, onBehalfOf: read('onBehalfOf') })
     }
   }
   return (
     <Dialog title={title} onClose={onClose}>
       <DialogForm error={error ?? result} onSubmit={send} onChange={() => setCurl('')}>
-        {rooms.length === 1 && <CurrentOwner room={findConflictingRoom(rooms[0]!) ?? rooms[0]!} />}
+        {rooms.length === 1 && <CurrentOwner room={conflicts[0]?.room ?? rooms[0]!} />}
         {children}
         <Field label={fields.reason} name="reason" maxLength={500} defaultValue={retry?.reason ?? ''} />
         {user?.mayActFor && <Field label={fields.onBehalfOf} name="onBehalfOf" placeholder={texts.onBehalfOfPlaceholder} />}

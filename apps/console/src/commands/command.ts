@@ -78,7 +78,8 @@ const maxAttempts = 5
 
 /** Sends a command, unless its room has changed in a way that matters since the user saw it. */
 const sendUnlessChanged = async (command: RoomCommand, seenRoom: RoomState, headers: RequestHeaders): Promise<Operation | RoomConflict> => {
-  let { room, etag } = await fetchRoomState(seenRoom.roomId)
+  const withOwnerSince = seenRoom.ownerSince !== undefined
+  let { room, etag } = await fetchRoomState(seenRoom.roomId, { withOwnerSince })
   for (let attempt = 1; ; attempt += 1) {
     // The suffix states that the user has seen the open operations. Without it, the service rejects a conflict with another person's.
     const seenEtag = hasUnseenOperations(seenRoom, room) ? etag?.replace(/\.p[\da-f]+/, '') : etag
@@ -91,7 +92,7 @@ const sendUnlessChanged = async (command: RoomCommand, seenRoom: RoomState, head
         throw error
       }
     }
-    const current = await fetchRoomState(seenRoom.roomId)
+    const current = await fetchRoomState(seenRoom.roomId, { withOwnerSince })
     const changes = listRelevantChanges(seenRoom, current.room, command.body)
     if (changes.length > 0 || current.etag === etag) {
       return { room: current.room, changes }

@@ -31,7 +31,7 @@ export const ConflictNotice = ({ title, conflicts, isBatch }: ConflictNoticeProp
 
 const ChangeDescription = ({ room, change }: { readonly room: RoomState; readonly change: RoomChange | 'pending' }) => {
   const { commands: texts, fields } = useUiStrings()
-  if (change === 'pending' || change === 'destroyed' || change === 'life') {
+  if (change === 'pending' || change === 'destroyed' || change === 'life' || change === 'returned') {
     return texts.conflicts[change]
   }
   if (change === 'owner') {

@@ -1,10 +1,13 @@
+import { isSameValue } from '#room'
 import { ledger, toProblem, type Schemas } from '../api/client.js'
-import { isSameValue } from '../components/same-value.js'
 
 /** The part of a room on which the decision to send a command rests. */
-export type RoomState = Pick<Schemas['Room'], 'roomId' | 'life' | 'status' | 'owner' | 'info' | 'pendingOperations'>
+export interface RoomState extends Pick<Schemas['Room'], 'roomId' | 'life' | 'status' | 'owner' | 'info' | 'pendingOperations'> {
+  /** The time by which the owner had last received the room. Only a retry, whose decision can be days old, reads and compares it. */
+  readonly ownerSince?: string | undefined
+}
 
-export type RoomChange = 'destroyed' | 'life' | 'owner' | keyof RoomState['info']
+export type RoomChange = 'destroyed' | 'life' | 'owner' | 'returned' | keyof RoomState['info']
 
 /** The reason why a command was not sent. */
 export interface RoomConflict {
@@ -14,10 +17,25 @@ export interface RoomConflict {
   readonly changes: readonly RoomChange[]
 }
 
+const fetchOwnerSince = async (params: { readonly roomId: string; readonly knownAt?: string }): Promise<string | undefined> => {
+  let latest: Schemas['OwnersItem'] | undefined
+  for await (const period of ledger.paginate('getRoomOwners', { ...params, limit: 500 })) {
+    if (period.to !== latest?.to) {
+      latest = period
+    }
+  }
+  return latest?.since ?? latest?.sinceWithin?.by
+}
+
 /** Reads a room as it is now, or as it was known at a time. A room that the ledger does not know has life 0 and no `etag`. */
-export const fetchRoomState = async (roomId: string, knownAt?: string): Promise<{ room: RoomState; etag?: string }> => {
+export const fetchRoomState = async (
+  roomId: string,
+  { knownAt, withOwnerSince }: { readonly knownAt?: string; readonly withOwnerSince?: boolean } = {},
+): Promise<{ room: RoomState; etag?: string }> => {
+  const params = knownAt ? { roomId, knownAt } : { roomId }
   try {
-    return knownAt ? { room: await ledger.getRoom({ roomId, knownAt }) } : await ledger.getRoomWithEtag({ roomId })
+    const state = knownAt ? { room: await ledger.getRoom(params) } : await ledger.getRoomWithEtag({ roomId })
+    return withOwnerSince ? { ...state, room: { ...state.room, ownerSince: await fetchOwnerSince(params) } } : state
   } catch (error) {
     if (toProblem(error).status !== 404) {
       throw error
@@ -32,10 +50,12 @@ export const listRelevantChanges = (seenRoom: RoomState, room: RoomState, body: 
     return ['destroyed']
   }
   const fields = Object.keys(body) as (keyof RoomState['info'])[]
-  return [
-    ...(['life', 'owner'] as const).filter((name) => room[name] !== seenRoom[name]),
-    ...fields.filter((name) => !isSameValue(room.info[name], seenRoom.info[name])),
-  ]
+  const changes: RoomChange[] = (['life', 'owner'] as const).filter((name) => room[name] !== seenRoom[name])
+  // An earlier time is no transfer: a late callback has dated a change that a check had found.
+  if (changes.length === 0 && room.ownerSince && seenRoom.ownerSince && room.ownerSince > seenRoom.ownerSince) {
+    changes.push('returned')
+  }
+  return [...changes, ...fields.filter((name) => !isSameValue(room.info[name] ?? null, seenRoom.info[name] ?? null))]
 }
 
 export const hasUnseenOperations = (seenRoom: RoomState, room: RoomState): boolean =>

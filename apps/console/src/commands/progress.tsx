@@ -93,7 +93,10 @@ export const RetryButton = ({ operation }: { readonly operation: Operation }) =>
     reset,
   } = useMutation({
     mutationFn: async () => {
-      const [current, seen] = await Promise.all([fetchRoomState(roomId), fetchRoomState(roomId, requestedAt)])
+      const [current, seen] = await Promise.all([
+        fetchRoomState(roomId),
+        fetchRoomState(roomId, { knownAt: requestedAt, withOwnerSince: true }),
+      ])
       return { room: current.room, seenRoom: seen.room }
     },
   })

@@ -57,6 +57,7 @@ export const RoomHistory = ({ roomId, position }: RoomSectionProps) => {
           <HistoryTable
             entries={flattenPages<HistoryEntry>(data as never)}
             inferredOwners={inferredOwners}
+            order={order}
             onEnd={loadMore}
             hasMore={history.hasNextPage}
           />
@@ -74,15 +75,16 @@ interface HistoryTableProps {
   readonly entries: readonly HistoryEntry[]
   /** Maps an event's ID to the previous owner named in that event. It includes only the owners that are not known from any other event. */
   readonly inferredOwners: ReadonlyMap<string, string>
+  readonly order: LoadedHistory['order']
   readonly hasMore: boolean
   readonly onEnd: () => void
 }
 
-const HistoryTable = ({ entries, inferredOwners, ...paging }: HistoryTableProps) => {
+const HistoryTable = ({ entries, inferredOwners, order, ...paging }: HistoryTableProps) => {
   const { history: texts, eventTypes, fields } = useUiStrings()
   const groups = useMemo(() => groupByOperation(entries), [entries])
   const { at } = usePointInTimeParams()
-  const loaded = { entries, isComplete: !paging.hasMore && at === undefined }
+  const loaded = { entries, order, hasMore: paging.hasMore, at }
   const columns: readonly TableColumn<Group>[] = [
     { title: texts.time, className: 'when', cell: (group) => <TimeCell entry={summarizeGroup(group).main} /> },
     { title: texts.event, className: 'wide', cell: (group) => <EventCell group={group} loaded={loaded} inferredOwners={inferredOwners} /> },
@@ -143,6 +145,7 @@ const EventCell = ({ group, loaded, inferredOwners }: EventCellProps) => {
             )}
             {after === null ? <span className="quiet">{history.deleted}</span> : <FieldValue field={field} value={after} />}{' '}
             {lateness === 'superseded' && <span className="quiet">{history.superseded}</span>}
+            {lateness === 'unknown' && <span className="quiet">{history.recordedAfterNewer}</span>}
             {beforeErased && <span className="quiet">{history.beforeErased}</span>}
           </li>
         ))}

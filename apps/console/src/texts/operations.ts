@@ -6,6 +6,7 @@ export const operationsPageTexts = {
     conflicts: {
       owner: (owner: string) => [`Its owner is now ${owner}.`, `现在的房主是 ${owner}。`],
       field: (label: string) => [`${label} is now:`, `${label}已改为：`],
+      returned: ['It changed hands in the meantime, and is back with the same owner.', '房间在此期间曾被转让，现已回到原房主手中。'],
       life: ['Another broadcast has started with this room ID.', '此房间号已开始另一场直播。'],
       destroyed: ['It has been destroyed.', '房间已解散。'],
       pending: ['Someone else has sent a command for this room, which is not confirmed yet.', '其他人已对此房间提交了一条命令，尚未确认。'],

@@ -129,6 +129,7 @@ export const roomTexts = {
       `事后已从此事件中抹除：${fields.join('、')}`,
     ],
     superseded: ['(superseded by a newer value)', '（已被更新的值取代）'],
+    recordedAfterNewer: ['(recorded after a newer report)', '（在较新的上报之后才记录）'],
     alreadyRecorded: ['This was already recorded when the callback arrived.', '回调到达时，账本已记录了这些内容。'],
     unreportedOwner: (owner: string) => [
       `${owner} owned the room in between, but that change was not reported.`,
