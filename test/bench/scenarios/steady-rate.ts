@@ -15,10 +15,7 @@ import type { SlicedRun } from '../rounds.js'
 import type { Service } from '../service.js'
 
 const callbacksPerSecond = 20
-/** A p95 needs many reads, so the phase with a reader is longer. */
-const phaseSeconds = { alone: 6, withReader: 21 }
 const openRooms = 500
-const burstSize = 2_000
 
 /** Measures the everyday load of an application on an aged ledger. The baseline is the `--release` checkout, if given. */
 export const measureSteadyRate = (bench: Bench): Promise<Measurement[]> =>
@@ -39,16 +36,18 @@ export const measureSteadyRateOnEventStore = async (bench: Bench): Promise<Measu
 }
 
 async function* measureBuild(bench: Bench, startService: () => Promise<Service>): SlicedRun<Measurement[]> {
+  // In a short phase, one garbage collection would decide the result.
+  const seconds = bench.isQuick ? 10 : 41
   const service = await startService()
   await service.caughtUp()
   const series: CallbackSeries = { run: 'steady', shape: 'lives', rooms: openRooms, startedAt: Date.now() }
   const sendBurst = createCallbackSender(bench, service, { ...series, run: 'burst' })
-  const burstOptions = { connections: 32, count: burstSize, seconds: 600 }
+  const burstOptions = { connections: 32, count: bench.isQuick ? 300 : 2_000, seconds: 600 }
   const vendor = createCallbackClient(service.url, 32)
   let sentCount = 0
   const sendNext = async (): Promise<void> => void (await vendor.send({ ...callbackAt(series, sentCount++), EventTime: Date.now() }))
   /** Returns the CPU time per callback. */
-  const sendSteadily = async (seconds: number): Promise<number> => {
+  const sendSteadily = async (): Promise<number> => {
     const cpuMsBefore = readCpuTimeMs(service.pid)
     const { length } = await runAtRate(callbacksPerSecond, seconds, sendNext)
     await waitUntilIdle(service.pid)
@@ -62,7 +61,7 @@ async function* measureBuild(bench: Bench, startService: () => Promise<Service>)
   const timeList = (): Promise<number> => timeTask(async () => assert.equal((await read('/v1/rooms?status=active')).indexLag, undefined))
   /** The offset is random, so that the reads do not always meet a batch at the same point. */
   const timeListEachSecond = (): Promise<number[]> =>
-    Promise.all(Array.from({ length: phaseSeconds.withReader }, (_, second) => delay(second * 1000 + randomInt(1000)).then(timeList)))
+    Promise.all(Array.from({ length: seconds }, (_, second) => delay(second * 1000 + randomInt(1000)).then(timeList)))
   const timeFeedDelivery = async (): Promise<number> => {
     const { cursor } = await read('/v1/events?after=now')
     return timeTask(() => Promise.all([read(`/v1/events?wait=5&after=${encodeURIComponent(cursor)}`), sendNext()]))
@@ -72,32 +71,36 @@ async function* measureBuild(bench: Bench, startService: () => Promise<Service>)
   await sendBurst(burstOptions)
   await repeat(openRooms, sendNext)
   await repeat(20, timeList)
+  yield
 
-  const slices: Record<'alone' | 'withReader' | 'burst' | 'newList' | 'cachedList' | 'feed', number | number[]>[] = []
-  while (slices.length < (bench.isQuick ? 1 : 2)) {
-    service.suspend()
+  // This load is light, so both builds take it at once, and a change of the machine's speed affects them equally.
+  const readerPhase = Promise.all([sendSteadily(), timeListEachSecond()])
+  yield
+  const [cpuMsWithReader, listMs] = await readerPhase
+  const quietPhase = sendSteadily()
+  yield
+  const cpuMs = await quietPhase
+  yield
+
+  const cachedListMs = await repeat(40, timeList)
+  const feedMs = await repeat(20, timeFeedDelivery)
+  const burstCpuMs: number[] = []
+  while (burstCpuMs.length < (bench.isQuick ? 1 : 3)) {
     yield
-    service.resume()
-    await waitUntilIdle(service.pid)
-    const alone = await sendSteadily(phaseSeconds.alone)
-    const [withReader, newList] = await Promise.all([sendSteadily(phaseSeconds.withReader), timeListEachSecond()])
-    const cachedList = await repeat(20, timeList)
-    const feed = await repeat(10, timeFeedDelivery)
-    slices.push({ alone, withReader, newList, cachedList, feed, burst: (await sendBurst(burstOptions)).cpuMs })
+    burstCpuMs.push((await sendBurst(burstOptions)).cpuMs)
   }
   const peakMb = readPeakResidentMb(service.pid)
   await vendor.close()
   await service.stop()
 
-  const collect = (name: keyof (typeof slices)[number]): number[] => slices.flatMap((slice) => slice[name])
   const label = `${callbacksPerSecond} callbacks a second`
   return [
-    { what: `${label}: CPU time per callback`, unit: 'ms', values: [mean(collect('alone'))], target: noRegression },
-    { what: `${label}, with a list each second: CPU time per callback`, unit: 'ms', values: [mean(collect('withReader'))] },
-    { what: `${label}, with a list each second: its p95`, unit: 'ms', values: [percentile(collect('newList'), 0.95)] },
-    { what: 'a cached list: p50', unit: 'ms', values: [percentile(collect('cachedList'), 0.5)] },
-    { what: 'from a callback to the feed: p50', unit: 'ms', values: [percentile(collect('feed'), 0.5)] },
-    { what: 'bursts: CPU time per callback', unit: 'ms', values: [mean(collect('burst'))], target: noRegression },
+    { what: `${label}: CPU time per callback`, unit: 'ms', values: [cpuMs], target: noRegression },
+    { what: `${label}, with a list each second: CPU time per callback`, unit: 'ms', values: [cpuMsWithReader] },
+    { what: `${label}, with a list each second: its p95`, unit: 'ms', values: [percentile(listMs, 0.95)] },
+    { what: 'a cached list: p50', unit: 'ms', values: [percentile(cachedListMs, 0.5)] },
+    { what: 'from a callback to the feed: p50', unit: 'ms', values: [percentile(feedMs, 0.5)] },
+    { what: 'bursts: CPU time per callback', unit: 'ms', values: [mean(burstCpuMs)], target: noRegression },
     { what: 'peak memory', unit: 'MB', values: [peakMb], target: noRegression },
   ]
 }
