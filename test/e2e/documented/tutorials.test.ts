@@ -7,20 +7,11 @@ import { readCodeBlock, startExternalProgram } from '../../support/documented-pr
 import { withRequiredPrograms } from '../../support/required-programs.js'
 import { serve, type Program } from '../../support/program.js'
 
-const auditTutorialPage = 'docs/tutorial/audit-a-room.md'
+const verifyPage = 'docs/how-to/verify-an-export.md'
 const firstStepsPage = 'docs/tutorial/first-steps.md'
 
-/** Runs a page's commands in order in one shell, and prints the step number before each code block. */
-const buildTutorialScript = async (file: string): Promise<string> => {
-  const steps = (await readFile(file, 'utf8')).split(/^## /m).slice(1)
-  const blocks = steps.flatMap((getStepOutput) =>
-    [...getStepOutput.matchAll(/^```sh\n(.*?)^```$/gms)].map(([, code]) => `echo "== ${Number.parseInt(getStepOutput)}"\n${code}`),
-  )
-  return `set -eu\n${blocks.join('')}`
-}
-
 // Starts a SQLite ledger with its sandbox, as `npm start` does.
-withRequiredPrograms(['bash', 'curl', 'jq', 'node'], 'the tutorials', () => {
+withRequiredPrograms(['bash', 'curl', 'node'], 'the tutorials', () => {
   let directory: string
   let program: Program
   beforeAll(async () => {
@@ -81,39 +72,28 @@ withRequiredPrograms(['bash', 'curl', 'jq', 'node'], 'the tutorials', () => {
     })
   })
 
-  it('the steps of the audit tutorial produce a proof and detect a forged record', async () => {
-    // The tutorial must work even if the sandbox was left dropping callbacks.
-    await fetch(`${findInOutput(/Sandbox\s+(http\S+)/)}/_sandbox/faults`, { method: 'PUT', body: '{"drop":1}' })
-    await writeFile(join(directory, 'walk.sh'), await buildTutorialScript(auditTutorialPage))
-    const tutorial = startExternalProgram('bash', ['walk.sh'], {
-      cwd: directory,
-      env: {
-        // An auditor has the system's Node, not the project's.
-        PATH: process.env['PATH']!.split(delimiter)
-          .filter((path) => !path.includes('node_modules'))
-          .join(delimiter),
-        API_KEY: findInOutput(/API key\s+(\S+)/),
-        LEDGER_URL: findInOutput(/Service\s+(http\S+)/),
-        SANDBOX_URL: findInOutput(/Sandbox\s+(http\S+)/),
-      },
-    })
-    const [code] = (await tutorial.ended) as [number]
-    const output = tutorial.output()
-    expect([code, code === 0 ? '' : output]).toEqual([0, ''])
-    const getStepOutput = (number: number) =>
-      output
-        .split(/^== /m)
-        .filter((section) => Number.parseInt(section) === number)
-        .join('')
-    expect(getStepOutput(1)).toMatch(/^confirmed$/m)
-    expect(getStepOutput(2)).toMatch(/^verify\.mjs: OK$/m)
-    expect(getStepOutput(4)).toMatch(/ was dora, who has owned it since /m)
-    expect(getStepOutput(5)).toMatch(/^As known at .+ was ben, since /m)
-    expect(getStepOutput(5)).toMatch(/"late-callback","delayMs":8\d\d\d/)
-    expect(await readFile(join(directory, 'report.html'), 'utf8')).toMatch(/<bdi>dora<\/bdi>/)
-    expect(getStepOutput(7)).toMatch(/first-day|checkpoint/)
-    expect(getStepOutput(8)).toMatch(/^- Line \d+ \(event \S+\) was altered/m)
-    expect(getStepOutput(8)).toMatch(/exit code 1/)
-    expect(getStepOutput(9)).toMatch(/GET \/v1\/audit\/export/)
+  it("the auditor's commands verify the record against an earlier checkpoint, and detect a forged one", async () => {
+    const env = {
+      // An auditor has the system's Node, not the project's.
+      PATH: process.env['PATH']!.split(delimiter)
+        .filter((path) => !path.includes('node_modules'))
+        .join(delimiter),
+      API_KEY: findInOutput(/API key\s+(\S+)/),
+      LEDGER_URL: findInOutput(/Service\s+(http\S+)/),
+    }
+    const run = async (script: string) => {
+      const shell = startExternalProgram('bash', ['-euc', script], { cwd: directory, env })
+      const [code] = (await shell.ended) as [number]
+      return { code, output: shell.output() }
+    }
+    const [download, verify] = (await readCodeBlock(verifyPage, '-o record.ndjson')).split('\n')
+    const record = join(directory, 'record.ndjson')
+
+    expect(await run(`${await readCodeBlock(verifyPage, '-o ledger.vkey')}${download}`)).toEqual({ code: 0, output: '' })
+    expect(await readFile(join(directory, 'verify.mjs'), 'utf8')).toBe(await readFile('libs/audit/verify.mjs', 'utf8'))
+    expect(await run(verify)).toEqual({ code: 0, output: expect.stringMatching(/^Verified[^]*checkpoint/) })
+
+    await writeFile(record, (await readFile(record, 'utf8')).replace('"to":"carla"', '"to":"anna"'))
+    expect(await run(verify)).toEqual({ code: 1, output: expect.stringMatching(/^- Line \d+ \(event \S+\) was altered/m) })
   })
 })
