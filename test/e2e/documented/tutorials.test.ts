@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto'
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
@@ -90,7 +91,8 @@ withRequiredPrograms(['bash', 'curl', 'node'], 'the tutorials', () => {
     const record = join(directory, 'record.ndjson')
 
     expect(await run(`${await readCodeBlock(verifyPage, '-o ledger.vkey')}${download}`)).toEqual({ code: 0, output: '' })
-    expect(await readFile(join(directory, 'verify.mjs'), 'utf8')).toBe(await readFile('libs/audit/verify.mjs', 'utf8'))
+    const checkpoints = await fetch(`${env.LEDGER_URL}/v1/audit/checkpoints`, { headers: { Authorization: `Bearer ${env.API_KEY}` } })
+    expect(hash('sha256', await readFile(join(directory, 'verify.mjs')))).toBe((await checkpoints.json()).verifier.sha256)
     expect(await run(verify)).toEqual({ code: 0, output: expect.stringMatching(/^Verified[^]*checkpoint/) })
 
     await writeFile(record, (await readFile(record, 'utf8')).replace('"to":"carla"', '"to":"anna"'))
