@@ -57,6 +57,18 @@ describe('the owner lookup', () => {
     })
   })
 
+  it('names the previous owner as known at a time before a late callback was recorded', async () => {
+    await create('late', 0, 'ben')
+    const { recordedAt } = (await steps.getOwners('late')).items[0]
+    await expect.poll(() => Date.now()).toBeGreaterThan(Date.parse(recordedAt))
+    await changeOwner('late', minutes(20), 'ben', 'dora')
+
+    expect(await getOwner('late', recordedAt)).toMatchObject({
+      owner: 'dora',
+      knownThen: { owner: 'ben', sentence: expect.stringMatching(/^As known at .+ was ben, since /) },
+    })
+  })
+
   it('marks the list of possible owners as incomplete when two consecutive owner changes were lost', async () => {
     await steps.create('lost-two', { owner: 'ben' }).set('Prefer', 'wait=10').expect(200)
     await steps.setFaults({ drop: 1 })
