@@ -1,8 +1,9 @@
 import { execFileSync } from 'node:child_process'
-import { cpSync, readFileSync, rmSync } from 'node:fs'
+import { cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { waitForUrl } from '../../support/program.js'
+import { readCodeBlock } from '../../support/documented-programs.js'
+import { runProgram, waitForUrl } from '../../support/program.js'
 import { setUpServiceProcesses } from '../../support/service-processes.js'
 import { buildTestSettings, writeKey } from '../../support/test-settings.js'
 import { readStoreEvents } from '../../support/test-store.js'
@@ -14,6 +15,7 @@ it.runIf(process.platform === 'linux').each([
   [['room-ledger.db'], 'SIGTERM'],
   [['room-ledger.db', 'room-ledger.db-wal'], 'SIGTERM'],
   [['room-ledger.db-wal'], 'SIGKILL'],
+  [['room-ledger.db-wal'], 'SIGTERM'],
 ] as const)("the manual's commands rescue every event after %j was deleted, if %s then stops the service", async (files, signal) => {
   const directory = getDirectory()
   await writeKey(directory)
@@ -25,8 +27,8 @@ it.runIf(process.platform === 'linux').each([
   await vendor.close()
   files.forEach((file) => rmSync(join(directory, file)))
 
-  const commands = /mkdir rescued[^`]*/.exec(readFileSync('docs/how-to/repair-a-damaged-store.md', 'utf8'))![0]
-  execFileSync('sh', ['-c', commands.replace('PID', String(program.pid))], { cwd: directory })
+  const commands = await readCodeBlock('docs/how-to/repair-a-damaged-store.md', 'mkdir rescued')
+  execFileSync('sh', ['-c', `systemctl() { echo ${program.pid}; }\n${commands}`], { cwd: directory })
   program.kill(signal)
   await program.ended
   cpSync(join(directory, 'rescued'), directory, { recursive: true })
@@ -35,3 +37,19 @@ it.runIf(process.platform === 'linux').each([
   const events = await readStoreEvents(`sqlite:${join(directory, 'room-ledger.db')}`, 'room-')
   expect(events.filter(({ metadata }) => metadata['source'] === 'callback')).toHaveLength(20)
 })
+
+it.each([[['.db']], [['.db-wal']], [['.db', '.db-wal', '.db-shm', '.db-head', '.db-lock']]])(
+  'doctor says not to stop the service after %j was deleted',
+  async (suffixes) => {
+    const directory = getDirectory()
+    await writeKey(directory)
+    const url = await waitForUrl(start(buildTestSettings(directory)))
+    suffixes.forEach((suffix) => rmSync(join(directory, `room-ledger${suffix}`)))
+    await expect.poll(async () => (await fetch(`${url}/health/ready`)).status).toBe(503)
+
+    const doctor = runProgram(['doctor'], { ...buildTestSettings(directory), PORT: new URL(url).port }, directory)
+    await doctor.ended
+
+    expect(doctor.stdout()).toMatch(/^fix +service +cannot use its store\. Do not stop it.*repair-a-damaged-store/m)
+  },
+)

@@ -14,9 +14,18 @@ interface CheckDetail {
 /** The results of the service's readiness checks, by name. */
 type ReadinessDetails = Readonly<Record<string, CheckDetail>>
 
+/** The body of `/health/ready`. A service that is not ready sends only `errors`, by the name of each failing check. */
+interface Readiness {
+  readonly details?: ReadinessDetails
+  readonly errors?: Readonly<Record<string, readonly string[]>>
+}
+
+const failingStoreAdvice =
+  'cannot use its store. Do not stop it or restore a backup before you have read its log, because a deleted or replaced file can be rescued only while it runs. See docs/how-to/repair-a-damaged-store.md'
+
 /** Checks what only the running service knows. Returns no findings if no service is using `DATA_DIR`. */
 export const checkRunningService = async (
-  { dataDir, host, port, live }: Settings,
+  { dataDir, eventStore, host, port, live }: Settings,
   inSandbox: boolean,
 ): Promise<readonly DoctorFinding[]> => {
   if (!isInUse(getReadModelFilePath(dataDir, 'directory'))) {
@@ -25,7 +34,10 @@ export const checkRunningService = async (
   const url = `${getLocalUrl(host, port)}/health/ready`
   const readiness = (await fetch(url, { redirect: 'manual', signal: AbortSignal.timeout(10_000) })
     .then((response) => response.json())
-    .catch(() => undefined)) as { readonly details?: ReadinessDetails } | undefined
+    .catch(() => undefined)) as Readiness | undefined
+  if (eventStore.kind === 'sqlite' && readiness?.errors?.['store']) {
+    return [createErrorFinding('service', failingStoreAdvice)]
+  }
   const details = readiness?.details
   if (!details) {
     return [createSkippedFinding('read models', `not checked, because no service is ready at ${url}`)]
