@@ -14,18 +14,25 @@ const { start, getDirectory } = setUpServiceProcesses()
 it.runIf(process.platform === 'linux').each([
   [['room-ledger.db'], 'SIGTERM'],
   [['room-ledger.db', 'room-ledger.db-wal'], 'SIGTERM'],
+  [['room-ledger.db', 'room-ledger.db-wal', 'room-ledger.db-shm', 'room-ledger.db-head', 'room-ledger.db-lock'], 'SIGTERM'],
   [['room-ledger.db-wal'], 'SIGKILL'],
   [['room-ledger.db-wal'], 'SIGTERM'],
-] as const)("the manual's commands rescue every event after %j was deleted, if %s then stops the service", async (files, signal) => {
+] as const)("doctor warns, and the manual's commands rescue every event, after %j was deleted and before %s", async (files, signal) => {
   const directory = getDirectory()
   await writeKey(directory)
   const program = start(buildTestSettings(directory))
-  const vendor = createCallbackClient(await waitForUrl(program), 1)
+  const url = await waitForUrl(program)
+  const vendor = createCallbackClient(url, 1)
   for (let n = 0; n < 20; n += 1) {
     await vendor.send(buildLoadCallback(5, n, 1_700_000_000_000).body)
   }
   await vendor.close()
   files.forEach((file) => rmSync(join(directory, file)))
+  await expect.poll(async () => (await fetch(`${url}/health/ready`)).status).toBe(503)
+
+  const doctor = runProgram(['doctor'], { ...buildTestSettings(directory), PORT: new URL(url).port }, directory)
+  await doctor.ended
+  expect(/^fix .*/m.exec(doctor.stdout())?.[0]).toMatch(/Do not stop it.*repair-a-damaged-store/)
 
   const commands = await readCodeBlock('docs/how-to/repair-a-damaged-store.md', 'mkdir rescued')
   execFileSync('sh', ['-c', `systemctl() { echo ${program.pid}; }\n${commands}`], { cwd: directory })
@@ -37,19 +44,3 @@ it.runIf(process.platform === 'linux').each([
   const events = await readStoreEvents(`sqlite:${join(directory, 'room-ledger.db')}`, 'room-')
   expect(events.filter(({ metadata }) => metadata['source'] === 'callback')).toHaveLength(20)
 })
-
-it.each([[['.db']], [['.db-wal']], [['.db', '.db-wal', '.db-shm', '.db-head', '.db-lock']]])(
-  'doctor says not to stop the service after %j was deleted',
-  async (suffixes) => {
-    const directory = getDirectory()
-    await writeKey(directory)
-    const url = await waitForUrl(start(buildTestSettings(directory)))
-    suffixes.forEach((suffix) => rmSync(join(directory, `room-ledger${suffix}`)))
-    await expect.poll(async () => (await fetch(`${url}/health/ready`)).status).toBe(503)
-
-    const doctor = runProgram(['doctor'], { ...buildTestSettings(directory), PORT: new URL(url).port }, directory)
-    await doctor.ended
-
-    expect(doctor.stdout()).toMatch(/^fix +service +cannot use its store\. Do not stop it.*repair-a-damaged-store/m)
-  },
-)

@@ -105,8 +105,9 @@ async function* runChecks(testTarget: string | true | undefined): AsyncGenerator
     yield createSkippedFinding('sink', 'AUDIT_CHECKPOINT_SINK is not set, so checkpoints are stored only in the event store')
   }
   yield* checkInbox(settings)
-  yield* await checkEventStore(settings)
+  // The service's warning about a lost file must come before the store's check, which then advises a restore or cannot continue.
   yield* await checkRunningService(settings, inSandbox)
+  yield* await checkEventStore(settings)
   yield* await checkRetentionPause(settings, inSandbox)
   yield* await checkRetention(settings)
   yield* await checkProductionChecklist(settings)
