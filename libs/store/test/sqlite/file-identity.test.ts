@@ -80,7 +80,8 @@ describe('the store, when its database file is deleted or moved while open', () 
       }
       const page = readFileSync('docs/how-to/repair-a-damaged-store.md', 'utf8')
       const commands = /```sh\n( *mkdir rescued.*?)```/s.exec(page)![1]!
-      execFileSync('sh', ['-c', commands.replace('PID', String(process.pid)).replaceAll('room-ledger.db', 'store.db')], { cwd: directory })
+      const script = `systemctl() { echo ${process.pid}; }\n${commands.replaceAll('room-ledger.db', 'store.db')}`
+      execFileSync('sh', ['-c', script], { cwd: directory })
       const rescuedStore = await openSqliteEventStore(join(directory, 'rescued', 'store.db'))
       onTestFinished(() => rescuedStore.close())
       expect((await collect(rescuedStore.readAll())).map(({ data }) => data['n'])).toEqual([1])
