@@ -59,7 +59,7 @@ jobs:
       - name: Build the last release
         if: matrix.part == 'chaos'
         run: |
-          git worktree add --detach /opt/last-release ca70b809 # 0.6.0
+          git worktree add --detach /opt/last-release 9466e9a5 # 0.7.0
           (cd /opt/last-release && npm ci)
           echo TEST_LAST_RELEASE=/opt/last-release >> "$GITHUB_ENV"
       - run: npm ci
