@@ -38,6 +38,7 @@ export {
   registerHistogram,
   type GaugeSample,
 } from './observability/instruments.js'
+export * from './injection/index.js'
 export * from './logging/index.js'
 export { NestLoggerAdapter } from './observability/nest-logger-adapter.js'
 export { MetricsController } from './observability/metrics.js'

@@ -1,36 +1,17 @@
 import type { Provider } from '@nestjs/common'
-import { type AuditLog, type CheckpointSigner, createCheckpointSigner, openCheckpointStream, openCheckpointSink } from '#audit'
-import type { RoomIndex } from '#index'
-import {
-  type AccessLog,
-  type AnomalyListReader,
-  createAccessLog,
-  createAnomalyListReader,
-  createReviewRecorder,
-  pauseRetention,
-  type ReviewRecorder,
-  type RoomLedger,
-} from '#ledger'
-import { LOGGER, type Logger, type Settings } from '#platform'
-import type { EventStore } from '#store'
+import { createCheckpointSigner, openCheckpointStream, openCheckpointSink } from '#audit'
+import { createAccessLog, createAnomalyListReader, createReviewRecorder, pauseRetention } from '#ledger'
+import { LOGGER, provide } from '#platform'
 import { Clock } from '../infrastructure/clock.js'
-import type { SigningKey } from '../infrastructure/signing-key.js'
 import { AUDIT_LOG, EVENT_STORE, ROOM_INDEX, ROOM_LEDGER, SETTINGS, SIGNING_KEY } from '../infrastructure/tokens.js'
 import { ACCESS_LOG, ANOMALY_FINDER, CHECKPOINT_SIGNER, CHECKPOINT_STREAM, REVIEW_RECORDER } from './tokens.js'
 
 export const auditProviders: readonly Provider[] = [
-  {
-    // `LifecycleService` starts and stops the signer.
-    provide: CHECKPOINT_SIGNER,
-    inject: [SETTINGS, EVENT_STORE, AUDIT_LOG, SIGNING_KEY, Clock, LOGGER],
-    useFactory: (
-      settings: Settings,
-      store: EventStore,
-      auditLog: AuditLog,
-      signingKey: SigningKey,
-      clock: Clock,
-      rootLogger: Logger,
-    ): CheckpointSigner => {
+  // `LifecycleService` starts and stops the signer.
+  provide(
+    CHECKPOINT_SIGNER,
+    { settings: SETTINGS, store: EVENT_STORE, auditLog: AUDIT_LOG, signingKey: SIGNING_KEY, clock: Clock, rootLogger: LOGGER },
+    ({ settings, store, auditLog, signingKey, clock, rootLogger }) => {
       const logger = rootLogger.child({ context: 'audit' })
       const { checkpointSink, s3, checkpointIntervalMs } = settings.audit
       return createCheckpointSigner({
@@ -45,28 +26,18 @@ export const auditProviders: readonly Provider[] = [
         logger,
       })
     },
-  },
-  {
-    provide: CHECKPOINT_STREAM,
-    inject: [EVENT_STORE],
-    useFactory: openCheckpointStream,
-  },
-  {
-    provide: ACCESS_LOG,
-    inject: [SETTINGS, EVENT_STORE, Clock],
-    useFactory: (settings: Settings, store: EventStore, clock: Clock): AccessLog =>
-      createAccessLog(store, { sdkAppId: settings.live.sdkAppId, now: clock.now }),
-  },
-  {
-    provide: ANOMALY_FINDER,
-    inject: [EVENT_STORE, ROOM_LEDGER, ROOM_INDEX],
-    useFactory: (store: EventStore, ledger: RoomLedger, roomIndex: RoomIndex): AnomalyListReader =>
-      createAnomalyListReader(store, ledger, roomIndex),
-  },
-  {
-    provide: REVIEW_RECORDER,
-    inject: [SETTINGS, EVENT_STORE, ROOM_LEDGER, ROOM_INDEX, Clock],
-    useFactory: (settings: Settings, store: EventStore, ledger: RoomLedger, roomIndex: RoomIndex, clock: Clock): ReviewRecorder =>
+  ),
+  provide(CHECKPOINT_STREAM, { store: EVENT_STORE }, ({ store }) => openCheckpointStream(store)),
+  provide(ACCESS_LOG, { settings: SETTINGS, store: EVENT_STORE, clock: Clock }, ({ settings, store, clock }) =>
+    createAccessLog(store, { sdkAppId: settings.live.sdkAppId, now: clock.now }),
+  ),
+  provide(ANOMALY_FINDER, { store: EVENT_STORE, ledger: ROOM_LEDGER, roomIndex: ROOM_INDEX }, ({ store, ledger, roomIndex }) =>
+    createAnomalyListReader(store, ledger, roomIndex),
+  ),
+  provide(
+    REVIEW_RECORDER,
+    { settings: SETTINGS, store: EVENT_STORE, ledger: ROOM_LEDGER, roomIndex: ROOM_INDEX, clock: Clock },
+    ({ settings, store, ledger, roomIndex, clock }) =>
       createReviewRecorder(store, { ledger, roomIndex }, { sdkAppId: settings.live.sdkAppId, now: clock.now }),
-  },
+  ),
 ]

@@ -1,16 +1,19 @@
 // Injection tokens for the library objects that `AuditModule` provides.
+import type { CheckpointSigner, CheckpointStream } from '#audit'
+import type { AccessLog, AnomalyListReader, ReviewRecorder } from '#ledger'
+import { createToken } from '#platform/injection'
 
-/** `CheckpointSigner`: signs checkpoints of the Merkle tree, and saves them in the store and in `AUDIT_CHECKPOINT_SINK`. */
-export const CHECKPOINT_SIGNER = Symbol('CHECKPOINT_SIGNER')
+/** Signs checkpoints of the Merkle tree, and saves them in the store and in `AUDIT_CHECKPOINT_SINK`. */
+export const CHECKPOINT_SIGNER = createToken<CheckpointSigner>('CHECKPOINT_SIGNER')
 
-/** `CheckpointStream`: reads the checkpoints that any instance has signed. */
-export const CHECKPOINT_STREAM = Symbol('CHECKPOINT_STREAM')
+/** Reads the checkpoints that any instance has signed. */
+export const CHECKPOINT_STREAM = createToken<CheckpointStream>('CHECKPOINT_STREAM')
 
-/** `AccessLog`: the permanent log of requests that require the `audit:read` or `admin` scope. */
-export const ACCESS_LOG = Symbol('ACCESS_LOG')
+/** The permanent log of requests that require the `audit:read` or `admin` scope. */
+export const ACCESS_LOG = createToken<AccessLog>('ACCESS_LOG')
 
-/** `AnomalyListReader`: a function that lists anomalies. */
-export const ANOMALY_FINDER = Symbol('ANOMALY_FINDER')
+/** A function that lists anomalies. */
+export const ANOMALY_FINDER = createToken<AnomalyListReader>('ANOMALY_FINDER')
 
-/** `ReviewRecorder`: a function that stores reviews of anomalies. */
-export const REVIEW_RECORDER = Symbol('REVIEW_RECORDER')
+/** A function that stores reviews of anomalies. */
+export const REVIEW_RECORDER = createToken<ReviewRecorder>('REVIEW_RECORDER')

@@ -8,26 +8,19 @@ import {
   LOGGER,
   createThrottledReporter,
   SessionRenewer,
+  provide,
   type ApiKeys,
-  type AuthorizationCodeFlow,
   type CredentialResolver,
   type Logger,
-  type SessionManager,
   type Settings,
 } from '#platform'
-import { isSharedStore, type EventStore } from '#store'
+import { isSharedStore } from '#store'
 import type { SigningKey } from '../infrastructure/signing-key.js'
 import { API_KEYS, EVENT_STORE, SETTINGS, SIGNING_KEY } from '../infrastructure/tokens.js'
 import { createSharedGrants } from './shared-grants.js'
 import { SignInCookies } from './sign-in-cookies.js'
 import { createSignOutRegistry } from './sign-out-registry.js'
 import { CREDENTIAL_RESOLVER, OIDC_SIGN_IN, SESSION_MANAGER } from './tokens.js'
-
-export interface OidcSignIn {
-  readonly flow: AuthorizationCodeFlow
-  readonly renewer: SessionRenewer
-  readonly cookies: SignInCookies
-}
 
 /** Cookies are encrypted with a key derived from the signing key, because that secret is already shared by all instances. */
 const cookieSecret = ({ privateKey }: SigningKey): Buffer => privateKey.export({ type: 'pkcs8', format: 'der' })
@@ -49,21 +42,13 @@ export const buildCredentialResolver = async (
 }
 
 export const authProviders: Provider[] = [
-  {
-    provide: CREDENTIAL_RESOLVER,
-    inject: [SETTINGS, API_KEYS, LOGGER],
-    useFactory: buildCredentialResolver,
-  },
-  {
-    provide: SESSION_MANAGER,
-    inject: [SETTINGS, API_KEYS, SIGNING_KEY, EVENT_STORE, OIDC_SIGN_IN],
-    useFactory: (
-      { oidc, publicUrl }: Settings,
-      apiKeys: ApiKeys | undefined,
-      signingKey: SigningKey,
-      store: EventStore,
-      signIn: OidcSignIn | undefined,
-    ): SessionManager =>
+  provide(CREDENTIAL_RESOLVER, { settings: SETTINGS, apiKeys: API_KEYS, logger: LOGGER }, ({ settings, apiKeys, logger }) =>
+    buildCredentialResolver(settings, apiKeys, logger),
+  ),
+  provide(
+    SESSION_MANAGER,
+    { settings: SETTINGS, apiKeys: API_KEYS, signingKey: SIGNING_KEY, store: EVENT_STORE, signIn: OIDC_SIGN_IN },
+    ({ settings: { oidc, publicUrl }, apiKeys, signingKey, store, signIn }) =>
       createSessionManager({
         secret: cookieSecret(signingKey),
         apiKeys,
@@ -72,16 +57,11 @@ export const authProviders: Provider[] = [
         oidc,
         publicUrl,
       }),
-  },
-  {
-    provide: OIDC_SIGN_IN,
-    inject: [SETTINGS, SIGNING_KEY, EVENT_STORE, LOGGER],
-    useFactory: async (
-      { oidc, oidcClient, publicUrl }: Settings,
-      signingKey: SigningKey,
-      store: EventStore,
-      logger: Logger,
-    ): Promise<OidcSignIn | undefined> => {
+  ),
+  provide(
+    OIDC_SIGN_IN,
+    { settings: SETTINGS, signingKey: SIGNING_KEY, store: EVENT_STORE, logger: LOGGER },
+    async ({ settings: { oidc, oidcClient, publicUrl }, signingKey, store, logger }) => {
       if (!oidc || !oidcClient) {
         return undefined
       }
@@ -100,5 +80,5 @@ export const authProviders: Provider[] = [
         cookies: new SignInCookies(cookieSecret(signingKey), publicUrl),
       }
     },
-  },
+  ),
 ]

@@ -14,9 +14,8 @@ import {
 } from '#platform'
 import { html } from '../common/html.js'
 import { PublicUrl } from '../infrastructure/public-url.js'
-import type { OidcSignIn } from './auth.providers.js'
 import { StartOidcSignInDto } from './dto/begin-oidc.dto.js'
-import { CREDENTIAL_RESOLVER, OIDC_SIGN_IN, SESSION_MANAGER } from './tokens.js'
+import { CREDENTIAL_RESOLVER, OIDC_SIGN_IN, SESSION_MANAGER, type OidcSignIn } from './tokens.js'
 
 /** The OIDC authorization code flow for the console. Only browsers use these routes, so they are not in the API description. */
 @ApiExcludeController()

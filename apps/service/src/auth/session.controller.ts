@@ -5,9 +5,8 @@ import { invalidFieldProblem, Problem, Public, type CredentialResolver, type Ses
 import { version } from '../common/package-files.js'
 import { PublicUrl } from '../infrastructure/public-url.js'
 import { SETTINGS } from '../infrastructure/tokens.js'
-import type { OidcSignIn } from './auth.providers.js'
 import { SignInDto } from './dto/sign-in.dto.js'
-import { CREDENTIAL_RESOLVER, OIDC_SIGN_IN, SESSION_MANAGER } from './tokens.js'
+import { CREDENTIAL_RESOLVER, OIDC_SIGN_IN, SESSION_MANAGER, type OidcSignIn } from './tokens.js'
 
 /** Who is signed in to the console. */
 interface SessionState {

@@ -1,6 +1,7 @@
-import { Module, type DynamicModule, type InjectionToken, type Provider } from '@nestjs/common'
+import { Module, type DynamicModule } from '@nestjs/common'
 import { RunTracker } from '#ledger/coverage'
 import { CallbackIntake, Inbox } from '#ledger/inbox'
+import { provide } from '#platform'
 import { INBOX_FORWARDERS } from '../deliveries/tokens.js'
 import { BeforeHookService } from './before-hooks/before-hook.service.js'
 import { CallbackAuth } from './callback-auth.js'
@@ -14,19 +15,18 @@ import { CALLBACK_READER } from './tokens.js'
 @Module({})
 export class CallbackGatewayModule {
   static forRoot(gateway: CallbackGateway): DynamicModule {
-    const expose = (provide: InjectionToken, name: keyof CallbackGateway): Provider => ({ provide, useFactory: () => gateway[name] })
     const providers = [
-      { provide: CallbackGateway, useFactory: () => gateway },
-      expose(Inbox, 'inbox'),
-      expose(CallbackIntake, 'intake'),
-      expose(CALLBACK_READER, 'read'),
-      expose(INBOX_FORWARDERS, 'forwarders'),
-      expose(ForwardingIntake, 'forwardingIntake'),
-      expose(BeforeHookService, 'beforeHooks'),
-      expose(ReceivedCallbackLog, 'receivedLog'),
-      expose(RunTracker, 'runTracker'),
-      expose(CallbackMonitor, 'monitor'),
-      expose(CallbackAuth, 'auth'),
+      provide(CallbackGateway, {}, () => gateway),
+      provide(Inbox, {}, () => gateway.inbox),
+      provide(CallbackIntake, {}, () => gateway.intake),
+      provide(CALLBACK_READER, {}, () => gateway.read),
+      provide(INBOX_FORWARDERS, {}, () => gateway.forwarders),
+      provide(ForwardingIntake, {}, () => gateway.forwardingIntake),
+      provide(BeforeHookService, {}, () => gateway.beforeHooks),
+      provide(ReceivedCallbackLog, {}, () => gateway.receivedLog),
+      provide(RunTracker, {}, () => gateway.runTracker),
+      provide(CallbackMonitor, {}, () => gateway.monitor),
+      provide(CallbackAuth, {}, () => gateway.auth),
     ]
     return { module: CallbackGatewayModule, global: true, providers, exports: providers }
   }

@@ -1,39 +1,28 @@
 import type { Provider } from '@nestjs/common'
-import type { AuditLog } from '#audit'
-import type { RoomIndex } from '#index'
-import {
-  createCallbackImporter,
-  createCallbackReceiver,
-  createImportTracker,
-  createQuarantine,
-  type CallbackReceiver,
-  type ImportTracker,
-  type RoomLedger,
-} from '#ledger'
+import { createCallbackImporter, createCallbackReceiver, createImportTracker, createQuarantine } from '#ledger'
 import { Inbox } from '#ledger/inbox'
-import type { CallbackReader } from '#live-engine'
-import { createThrottledReporter, LOGGER, type Logger, type Settings } from '#platform'
-import { canHideEvents, type EventStore } from '#store'
+import { createThrottledReporter, LOGGER, provide } from '#platform'
+import { canHideEvents } from '#store'
 import { Clock } from '../infrastructure/clock.js'
 import { AUDIT_LOG, EVENT_STORE, ROOM_INDEX, ROOM_LEDGER, SETTINGS } from '../infrastructure/tokens.js'
 import { createHiddenEventLookup } from '../infrastructure/hidden-events.js'
 import { CALLBACK_IMPORTER, CALLBACK_READER, CALLBACK_RECEIVER, IMPORT_TRACKER, QUARANTINE } from './tokens.js'
 
 export const callbackProviders: Provider[] = [
-  {
-    provide: CALLBACK_RECEIVER,
-    inject: [SETTINGS, EVENT_STORE, ROOM_LEDGER, CALLBACK_READER, Clock, ROOM_INDEX, AUDIT_LOG, LOGGER, Inbox],
-    useFactory: (
-      { live, retentionDays, retentionScope }: Settings,
-      store: EventStore,
-      ledger: RoomLedger,
-      read: CallbackReader,
+  provide(
+    CALLBACK_RECEIVER,
+    {
+      settings: SETTINGS,
+      store: EVENT_STORE,
+      ledger: ROOM_LEDGER,
+      read: CALLBACK_READER,
       clock: Clock,
-      roomIndex: RoomIndex,
-      auditLog: AuditLog,
-      logger: Logger,
+      roomIndex: ROOM_INDEX,
+      auditLog: AUDIT_LOG,
+      logger: LOGGER,
       inbox: Inbox,
-    ) => {
+    },
+    ({ settings: { live, retentionDays, retentionScope }, store, ledger, read, clock, roomIndex, auditLog, logger, inbox }) => {
       const warn = createThrottledReporter((reason, _sender, count) =>
         logger.warn({ context: 'on-air', reason, count }, 'Could not process presence reports. They are retried for up to 60 s'),
       )
@@ -60,22 +49,16 @@ export const callbackProviders: Provider[] = [
       store.invalidation.subscribe(() => receiver.presence.clearCaches())
       return receiver
     },
-  },
-  {
-    provide: IMPORT_TRACKER,
-    inject: [EVENT_STORE, Clock],
-    useFactory: (store: EventStore, clock: Clock) => createImportTracker(store, clock.now),
-  },
-  {
-    provide: CALLBACK_IMPORTER,
-    inject: [CALLBACK_RECEIVER, IMPORT_TRACKER, Clock, SETTINGS],
-    useFactory: (receiver: CallbackReceiver, importMark: ImportTracker, clock: Clock, { live }: Settings) =>
-      createCallbackImporter(receiver, importMark, clock.now, live.sdkAppId),
-  },
-  {
-    provide: QUARANTINE,
-    inject: [EVENT_STORE, CALLBACK_RECEIVER, Clock, AUDIT_LOG],
-    useFactory: (store: EventStore, receiver: CallbackReceiver, clock: Clock, auditLog: AuditLog) =>
-      createQuarantine(store, receiver.receive, clock.now, auditLog),
-  },
+  ),
+  provide(IMPORT_TRACKER, { store: EVENT_STORE, clock: Clock }, ({ store, clock }) => createImportTracker(store, clock.now)),
+  provide(
+    CALLBACK_IMPORTER,
+    { receiver: CALLBACK_RECEIVER, importMark: IMPORT_TRACKER, clock: Clock, settings: SETTINGS },
+    ({ receiver, importMark, clock, settings: { live } }) => createCallbackImporter(receiver, importMark, clock.now, live.sdkAppId),
+  ),
+  provide(
+    QUARANTINE,
+    { store: EVENT_STORE, receiver: CALLBACK_RECEIVER, clock: Clock, auditLog: AUDIT_LOG },
+    ({ store, receiver, clock, auditLog }) => createQuarantine(store, receiver.receive, clock.now, auditLog),
+  ),
 ]

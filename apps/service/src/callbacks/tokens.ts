@@ -1,14 +1,18 @@
-/** `CallbackReader`: parses a callback body and translates it into a room event. */
-export const CALLBACK_READER = Symbol('CALLBACK_READER')
+import type { CallbackImporter, CallbackReceiver, ImportTracker, Quarantine } from '#ledger'
+import type { CallbackReader } from '#live-engine'
+import { createToken } from '#platform/injection'
 
-/** `CallbackReceiver`: appends the event for a callback, unless it is a duplicate. */
-export const CALLBACK_RECEIVER = Symbol('CALLBACK_RECEIVER')
+/** Parses a callback body and translates it into a room event. */
+export const CALLBACK_READER = createToken<CallbackReader>('CALLBACK_READER')
 
-/** `CallbackImporter`: imports historical callbacks. */
-export const CALLBACK_IMPORTER = Symbol('CALLBACK_IMPORTER')
+/** Appends the event for a callback, unless it is a duplicate. */
+export const CALLBACK_RECEIVER = createToken<CallbackReceiver>('CALLBACK_RECEIVER')
 
-/** `Quarantine`: stores the callbacks that could not be converted to room events. */
-export const QUARANTINE = Symbol('QUARANTINE')
+/** Imports historical callbacks. */
+export const CALLBACK_IMPORTER = createToken<CallbackImporter>('CALLBACK_IMPORTER')
+
+/** Stores the callbacks that could not be converted to room events. */
+export const QUARANTINE = createToken<Quarantine>('QUARANTINE')
 
 /** Tells whether a callback import is running. Background reconciliation waits until the import has finished. */
-export const IMPORT_TRACKER = Symbol('IMPORT_TRACKER')
+export const IMPORT_TRACKER = createToken<ImportTracker>('IMPORT_TRACKER')

@@ -1,7 +1,6 @@
-import { Global, Module, type Provider } from '@nestjs/common'
+import { Global, Module } from '@nestjs/common'
 import { Coverage, RunTracker } from '#ledger/coverage'
-import { LOGGER, registerGauge, type Logger } from '#platform'
-import type { EventStore } from '#store'
+import { LOGGER, registerGauge, provide } from '#platform'
 import { AuditModule } from '../audit/audit.module.js'
 import { Clock } from '../infrastructure/clock.js'
 import { EVENT_STORE } from '../infrastructure/tokens.js'
@@ -11,10 +10,10 @@ import { CoverageController } from './coverage.controller.js'
 import { DeclarationsController } from './declarations.controller.js'
 import { ListCoverageGapsHandler } from './queries/list-coverage-gaps.handler.js'
 
-const coverageProvider: Provider = {
-  provide: Coverage,
-  inject: [EVENT_STORE, RunTracker, Clock, LOGGER],
-  useFactory: (store: EventStore, tracker: RunTracker, clock: Clock, logger: Logger) => {
+const coverageProvider = provide(
+  Coverage,
+  { store: EVENT_STORE, tracker: RunTracker, clock: Clock, logger: LOGGER },
+  ({ store, tracker, clock, logger }) => {
     const coverage = new Coverage({ store, tracker, now: () => Date.parse(clock.now()), logger: logger.child({ context: 'coverage' }) })
     registerGauge(
       'room_ledger_silent_instances',
@@ -23,7 +22,7 @@ const coverageProvider: Provider = {
     )
     return coverage
   },
-}
+)
 
 /** Reports when the ledger may have missed callbacks. */
 @Global()

@@ -1,23 +1,10 @@
 import type { Provider } from '@nestjs/common'
-import type { AuditLog } from '#audit'
-import type { Feed } from '#feed'
-import type { RoomIndex } from '#index'
-import {
-  AccountErasureService,
-  createRetentionService,
-  ErasurePlanner,
-  HoldMeasurer,
-  LegalHoldService,
-  RewriteRunner,
-  type CallbackReceiver,
-  type LogTaskRunner,
-  type RetentionService,
-} from '#ledger'
+import { AccountErasureService, createRetentionService, ErasurePlanner, HoldMeasurer, LegalHoldService, RewriteRunner } from '#ledger'
 import { Coverage, RunTracker } from '#ledger/coverage'
 import { readLatestRuns } from '#ledger/restore'
-import { LOGGER, type Logger, type Settings } from '#platform'
+import { LOGGER, provide, type Logger, type Settings } from '#platform'
 import { isReporting } from '#room'
-import { markErrorAsSensitive, type EventStore } from '#store'
+import { markErrorAsSensitive } from '#store'
 import { CallbackGateway } from '../callbacks/callback-gateway.js'
 import { CALLBACK_RECEIVER } from '../callbacks/tokens.js'
 import { DeliveriesService } from '../deliveries/deliveries.service.js'
@@ -29,10 +16,10 @@ import { ErasureSync } from './erasure-sync.service.js'
 import { ERASURES, RETENTION } from './tokens.js'
 
 export const erasureProviders: Provider[] = [
-  {
-    provide: RewriteRunner,
-    inject: [SETTINGS, EVENT_STORE, ErasureSync, Clock, ShutdownSignal, LOGGER],
-    useFactory: (settings: Settings, store: EventStore, erasureSync: ErasureSync, clock: Clock, shutdown: ShutdownSignal, logger: Logger) =>
+  provide(
+    RewriteRunner,
+    { settings: SETTINGS, store: EVENT_STORE, erasureSync: ErasureSync, clock: Clock, shutdown: ShutdownSignal, logger: LOGGER },
+    ({ settings, store, erasureSync, clock, shutdown, logger }) =>
       new RewriteRunner({
         store,
         stamp: { sdkAppId: settings.live.sdkAppId, now: clock.now },
@@ -40,37 +27,24 @@ export const erasureProviders: Provider[] = [
         shutdownSignal: shutdown.signal,
         logger: logger.child({ context: 'erasure' }),
       }),
-  },
-  {
-    provide: ERASURES,
-    inject: [
-      SETTINGS,
-      EVENT_STORE,
-      LOG_TASK_RUNNER,
-      RewriteRunner,
-      FEED,
-      DeliveriesService,
-      CallbackGateway,
-      Coverage,
-      CALLBACK_RECEIVER,
-      Clock,
-      ShutdownSignal,
-      LOGGER,
-    ],
-    useFactory: (
-      settings: Settings,
-      store: EventStore,
-      runLogTask: LogTaskRunner,
+  ),
+  provide(
+    ERASURES,
+    {
+      settings: SETTINGS,
+      store: EVENT_STORE,
+      runLogTask: LOG_TASK_RUNNER,
       runner: RewriteRunner,
-      feed: Feed,
+      feed: FEED,
       deliveries: DeliveriesService,
       gateway: CallbackGateway,
       coverage: Coverage,
-      receiver: CallbackReceiver,
+      receiver: CALLBACK_RECEIVER,
       clock: Clock,
       shutdown: ShutdownSignal,
-      logger: Logger,
-    ) =>
+      logger: LOGGER,
+    },
+    ({ settings, store, runLogTask, runner, feed, deliveries, gateway, coverage, receiver, clock, shutdown, logger }) =>
       new AccountErasureService(
         {
           store,
@@ -92,22 +66,22 @@ export const erasureProviders: Provider[] = [
         },
         runner,
       ),
-  },
-  {
-    provide: RETENTION,
-    inject: [SETTINGS, EVENT_STORE, LOG_TASK_RUNNER, AUDIT_LOG, ROOM_INDEX, ErasureSync, RewriteRunner, Clock, LOGGER, RunTracker],
-    useFactory: (
-      settings: Settings,
-      store: EventStore,
-      runLogTask: LogTaskRunner,
-      auditLog: AuditLog,
-      roomIndex: RoomIndex,
+  ),
+  provide(
+    RETENTION,
+    {
+      settings: SETTINGS,
+      store: EVENT_STORE,
+      runLogTask: LOG_TASK_RUNNER,
+      auditLog: AUDIT_LOG,
+      roomIndex: ROOM_INDEX,
       erasureSync: ErasureSync,
       runner: RewriteRunner,
       clock: Clock,
-      logger: Logger,
-      { instance }: RunTracker,
-    ) =>
+      logger: LOGGER,
+      tracker: RunTracker,
+    },
+    ({ settings, store, runLogTask, auditLog, roomIndex, erasureSync, runner, clock, logger, tracker: { instance } }) =>
       createRetentionService(
         {
           store,
@@ -127,29 +101,26 @@ export const erasureProviders: Provider[] = [
         },
         runner,
       ),
-  },
-  {
-    provide: ErasurePlanner,
-    inject: [EVENT_STORE, LOG_TASK_RUNNER],
-    useFactory: (store: EventStore, runLogTask: LogTaskRunner) => new ErasurePlanner({ store, runLogTask }),
-  },
-  {
-    provide: HoldMeasurer,
-    inject: [EVENT_STORE, ROOM_INDEX, AUDIT_LOG],
-    useFactory: (store: EventStore, roomIndex: RoomIndex, { readEvents }: AuditLog) =>
-      new HoldMeasurer({ log: store, roomIndex, readEvents }),
-  },
-  {
-    provide: LegalHoldService,
-    inject: [SETTINGS, EVENT_STORE, ERASURES, RETENTION, Clock],
-    useFactory: (settings: Settings, store: EventStore, erasures: AccountErasureService, retention: RetentionService, clock: Clock) =>
+  ),
+  provide(
+    ErasurePlanner,
+    { store: EVENT_STORE, runLogTask: LOG_TASK_RUNNER },
+    ({ store, runLogTask }) => new ErasurePlanner({ store, runLogTask }),
+  ),
+  provide(
+    HoldMeasurer,
+    { store: EVENT_STORE, roomIndex: ROOM_INDEX, auditLog: AUDIT_LOG },
+    ({ store, roomIndex, auditLog: { readEvents } }) => new HoldMeasurer({ log: store, roomIndex, readEvents }),
+  ),
+  provide(
+    LegalHoldService,
+    { settings: SETTINGS, store: EVENT_STORE, erasures: ERASURES, retention: RETENTION, clock: Clock },
+    ({ settings, clock, ...dependencies }) =>
       new LegalHoldService({
-        store,
+        ...dependencies,
         stamp: { sdkAppId: settings.live.sdkAppId, now: clock.now },
-        erasures,
-        retention,
       }),
-  },
+  ),
 ]
 
 /** The sandbox saves its state in `DATA_DIR`, so an erasure must remove the account there too. */

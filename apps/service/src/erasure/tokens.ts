@@ -1,5 +1,8 @@
-/** `Erasures`: erases accounts and lists past erasures. */
-export const ERASURES = Symbol('ERASURES')
+import type { AccountErasureService, RetentionService } from '#ledger'
+import { createToken } from '#platform/injection'
 
-/** `Retention`: redacts the data of rooms that ended more than `RETENTION_DAYS` ago. */
-export const RETENTION = Symbol('RETENTION')
+/** Erases accounts and lists past erasures. */
+export const ERASURES = createToken<AccountErasureService>('ERASURES')
+
+/** Redacts the data of rooms that ended more than `RETENTION_DAYS` ago. */
+export const RETENTION = createToken<RetentionService>('RETENTION')

@@ -1,6 +1,6 @@
-import { Module, type Provider } from '@nestjs/common'
+import { Module } from '@nestjs/common'
 import { TerminusModule } from '@nestjs/terminus'
-import { HEALTH_CHECKS, HealthController, MetricsController, type HealthCheck } from '#platform'
+import { createToken, HEALTH_CHECKS, HealthController, MetricsController, provide } from '#platform'
 import { AuditHealthCheck } from '../audit/audit.health.js'
 import { AuditModule } from '../audit/audit.module.js'
 import { CallbacksHealthCheck } from '../callbacks/callbacks.health.js'
@@ -24,9 +24,9 @@ import { VendorHealthCheck } from './vendor.health.js'
 import { VendorMetrics } from './vendor.metrics.js'
 
 /** The health checks for `/health/ready`. The endpoint is public, so results must not reveal webhook, backend, file, or host names. */
-const healthChecksProvider: Provider<HealthCheck[]> = {
-  provide: HEALTH_CHECKS,
-  inject: [
+const healthChecksProvider = provide(
+  HEALTH_CHECKS,
+  {
     StoreHealthCheck,
     ProjectionsHealthCheck,
     RoomIndexHealthCheck,
@@ -38,9 +38,9 @@ const healthChecksProvider: Provider<HealthCheck[]> = {
     WebhooksHealthCheck,
     ForwardingHealthCheck,
     CallbacksHealthCheck,
-  ],
-  useFactory: (...checks: HealthCheck[]) => checks.filter((check) => !(check instanceof ForwardingHealthCheck) || check.isEnabled),
-}
+  },
+  (checks) => Object.values(checks).filter((check) => !(check instanceof ForwardingHealthCheck) || check.isEnabled),
+)
 
 /** Serves `/health/live`, `/health/ready`, `/health/callbacks`, and `/metrics`. Feature modules provide their own checks and metrics. */
 @Module({
@@ -57,7 +57,9 @@ const healthChecksProvider: Provider<HealthCheck[]> = {
     ReadModelMonitor,
     ReadModelMetrics,
     VendorMetrics,
-    { provide: Symbol('BACKUP_GAUGE'), inject: [SETTINGS, EVENT_STORE], useFactory: registerBackupGauge },
+    provide(createToken<void>('BACKUP_GAUGE'), { settings: SETTINGS, store: EVENT_STORE }, ({ settings, store }) =>
+      registerBackupGauge(settings, store),
+    ),
     ProjectionWatchdog,
   ],
   exports: [StoreHealthCheck, VendorHealthCheck, ProjectionWatchdog, ReadModelMonitor],

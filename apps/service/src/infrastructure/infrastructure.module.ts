@@ -1,6 +1,6 @@
 import { Module, type DynamicModule, type Provider } from '@nestjs/common'
 import { KeyedMutex } from '#async'
-import { LOGGER, type ApiKeys, type Logger, type Settings } from '#platform'
+import { LOGGER, provide, type ApiKeys, type Logger, type Settings } from '#platform'
 import { DownloadSender } from '../common/streaming/download-sender.js'
 import { Clock } from './clock.js'
 import { liveEngineProvider } from './live-engine.provider.js'
@@ -35,34 +35,24 @@ export interface InfrastructureOptions {
 }
 
 const sharedProviders: Provider[] = [
-  { provide: EVENT_STORE, inject: [RESOURCES], useFactory: ({ store }: Resources) => store },
-  { provide: ROOM_INDEX, inject: [RESOURCES], useFactory: ({ roomIndex }: Resources) => roomIndex },
-  { provide: AUDIT_LOG, inject: [RESOURCES], useFactory: ({ auditLog }: Resources) => auditLog },
-  { provide: LOG_TASK_RUNNER, inject: [RESOURCES], useFactory: ({ runLogTask }: Resources) => runLogTask },
-  { provide: SIGNING_KEY, inject: [RESOURCES], useFactory: ({ signingKey }: Resources) => signingKey },
-  { provide: PROJECTIONS, inject: [RESOURCES], useFactory: ({ projections }: Resources) => projections },
-  {
-    provide: TRACING,
-    inject: [SETTINGS, LOGGER],
-    useFactory: async ({ tracesEndpoint, live, proxy }: Settings, logger: Logger) => {
-      if (tracesEndpoint === undefined) {
-        return undefined
-      }
-      // OpenTelemetry is slow to load, so it is imported only when tracing is on.
-      const { createTracing } = await import('./tracing/tracing.js')
-      return createTracing(tracesEndpoint, live.baseUrl, logger.child({ context: 'tracing' }), proxy)
-    },
-  },
-  {
-    provide: DownloadSender,
-    inject: [ShutdownSignal, LOGGER],
-    useFactory: (shutdown: ShutdownSignal, logger: Logger) =>
+  provide(TRACING, { settings: SETTINGS, logger: LOGGER }, async ({ settings: { tracesEndpoint, live, proxy }, logger }) => {
+    if (tracesEndpoint === undefined) {
+      return undefined
+    }
+    // OpenTelemetry is slow to load, so it is imported only when tracing is on.
+    const { createTracing } = await import('./tracing/tracing.js')
+    return createTracing(tracesEndpoint, live.baseUrl, logger.child({ context: 'tracing' }), proxy)
+  }),
+  provide(
+    DownloadSender,
+    { shutdown: ShutdownSignal, logger: LOGGER },
+    ({ shutdown, logger }) =>
       new DownloadSender({
         shutdownSignal: shutdown.signal,
         onError: (err) => logger.error({ context: 'http', err }, 'A download failed after its response had begun'),
       }),
-  },
-  { provide: ROOM_MUTEX, useClass: KeyedMutex },
+  ),
+  provide(ROOM_MUTEX, {}, () => new KeyedMutex()),
   liveEngineProvider,
   roomLedgerProvider,
   PublicUrl,
@@ -75,12 +65,18 @@ const sharedProviders: Provider[] = [
 export class InfrastructureModule {
   static forRoot({ settings, logger, apiKeys, resources, clock, ownWritesWaitMs }: InfrastructureOptions): DynamicModule {
     const providers: Provider[] = [
-      { provide: SETTINGS, useValue: settings },
-      { provide: LOGGER, useValue: logger },
-      { provide: API_KEYS, useValue: apiKeys },
-      { provide: RESOURCES, useValue: resources },
-      { provide: Clock, useValue: clock },
-      { provide: OWN_WRITES_WAIT_MS, useValue: ownWritesWaitMs },
+      provide(SETTINGS, {}, () => settings),
+      provide(LOGGER, {}, () => logger),
+      provide(API_KEYS, {}, () => apiKeys),
+      provide(RESOURCES, {}, () => resources),
+      provide(Clock, {}, () => clock),
+      provide(OWN_WRITES_WAIT_MS, {}, () => ownWritesWaitMs),
+      provide(EVENT_STORE, {}, () => resources.store),
+      provide(ROOM_INDEX, {}, () => resources.roomIndex),
+      provide(AUDIT_LOG, {}, () => resources.auditLog),
+      provide(LOG_TASK_RUNNER, {}, () => resources.runLogTask),
+      provide(SIGNING_KEY, {}, () => resources.signingKey),
+      provide(PROJECTIONS, {}, () => resources.projections),
       ...sharedProviders,
     ]
     return { module: InfrastructureModule, global: true, providers, exports: providers }

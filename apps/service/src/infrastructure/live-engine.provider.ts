@@ -1,8 +1,6 @@
-import type { Provider } from '@nestjs/common'
-import { createLiveEngine, getRemedyForVendorCode, getSeatListCommand, restCommands, type LiveEngineClient } from '#live-engine'
-import { registerCounter, LOGGER, type Logger, type Settings } from '#platform'
+import { createLiveEngine, getRemedyForVendorCode, getSeatListCommand, restCommands } from '#live-engine'
+import { registerCounter, LOGGER, provide } from '#platform'
 import { LIVE_ENGINE, SETTINGS, TRACING } from './tokens.js'
-import type { Tracing } from './tracing/tracing.js'
 
 const vendorCalls = registerCounter(
   'room_ledger_vendor_calls_total',
@@ -18,10 +16,10 @@ const unsentVendorCalls = registerCounter(
 
 export const countVendorCall = (api: string, outcome: string): void => vendorCalls.inc({ api, outcome })
 
-export const liveEngineProvider: Provider<LiveEngineClient> = {
-  provide: LIVE_ENGINE,
-  inject: [SETTINGS, TRACING, LOGGER],
-  useFactory: (settings: Settings, tracing: Tracing | undefined, logger: Logger) => {
+export const liveEngineProvider = provide(
+  LIVE_ENGINE,
+  { settings: SETTINGS, tracing: TRACING, logger: LOGGER },
+  ({ settings, tracing, logger }) => {
     // Prometheus sees a counter's first increment only if it has scraped the zero before.
     for (const api of [...Object.values(restCommands), getSeatListCommand]) {
       vendorCalls.inc({ api, outcome: 'configuration' }, 0)
@@ -43,4 +41,4 @@ export const liveEngineProvider: Provider<LiveEngineClient> = {
       },
     })
   },
-}
+)

@@ -1,8 +1,5 @@
-import type { Provider } from '@nestjs/common'
-import type { RoomIndex } from '#index'
-import { createRoomLedger, type OperationConfirmedListener, type RoomLedger } from '#ledger'
-import { registerHistogram, LOGGER, type Logger, type Settings } from '#platform'
-import type { EventStore } from '#store'
+import { createRoomLedger, type OperationConfirmedListener } from '#ledger'
+import { registerHistogram, LOGGER, provide } from '#platform'
 import { Clock } from './clock.js'
 import { EVENT_STORE, ROOM_INDEX, ROOM_LEDGER, SETTINGS } from './tokens.js'
 
@@ -16,10 +13,10 @@ const confirmationTime = registerHistogram(
 const measureConfirmation: OperationConfirmedListener = ({ kind, requestedAt }, { source, recordedAt }) =>
   confirmationTime.observe({ kind, source }, Math.max(0, Date.parse(recordedAt) - Date.parse(requestedAt)) / 1000)
 
-export const roomLedgerProvider: Provider<RoomLedger> = {
-  provide: ROOM_LEDGER,
-  inject: [SETTINGS, EVENT_STORE, ROOM_INDEX, Clock, LOGGER],
-  useFactory: (settings: Settings, store: EventStore, roomIndex: RoomIndex, clock: Clock, logger: Logger) =>
+export const roomLedgerProvider = provide(
+  ROOM_LEDGER,
+  { settings: SETTINGS, store: EVENT_STORE, roomIndex: ROOM_INDEX, clock: Clock, logger: LOGGER },
+  ({ settings, store, roomIndex, clock, logger }) =>
     createRoomLedger(store, { sdkAppId: settings.live.sdkAppId, now: clock.now }, measureConfirmation, {
       loadSnapshot: roomIndex.loadSnapshot,
       guessRoom: roomIndex.guessRoom,
@@ -32,4 +29,4 @@ export const roomLedgerProvider: Provider<RoomLedger> = {
           `The events of ${stream} before revision ${revision} are missing. The stream was deleted in the event store, or has $maxAge, $maxCount, or $tb set.`,
         ),
     }),
-}
+)

@@ -1,44 +1,56 @@
 // Injection tokens for the library objects that `InfrastructureModule` provides. These objects are typed by interfaces, so Nest cannot
 // inject them by class. Inject one with `@Inject(ROOM_LEDGER) private readonly ledger: RoomLedger`.
+import type { KeyedMutex } from '#async'
+import type { AuditLog } from '#audit'
+import type { RoomIndex } from '#index'
+import type { LogTaskRunner, RoomLedger } from '#ledger'
+import type { LiveEngineClient } from '#live-engine'
+import type { ApiKeys, Settings } from '#platform'
+import { createToken } from '#platform/injection'
+import type { EventStore } from '#store'
+import type { Projections } from '#store/projections'
+import type { Resources } from './resources.js'
+import type { SigningKey } from './signing-key.js'
+import type { Tracing } from './tracing/tracing.js'
 
-/** `Settings`: the validated environment variables. */
-export const SETTINGS = Symbol('SETTINGS')
+/** The validated environment variables. */
+export const SETTINGS = createToken<Settings>('SETTINGS')
 
-/** `ApiKeys`, or undefined if `API_KEYS_FILE` is not set. */
-export const API_KEYS = Symbol('API_KEYS')
+/** Undefined if `API_KEYS_FILE` is not set. */
+export const API_KEYS = createToken<ApiKeys | undefined>('API_KEYS')
 
-/** `EventStore`: SQLite or EventStoreDB. */
-export const EVENT_STORE = Symbol('EVENT_STORE')
+/** SQLite or EventStoreDB. */
+export const EVENT_STORE = createToken<EventStore>('EVENT_STORE')
 
-/** `Projections`: `room-history` and `owner-trail`. */
-export const PROJECTIONS = Symbol('PROJECTIONS')
+/** `room-history` and `owner-trail`. */
+export const PROJECTIONS = createToken<Projections>('PROJECTIONS')
 
-/** `RoomLedger`: loads rooms and appends to their streams. */
-export const ROOM_LEDGER = Symbol('ROOM_LEDGER')
+/** Loads rooms and appends to their streams. */
+export const ROOM_LEDGER = createToken<RoomLedger>('ROOM_LEDGER')
 
-/** `KeyedMutex`: allows one vendor call per room at a time. */
-export const ROOM_MUTEX = Symbol('ROOM_MUTEX')
+/** Allows one vendor call per room at a time. */
+export const ROOM_MUTEX = createToken<KeyedMutex>('ROOM_MUTEX')
 
-/** `RoomIndex`: the read model behind lists and searches. */
-export const ROOM_INDEX = Symbol('ROOM_INDEX')
+/** The read model behind lists and searches. */
+export const ROOM_INDEX = createToken<RoomIndex>('ROOM_INDEX')
 
 /** `StartOptions.ownWritesWaitMs`, or undefined for the default. */
-export const OWN_WRITES_WAIT_MS = Symbol('OWN_WRITES_WAIT_MS')
+export const OWN_WRITES_WAIT_MS = createToken<number | undefined>('OWN_WRITES_WAIT_MS')
 
-/** `AuditLog`: the Merkle tree over all recorded events. */
-export const AUDIT_LOG = Symbol('AUDIT_LOG')
+/** The Merkle tree over all recorded events. */
+export const AUDIT_LOG = createToken<AuditLog>('AUDIT_LOG')
 
-/** `LogTaskRunner`: runs searches of the log in the worker thread. */
-export const LOG_TASK_RUNNER = Symbol('LOG_TASK_RUNNER')
+/** Runs searches of the log in the worker thread. */
+export const LOG_TASK_RUNNER = createToken<LogTaskRunner>('LOG_TASK_RUNNER')
 
-/** `SigningKey`: signs checkpoints. */
-export const SIGNING_KEY = Symbol('SIGNING_KEY')
+/** Signs checkpoints. */
+export const SIGNING_KEY = createToken<SigningKey>('SIGNING_KEY')
 
-/** `LiveEngineClient`: the client for the vendor's REST API. */
-export const LIVE_ENGINE = Symbol('LIVE_ENGINE')
+/** The client for the vendor's REST API. */
+export const LIVE_ENGINE = createToken<LiveEngineClient>('LIVE_ENGINE')
 
-/** `Tracing`, or undefined if tracing is off. */
-export const TRACING = Symbol('TRACING')
+/** Undefined if tracing is off. */
+export const TRACING = createToken<Tracing | undefined>('TRACING')
 
-/** `Resources`: the store and the files that are opened before Nest starts. Only `LifecycleService` should inject this. */
-export const RESOURCES = Symbol('RESOURCES')
+/** The store and the files that are opened before Nest starts. Only `LifecycleService` should inject this. */
+export const RESOURCES = createToken<Resources>('RESOURCES')

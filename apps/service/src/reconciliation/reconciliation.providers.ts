@@ -1,13 +1,10 @@
 import type { Provider } from '@nestjs/common'
-import type { KeyedMutex } from '#async'
-import type { RoomIndex } from '#index'
-import { CheckFile, createReconciler, type CallbackReceiver, type ImportTracker, type RoomLedger, type SeatCheck } from '#ledger'
+import { CheckFile, createReconciler } from '#ledger'
 import { Coverage, RunTracker } from '#ledger/coverage'
 import { Inbox } from '#ledger/inbox'
 import { SeatReconciler } from '#ledger/on-air'
-import { maxQueueMs, type LiveEngineClient } from '#live-engine'
-import { LOGGER, type Logger, type Settings } from '#platform'
-import type { EventStore } from '#store'
+import { maxQueueMs } from '#live-engine'
+import { LOGGER, provide } from '#platform'
 import { CALLBACK_RECEIVER, IMPORT_TRACKER } from '../callbacks/tokens.js'
 import { Clock } from '../infrastructure/clock.js'
 import { EVENT_STORE, LIVE_ENGINE, ROOM_INDEX, ROOM_LEDGER, ROOM_MUTEX, SETTINGS } from '../infrastructure/tokens.js'
@@ -15,59 +12,37 @@ import { recordDriftCheck } from './drift.metrics.js'
 import { RECONCILER, SEAT_CHECK } from './tokens.js'
 
 export const reconciliationProviders: Provider[] = [
-  {
-    provide: SEAT_CHECK,
-    inject: [SETTINGS, CALLBACK_RECEIVER, LIVE_ENGINE, ROOM_LEDGER, Clock],
-    useFactory: (
-      settings: Settings,
-      { onAirStreams, presence }: CallbackReceiver,
-      live: LiveEngineClient,
-      { unchangedChecks }: RoomLedger,
-      { now }: Clock,
-    ) =>
+  provide(
+    SEAT_CHECK,
+    { settings: SETTINGS, receiver: CALLBACK_RECEIVER, live: LIVE_ENGINE, ledger: ROOM_LEDGER, clock: Clock },
+    ({ settings, receiver: { onAirStreams, presence }, live, ledger: { unchangedChecks }, clock: { now } }) =>
       settings.live.recordOnAir
         ? new SeatReconciler({ live, backgroundLive: live.inBackground(), streams: onAirStreams, presence, unchangedChecks, now })
         : undefined,
-  },
-  {
-    provide: RECONCILER,
-    inject: [
-      SETTINGS,
-      EVENT_STORE,
-      ROOM_LEDGER,
-      ROOM_INDEX,
-      ROOM_MUTEX,
-      LIVE_ENGINE,
-      IMPORT_TRACKER,
-      Clock,
-      LOGGER,
-      SEAT_CHECK,
-      CALLBACK_RECEIVER,
-      Inbox,
-      Coverage,
-      RunTracker,
-    ],
-    useFactory: (
-      settings: Settings,
-      store: EventStore,
-      ledger: RoomLedger,
-      roomIndex: RoomIndex,
-      roomMutex: KeyedMutex,
-      live: LiveEngineClient,
-      importMark: ImportTracker,
+  ),
+  provide(
+    RECONCILER,
+    {
+      settings: SETTINGS,
+      store: EVENT_STORE,
+      ledger: ROOM_LEDGER,
+      roomIndex: ROOM_INDEX,
+      roomMutex: ROOM_MUTEX,
+      live: LIVE_ENGINE,
+      importMark: IMPORT_TRACKER,
       clock: Clock,
-      logger: Logger,
-      seatCheck: SeatCheck | undefined,
-      receiver: CallbackReceiver,
+      logger: LOGGER,
+      seatCheck: SEAT_CHECK,
+      receiver: CALLBACK_RECEIVER,
       inbox: Inbox,
       coverage: Coverage,
       tracker: RunTracker,
-    ) => {
+    },
+    ({ settings, ledger, roomIndex, live, importMark, clock, logger, receiver, inbox, coverage, tracker, ...dependencies }) => {
       const reconciler = createReconciler({
-        store,
+        ...dependencies,
         ledger,
         roomIndex,
-        roomMutex,
         live,
         getClockReading: live.getClockReading,
         checkFile: new CheckFile({ dataDir: settings.dataDir, cache: ledger.unchangedChecks, roomIndex, logger }),
@@ -83,11 +58,10 @@ export const reconciliationProviders: Provider[] = [
         sparesVendorCalls: !settings.isReconcileRateSet,
         onLostCreate: (createdAt) => tracker.arrival.noteLoss('lostCreate', createdAt),
         onCheck: recordDriftCheck,
-        seatCheck,
         logger: logger.child({ context: 'reconciliation' }),
       })
       receiver.onUncertainRoom(reconciler.scheduleReconcile)
       return reconciler
     },
-  },
+  ),
 ]

@@ -1,10 +1,5 @@
-import type { Provider } from '@nestjs/common'
-import type { KeyedMutex } from '#async'
-import type { RoomIndex } from '#index'
-import { createOperationRunner, createPageCache, type OperationRunner, type PageCache, type RoomLedger, type Reconciler } from '#ledger'
-import type { LiveEngineClient } from '#live-engine'
-import { registerCounter, LOGGER, type Logger, type Settings } from '#platform'
-import type { EventStore } from '#store'
+import { createOperationRunner, createPageCache } from '#ledger'
+import { registerCounter, LOGGER, provide } from '#platform'
 import { Clock } from '../infrastructure/clock.js'
 import { ShutdownSignal } from '../infrastructure/shutdown-signal.js'
 import { EVENT_STORE, LIVE_ENGINE, ROOM_INDEX, ROOM_LEDGER, ROOM_MUTEX, SETTINGS } from '../infrastructure/tokens.js'
@@ -17,21 +12,21 @@ const unrecordedOutcomes = registerCounter(
   ['kind'],
 )
 
-export const operationRunnerProvider: Provider<OperationRunner> = {
-  provide: OPERATION_RUNNER,
-  inject: [SETTINGS, EVENT_STORE, ROOM_LEDGER, ROOM_INDEX, ROOM_MUTEX, LIVE_ENGINE, RECONCILER, Clock, ShutdownSignal, LOGGER],
-  useFactory: (
-    settings: Settings,
-    store: EventStore,
-    ledger: RoomLedger,
-    roomIndex: RoomIndex,
-    roomMutex: KeyedMutex,
-    live: LiveEngineClient,
-    reconciler: Reconciler,
+export const operationRunnerProvider = provide(
+  OPERATION_RUNNER,
+  {
+    settings: SETTINGS,
+    store: EVENT_STORE,
+    ledger: ROOM_LEDGER,
+    roomIndex: ROOM_INDEX,
+    roomMutex: ROOM_MUTEX,
+    live: LIVE_ENGINE,
+    reconciler: RECONCILER,
     clock: Clock,
     shutdown: ShutdownSignal,
-    logger: Logger,
-  ) =>
+    logger: LOGGER,
+  },
+  ({ settings, store, ledger, roomIndex, roomMutex, live, reconciler, clock, shutdown, logger }) =>
     createOperationRunner({
       store,
       ledger,
@@ -51,10 +46,6 @@ export const operationRunnerProvider: Provider<OperationRunner> = {
         )
       },
     }),
-}
+)
 
-export const pageCacheProvider: Provider<PageCache> = {
-  provide: PAGE_CACHE,
-  inject: [EVENT_STORE],
-  useFactory: (store: EventStore) => createPageCache(store.invalidation),
-}
+export const pageCacheProvider = provide(PAGE_CACHE, { store: EVENT_STORE }, ({ store }) => createPageCache(store.invalidation))

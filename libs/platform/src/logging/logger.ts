@@ -1,9 +1,10 @@
 import { pino, type DestinationStream, type Logger } from 'pino'
+import { createToken } from '../injection/index.js'
 import { escapeControlCharacters } from '../observability/escape-control-characters.js'
 import { serializeError } from './serialize-error.js'
 
 /** The injection token of the root logger. */
-export const LOGGER = Symbol('LOGGER')
+export const LOGGER = createToken<Logger>('LOGGER')
 
 /** Fields of a logged object that may hold secrets. */
 const secretNames = [

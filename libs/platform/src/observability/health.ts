@@ -4,6 +4,7 @@ import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import { withTimeout } from '#async'
 import { Public } from '../auth/decorators.js'
 import { RouteFlags } from '../auth/route-options.js'
+import { createToken } from '../injection/index.js'
 import { LOGGER, type Logger } from '../logging/index.js'
 import { Problem } from '../problems/problem.js'
 
@@ -21,7 +22,7 @@ export interface HealthCheck {
   check(): Promise<HealthResult>
 }
 
-export const HEALTH_CHECKS = Symbol('health checks')
+export const HEALTH_CHECKS = createToken<readonly HealthCheck[]>('HEALTH_CHECKS')
 const checkTimeoutMs = 5000
 
 @ApiTags('operating')
