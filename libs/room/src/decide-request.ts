@@ -117,7 +117,8 @@ const changesRequestedValue = (fact: RecordedFact, request: RequestedChange, lif
     case 'RoomDestroyed':
       return true
     case 'OwnerChanged':
-      return request.kind !== 'update-room' && fact.data.from !== fact.data.to
+      // Even a transfer to the same owner counts, because it can be the only sign of a change whose callback was lost.
+      return request.kind !== 'update-room'
     case 'RoomUpdated': {
       // The vendor also reports fields whose values did not change.
       const { info } = fact.data

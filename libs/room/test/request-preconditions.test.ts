@@ -48,7 +48,7 @@ describe('the retry of a throttled command', () => {
     ['new metadata', [], [metadataSet({ topic: 'Jazz' }).at(70_000)]],
     ['a check that finds no change', [], [observed(true, 'anna').at(70_000)]],
     ['an owner change', ownerCommands, [ownerChanged('anna', 'cy').at(70_000)]],
-    ['a transfer to the same owner', [], [ownerChanged('anna', 'anna').at(70_000)]],
+    ['a transfer to the same owner', ownerCommands, [ownerChanged('anna', 'anna').at(70_000)]],
     ['the late callback of an earlier change', [], [ownerChanged('anna', 'cy').at(10_000, { recordedAt: at(70_000) })]],
     [
       'the late callback of a change at about the same time',
