@@ -128,6 +128,16 @@ describe("the service, when non-room streams contain other programs' events", ()
     })
   })
 
+  it('neither places nor releases a legal hold', async () => {
+    const { body: hold } = await server.world.api('post', '/v1/legal-holds').send({ roomId: 'first', reason: 'Dispute' }).expect(201)
+    await server.admin.appendToStream('legalHolds', jsonEvent({ type: 'LegalHoldReleased', data: { holdId: hold.holdId } }))
+
+    await withForeignEvents({ legalHolds: ['LegalHoldPlaced'] }, async () => {
+      expect((await server.get('/v1/legal-holds')).items).toMatchObject([{ holdId: hold.holdId, releasedAt: null }])
+      await server.world.api('post', `/v1/legal-holds/${hold.holdId}/release`).send({ reason: 'Settled' }).expect(200)
+    })
+  })
+
   it('does not put the drift scan on hold', () =>
     withForeignEvents({ drift: ['DriftDecided', 'DriftHeld'], imports: ['CallbacksImported'] }, async () => {
       expect(await server.get('/v1/drift')).toMatchObject({ state: 'running', hold: null })

@@ -76,3 +76,15 @@ it('does not pause retention after the restore command, even if the last report 
 
   expect((await get('/v1/status')).retention.pauseCause).not.toBe('events-lost')
 })
+
+it('does not pause retention if an erasure has changed the last event that the Merkle tree saw', async () => {
+  const { world, backups, get, erase, recordOldBroadcast } = await startRestorableWorld()
+  const [tree, oldTree] = [join(world.directory, 'derived', 'audit.db'), join(backups, 'audit.db')]
+  await recordOldBroadcast('live_annabelle', 'annabelle')
+  await world.restart({}, () => copyFile(tree, oldTree))
+  await erase('annabelle')
+
+  await world.restart({ RETENTION_DAYS: '30' }, () => copyFile(oldTree, tree))
+
+  expect((await get('/v1/status')).retention.pauseCause).toBeFalsy()
+})

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { DatabaseSync, StatementSync } from 'node:sqlite'
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest'
 import { createNonRoomEvent, StoreUnavailableError, type EventStore } from '#store'
+import { collectMessages } from '../../../../test/support/test-logger.js'
 import { overlayStream } from '../../src/eventstoredb/rewriting/overlay-loader.js'
 import { splitRewriteIntoChunks } from '../../src/eventstoredb/rewriting/overlay.js'
 import { createRewritableStore } from '../../src/eventstoredb/rewriting/rewritable-store.js'
@@ -33,9 +34,9 @@ async function* readAndCount(stream, options) {
   }
 }
 
-const open = async (file?: string) => {
+const open = async (file?: string, logger?) => {
   chunksRead = 0
-  const { store } = await createRewritableStore({ ...server, readStream: readAndCount, close: async () => undefined }, undefined, file)
+  const { store } = await createRewritableStore({ ...server, readStream: readAndCount, close: async () => undefined }, logger, file)
   onTestFinished(() => store.close())
   return store
 }
@@ -179,4 +180,18 @@ it('leaves a file alone that another store has open', async () => {
 
   await expectErased(await open(path), 2)
   expect(statSync(path).ino).toBe(ino)
+})
+
+it('reports and deletes a file whose damage a read has found', async () => {
+  await buildFile(3)
+  changeFile('UPDATE records SET content = zeroblob(64) WHERE id = 1')
+  const messages = []
+  const store = await open(path, collectMessages(messages))
+  await expect(collect(store.readAll())).rejects.toThrow(StoreUnavailableError)
+
+  await store.syncRewrites()
+
+  expect(messages).toEqual([expect.stringContaining('Keeping the index in memory')])
+  expect(readdirSync(directory)).toEqual([])
+  await expectErased(store, 3)
 })
