@@ -79,7 +79,7 @@ export class CallbackError extends Error {
  * @example
  * const receive = createCallbackReceiver({ sdkAppId: 1400000000, token: process.env.CALLBACK_TOKEN })
  * const { fact } = receive(rawBody, request.url)
- * if (fact?.type === 'OwnerChanged') console.log(fact.data.roomId, fact.data.to)
+ * if (fact?.type === 'OwnerChanged') console.log(fact.occurredAt, fact.data.roomId, fact.data.to)
  */
 export const createCallbackReceiver = ({ sdkAppId, token, adminAccount = '' }: CallbackReceiverOptions) => {
   const callbackTokens = token === null ? [] : [token].flat()
@@ -94,7 +94,7 @@ export const createCallbackReceiver = ({ sdkAppId, token, adminAccount = '' }: C
   return (body: string | Uint8Array, query: CallbackQuery): ReceivedCallback => {
     if (typeof body !== 'string' && !(body instanceof Uint8Array)) {
       throw new TypeError(
-        'body must be the raw request body (a string or bytes), not parsed JSON. In Express, use express.raw({ type: () => true })',
+        'body must be the raw request body (a string or bytes), not parsed JSON. In Express, use express.raw({ type: () => true }). In Nest, create the application with rawBody: true, and pass request.rawBody',
       )
     }
     const now = new Date()
