@@ -164,9 +164,22 @@ export const checkEnd = async (system: System): Promise<void> => {
     ensureEqual('staysErased', findFilesContaining(instance.dataDir, account), [], `The files that contain ${account}`)
   }
   rmSync(join(instance.dataDir, 'derived'), { recursive: true })
+  if (system.backend) {
+    system.settings['LIVE_CALLBACK_FORWARD_URL'] = system.backend.getUrl()
+  }
   await instance.start()
   const after = await checkViews(system)
   if (isDeepStrictEqual(after.events, before.events)) {
     ensureEqual('viewsAgree', after.views, before.views, 'The views after a rebuild')
   }
+  if (system.backend) {
+    await untilFinished(async () => checkForwarded(after.events, system.backend.acceptedBodies))
+  }
+}
+
+/** An imported or erased callback has no request, and is not forwarded. */
+const checkForwarded = (events, acceptedBodies: ReadonlySet<string>): void => {
+  const callbacks = events.flatMap(({ metadata }) => metadata.callback ?? [])
+  const missingBodies = callbacks.filter(({ request, body }) => request && !acceptedBodies.has(body)).map(({ body }) => body)
+  ensureEqual('finishes', missingBodies, [], 'The callbacks that the backend lacks')
 }

@@ -160,6 +160,9 @@ export const runLifetime = async (options: LifetimeOptions): Promise<void> => {
     if ('actAsEmployee' in steps) {
       await system.enableSignIn()
     }
+    if ('moveBackend' in steps) {
+      await system.enableForwarding()
+    }
     await system.start()
     await untilFinished(async () => {
       const { body, text } = await system.instances[0].call('PUT', consumerPath, { from: 'start' })

@@ -5,6 +5,7 @@ import { chooseSeeds } from './seeds.js'
 import { resolveGaps } from './steps/arrival.js'
 import { competeForRoom, editDuringTakedown, throttledCommand } from './steps/contention.js'
 import { erase } from './steps/decisions.js'
+import { correctBackendUrl, moveBackend } from './steps/forwarding.js'
 import { actAsEmployee, eraseEmployee } from './steps/names.js'
 import { backUp, loseServer, restore } from './steps/operations.js'
 import { endWhileDown } from './steps/remembered-checks.js'
@@ -23,6 +24,7 @@ const fixedCheckSeeds = { sqlite: '1-5', eventstoredb: '1' }
 const fixedCommandSeeds = { sqlite: '1-6', eventstoredb: '1-2' }
 const fixedLostServerSeeds = '1-2'
 const fixedResolutionSeeds = { sqlite: '1-5', eventstoredb: '1' }
+const fixedForwardingSeeds = { sqlite: '1-4', eventstoredb: '1' }
 const fixedNameSeeds = { sqlite: '1-4', eventstoredb: '1' }
 /** Each attempt is a whole lifetime, and one fault usually fails many seeds, so only a run of chosen seeds shrinks at length. */
 const maxShrinks = Number(ROBUSTNESS_SHRINKS ?? (ROBUSTNESS_SEEDS ? 60 : 5))
@@ -79,6 +81,10 @@ describe.each(['sqlite', 'eventstoredb'] as const)('a random lifetime on %s', (e
       await expect(runLifetime({ seed, engine, maxShrinks, extraSteps, atEnd: recordResolutions(seed) })).resolves.toBeUndefined()
     },
   )
+
+  it.each(chooseSeeds(fixedForwardingSeeds[engine]))('follows a backend that moves with seed %i', { timeout: timeoutMs }, async (seed) => {
+    await expect(runLifetime({ seed, engine, maxShrinks, extraSteps: { moveBackend, correctBackendUrl } })).resolves.toBeUndefined()
+  })
 
   it.each(chooseSeeds(fixedCheckSeeds[engine]))('remembers its checks with seed %i', { timeout: timeoutMs }, async (seed) => {
     await expect(runLifetime({ seed, engine, maxShrinks, extraSteps: { endWhileDown } })).resolves.toBeUndefined()

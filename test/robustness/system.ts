@@ -13,6 +13,7 @@ import { openTestStore, realServerUrl, type TestStore } from '../support/test-st
 import { describeCallback, isGift, type Callback } from './model/callback.js'
 import { ensure } from './model/invariants.js'
 import { Model, retentionDays, type Snapshot } from './model/model.js'
+import { startBackend } from './simulation/backend.js'
 import { clock } from './simulation/clock.js'
 import { Instance } from './simulation/instance.js'
 import { loadProduct } from './simulation/product.js'
@@ -64,6 +65,8 @@ export class System {
   emptyServer: (() => Promise<void>) | undefined
   /** Serves the public URL, if the lifetime has one. */
   proxy: TcpProxy | undefined
+  /** Receives the forwarded callbacks, if the lifetime has forwarding. */
+  backend: Awaited<ReturnType<typeof startBackend>> | undefined
   readonly #cleanup = new AsyncDisposableStack()
 
   constructor(
@@ -132,6 +135,12 @@ export class System {
   async enableSignIn(): Promise<void> {
     this.issuer = this.#cleanup.adopt(await startIssuer(), (issuer) => issuer.close())
     Object.assign(this.settings, { OIDC_ISSUER: this.issuer.url, OIDC_AUDIENCE: 'room-ledger' })
+  }
+
+  /** Call it before `start`. */
+  async enableForwarding(): Promise<void> {
+    this.backend = this.#cleanup.adopt(await startBackend(), (backend) => backend.close())
+    this.settings['LIVE_CALLBACK_FORWARD_URL'] = this.backend.getUrl()
   }
 
   /** The room `own` is named after Ann, so erasing her renames it. */

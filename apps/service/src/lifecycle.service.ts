@@ -13,6 +13,7 @@ import { ArrivalService } from './callbacks/arrival.service.js'
 import { CallbackGateway } from './callbacks/callback-gateway.js'
 import { CALLBACK_RECEIVER } from './callbacks/tokens.js'
 import { DeliveriesService } from './deliveries/deliveries.service.js'
+import { createStartHistory } from './deliveries/start-history.js'
 import { ErasureSync } from './erasure/erasure-sync.service.js'
 import { ErasureService } from './erasure/erasure.service.js'
 import { FEED } from './feed/tokens.js'
@@ -89,7 +90,7 @@ export class LifecycleService {
       await runStep(() => this.erasureService.resume())
 
       // 3. Register the backends that callbacks are forwarded to, so that they do not miss the first callback.
-      await runStep(() => this.deliveries.registerForwardTargets())
+      await runStep(() => this.deliveries.registerForwardTargets(createStartHistory(store, this.gateway.inbox)))
 
       // 4. Record callbacks in the store, beginning with those in the inbox. Coverage looks first, because a restore did not lose those.
       await this.coverage.sync()

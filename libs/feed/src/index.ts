@@ -10,6 +10,7 @@ export type { FeedPage } from './page.js'
 export {
   createConsumerStore,
   feedStreams,
+  toProgress,
   type ConsumerStore,
   type ConsumerRecord,
   type ConsumerProgressResult,

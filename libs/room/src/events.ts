@@ -260,6 +260,8 @@ export interface CallbackRequest {
   readonly headers: { readonly [name: string]: string }
   /** The original body in base64. Set only if the body was compressed (`Content-Encoding`). */
   readonly packed?: string
+  /** Whether the ledger verified the signature in `query`. Older events do not have it. */
+  readonly isVerified?: boolean
   /** The names of the targets that accepted the callback while it was in the inbox. */
   readonly forwardedTo?: readonly string[]
 }

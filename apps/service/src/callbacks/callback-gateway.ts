@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { BeforeHookRelay, InboxForwarder } from '#feed/deliveries'
 import { RunTracker } from '#ledger/coverage'
 import { CallbackIntake, type DrainedCallback, type Inbox } from '#ledger/inbox'
-import { createCallbackReader, type CallbackReader } from '#live-engine'
+import { createCallbackReader, renewExpiredSignature, type CallbackReader } from '#live-engine'
 import type { Logger, Settings } from '#platform'
 import { isPlausibleTime } from '#room'
 import { recordForwardingAttempt } from '../deliveries/deliveries.metrics.js'
@@ -49,9 +49,17 @@ export class CallbackGateway {
       onDrained: this.handleDrained,
     })
     this.forwarders = live.callbackForwardUrls.map(
-      (url) => new InboxForwarder({ url, proxy, inbox, logger, onAttempt: recordForwardingAttempt }),
+      (url) =>
+        new InboxForwarder({
+          url,
+          proxy,
+          inbox,
+          renewSignature: (callback) => renewExpiredSignature(callback, live.callbackTokens, Date.now()),
+          logger,
+          onAttempt: recordForwardingAttempt,
+        }),
     )
-    this.forwardingIntake = new ForwardingIntake(this.intake, this.forwarders)
+    this.forwardingIntake = new ForwardingIntake(this.intake, this.forwarders, live.callbackTokens.length > 0)
     const relay = new BeforeHookRelay(live.callbackForwardUrls, recordForwardingAttempt, proxy)
     this.beforeHooks = new BeforeHookService(this.read, relay, this.intake, now, logger)
     this.receivedLog = new ReceivedCallbackLog(join(dataDir, 'derived', 'callbacks.json'))

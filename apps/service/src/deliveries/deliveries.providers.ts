@@ -9,6 +9,7 @@ import {
   webhookStreamNames,
 } from '#feed/deliveries'
 import { callbackStreams } from '#ledger'
+import { renewExpiredSignature } from '#live-engine'
 import { LOGGER, provide } from '#platform'
 import { FEED } from '../feed/tokens.js'
 import { Clock } from '../infrastructure/clock.js'
@@ -62,6 +63,7 @@ export const deliveriesProviders: Provider[] = [
         since: feed.locateTime,
         inboxForwarders,
         urls: settings.live.callbackForwardUrls,
+        renewSignature: (callback) => renewExpiredSignature(callback, settings.live.callbackTokens, Date.now()),
         proxy: settings.proxy,
         instanceId,
         logger: logger.child({ context: 'forwarding' }),

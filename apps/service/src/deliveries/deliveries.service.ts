@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common'
 import { withTimeout } from '#async'
-import type { CallbackForwarder } from '#feed/deliveries'
+import type { CallbackForwarder, StartHistory } from '#feed/deliveries'
 import { FORWARDING, WEBHOOK_HTTP_CLIENT, WEBHOOKS, type WebhookHttpClient, type Webhooks } from './tokens.js'
 
 const forwardingCatchUpTimeoutMs = 1_000
@@ -21,8 +21,8 @@ export class DeliveriesService {
    * accepts callbacks.
    * @throws StoreUnavailableError
    */
-  registerForwardTargets(): Promise<void> {
-    return this.forwarding.register()
+  registerForwardTargets(history: StartHistory): Promise<void> {
+    return this.forwarding.register(history)
   }
 
   start(): void {

@@ -1,11 +1,8 @@
 import { Inject, Injectable } from '@nestjs/common'
-import type { CallbackForwarder } from '#feed/deliveries'
+import { maxForwardDelaySeconds, type CallbackForwarder } from '#feed/deliveries'
 import { FORWARDING } from './tokens.js'
 import { WebhookRegistry } from './webhook-registry.service.js'
 import { countByState, findFailingWebhooks, toWebhookStatus, type WebhookStatus } from './webhook-status.js'
-
-/** A backend is reported as lagging once a callback has waited longer than this to be forwarded to it. */
-const maxForwardDelaySeconds = 60
 
 /** Reports the state of webhooks and forwarding to the status endpoint, the health checks, and the metrics. */
 @Injectable()

@@ -1,6 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common'
 import { findRemovedKey, type ConsumerStore, type Feed, type ConsumerRecord, type FeedLocation, type ConsumerRegistration } from '#feed'
 import {
+  listDeliveryAttempts,
   updateDeliveryState,
   resetRetries,
   skipDelivery,
@@ -19,8 +20,6 @@ type WebhookSecrets = ReturnType<typeof getWebhookSettings>['secrets']
 type SkippedEvent = Parameters<typeof skipDelivery>[1]
 type SkipDeps = Parameters<typeof skipDelivery>[2]
 
-/** Delivery attempts are stored in a webhook's progress records. This is the maximum number of records to read when listing them. */
-const maxProgressRecords = 100
 /** The number of recent delivery attempts to include in a webhook's `lastAnswers` field. */
 const recentAttemptCount = 5
 
@@ -49,13 +48,8 @@ export class WebhookRegistry extends SubscriberRegistry {
   }
 
   /** Returns the most recent delivery attempts, newest first. */
-  async listAttempts(registration: ConsumerRegistration, limit: number): Promise<readonly DeliveryAttempt[]> {
-    const records = await this.consumers.readHistory(registration, maxProgressRecords)
-    const attempts = records.flatMap((record) => {
-      const deliveryState = record['standing'] as { attempts?: readonly DeliveryAttempt[] } | undefined
-      return (deliveryState?.attempts ?? []).toReversed()
-    })
-    return attempts.slice(0, limit)
+  listAttempts(registration: ConsumerRegistration, limit: number): Promise<readonly DeliveryAttempt[]> {
+    return listDeliveryAttempts(this.consumers, registration, limit)
   }
 
   async pause(name: string, requester: Requester): Promise<void> {

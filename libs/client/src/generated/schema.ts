@@ -2891,6 +2891,8 @@ export interface components {
       }
       /** @description The original body in base64. Set only if the body was compressed (`Content-Encoding`). */
       packed?: string
+      /** @description Whether the ledger verified the signature in `query`. Older events do not have it. */
+      isVerified?: boolean
       /** @description The names of the targets that accepted the callback while it was in the inbox. */
       forwardedTo?: string[]
     }

@@ -58,7 +58,21 @@ export interface ConsumerRecord {
   readonly progress: Progress
   /** The revision of the progress stream, to pass to `saveProgress`. It is -1 if the stream is empty. */
   readonly revision: number
+  /** When the progress was last saved, if ever. */
+  readonly savedAt?: string | undefined
 }
+
+interface RegistryChanges {
+  /** Each replaces a consumer of the same name. The limits on the number of consumers are not checked. */
+  readonly registrations: readonly ConsumerRegistrationRequest[]
+  readonly updates: readonly { readonly name: string; readonly push: JsonObject }[]
+}
+
+/** @param last The data of the last event in the progress stream. It may belong to an earlier consumer with the same name. */
+export const toProgress = ({ id, cursor, standing }: ConsumerRegistration, last: JsonObject | undefined): Progress =>
+  last?.['registration'] === id
+    ? { acked: String(last['acked']), delivered: String(last['delivered']), standing: last['standing'] as JsonObject | undefined }
+    : { acked: cursor, delivered: cursor, ...(standing && { standing }) }
 
 /** How many times to try an append that conflicts with other writers. */
 const maxAttempts = 20
@@ -74,12 +88,10 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
   const createEvent = (type: string, data: JsonObject) => createNonRoomEvent(type, data, now())
   const readNewestEvents = (name: string, limit: number) =>
     Array.fromAsync(store.readStream(streams.progress + name, { direction: 'backwards', limit }))
-
-  /** @param last The data of the last event in the progress stream. It may belong to an earlier consumer with the same name. */
-  const toProgress = ({ id, cursor }: ConsumerRegistration, last: JsonObject | undefined): Progress =>
-    last?.['registration'] === id
-      ? { acked: String(last['acked']), delivered: String(last['delivered']), standing: last['standing'] as JsonObject | undefined }
-      : { acked: cursor, delivered: cursor }
+  const createRegistrationEvent = ({ name, from, cursor, standing, types, target, push, createdBy: by }: ConsumerRegistrationRequest) => {
+    const optionalFields = Object.entries({ standing, types, target, push }).filter(([, value]) => value !== undefined)
+    return createEvent('ConsumerRegistered', { name, from, cursor, ...Object.fromEntries(optionalFields), by })
+  }
 
   /**
    * Returns a consumer with its progress.
@@ -90,7 +102,8 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
     // Otherwise, the progress could be attributed to an earlier consumer with the same name.
     const [last] = await readNewestEvents(name, 1)
     const registration = (await registry.load(streams.registry)).state.get(name)
-    return registration && { registration, progress: toProgress(registration, last?.data), revision: last?.revision ?? -1 }
+    const savedAt = last && last.data['registration'] === registration?.id ? String(last.metadata['recordedAt']) : undefined
+    return registration && { registration, progress: toProgress(registration, last?.data), revision: last?.revision ?? -1, savedAt }
   }
 
   /**
@@ -167,13 +180,30 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
      */
     register: async (request: ConsumerRegistrationRequest) => {
       const types = request.types && [...new Set(request.types)].toSorted()
-      const { name, from, cursor, target, push, createdBy: by } = request
-      const data = { name, from, cursor, ...(types && { types }), ...(target && { target, push }), by }
       const handled = await registry.handle(streams.registry, (state) => {
         const result = checkConsumerRegistration(state, { ...request, types })
-        return { events: result === 'new' ? [createEvent('ConsumerRegistered', data)] : [], result }
+        return { events: result === 'new' ? [createRegistrationEvent({ ...request, types })] : [], result }
       })
       return handled.result
+    },
+    /**
+     * Makes several changes in one append.
+     * @param basis The result of `list` from which the changes were derived.
+     * @returns False, without a change, if the registry has changed since.
+     * @throws StoreUnavailableError
+     */
+    changeAll: async (basis: readonly ConsumerRegistration[], { registrations, updates }: RegistryChanges): Promise<boolean> => {
+      const events = [
+        ...updates.map((update) => createEvent('ConsumerChanged', { ...update, by: null })),
+        ...registrations.map(createRegistrationEvent),
+      ]
+      const { result } = await registry.handle(streams.registry, (state) => {
+        const isCurrent =
+          state.size === basis.length &&
+          basis.every(({ name, changedAtPosition }) => state.get(name)?.changedAtPosition === changedAtPosition)
+        return { events: isCurrent ? events : [], result: isCurrent }
+      })
+      return result
     },
     /**
      * @returns Whether the consumer existed.

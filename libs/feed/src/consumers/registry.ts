@@ -16,6 +16,8 @@ export interface ConsumerRegistration {
   readonly from: string
   /** The cursor that `from` resolved to at registration, or `start`. */
   readonly cursor: string
+  /** The delivery state to begin with, if the consumer took over another's backlog. */
+  readonly standing?: JsonObject | undefined
   /** The event types to receive, without the `room-ledger.` prefix, sorted and deduplicated. Undefined means all types. */
   readonly types: readonly string[] | undefined
   readonly createdAt: string
@@ -37,13 +39,23 @@ export type ConsumerRegistrationRequest = Omit<ConsumerRegistration, 'id' | 'cre
 export const evolveConsumerRegistry = (registry: ConsumerRegistry, events: readonly RecordedEvent[]): ConsumerRegistry => {
   const next = new Map(registry)
   for (const { id, type, data, metadata, position: changedAtPosition } of events) {
-    const { name, from, cursor, types, target, push, by = null } = data as unknown as ConsumerRegistrationRequest & { readonly by?: Json }
+    const {
+      name,
+      from,
+      cursor,
+      standing,
+      types,
+      target,
+      push,
+      by = null,
+    } = data as unknown as ConsumerRegistrationRequest & { readonly by?: Json }
     if (type === 'ConsumerRegistered') {
       next.set(name, {
         id,
         name,
         from,
         cursor,
+        standing,
         types,
         target,
         push,

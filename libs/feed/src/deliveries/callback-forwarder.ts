@@ -1,31 +1,35 @@
 import type { Logger } from 'pino'
 import type { ProxySettings } from '#outbound'
-import type { ConsumerStore, ConsumerRegistration } from '#feed'
-import { pauseFor } from '#store'
+import type { ConsumerStore } from '#feed'
+import { pauseFor, StreamAccessDeniedError, StreamDeleted } from '#store'
 import type { ForwardResult } from './best-effort-forwarder.js'
+import { createCallbackSender, type SignatureRenewer } from './callback-sender.js'
 import {
   createCallbackSource,
   toCallbackCursor,
   readEventAtCursor,
-  callbackStartCursor,
   resolveCallbackCursor,
   toDisplayCursor,
   type CallbackSourceDeps,
   type StoredCallback,
 } from './callback-source.js'
 import { createDeliveryClient } from './delivery-client.js'
-import { updateDeliveryState, runDeliveryLoop, getDeliveryState } from './delivery-loop.js'
+import { updateDeliveryState, runDeliveryLoop, getDeliveryState, listDeliveryAttempts } from './delivery-loop.js'
 import type { DeliveryItem } from './delivery-source.js'
 import { listFailingStreams } from './delivery-state.js'
-import { getForwardingTargetName, appendQueryString } from './forward-target.js'
+import { getForwardingTargetName, type TargetIdentity } from './forward-target.js'
 import type { InboxForwarder } from './inbox-forwarder.js'
 import { DeliveryPauseController, type LaneFilter } from './shared-pause.js'
 import { readStreamsAfter } from '../read-streams.js'
 import { getStreamsOfLane, toLanePosition } from './lanes.js'
+import { getTargetSettings, registerTargets, type StartHistory } from './register-targets.js'
 import { skipDelivery, type SkipFailureReason } from './skip.js'
 
 /** The event streams that store the delivery progress of each URL in LIVE_CALLBACK_FORWARD_URL. */
 export const forwardingStreamNames = { registry: 'forwards', progress: 'forward-' }
+
+/** A backend is reported as lagging once a callback has waited longer than this to be forwarded to it. */
+export const maxForwardDelaySeconds = 60
 
 interface CallbackForwarderOptions extends CallbackSourceDeps {
   readonly urls: readonly string[]
@@ -34,12 +38,14 @@ interface CallbackForwarderOptions extends CallbackSourceDeps {
   readonly consumers: ConsumerStore
   /** They know which callbacks each target has already accepted from the inbox. */
   readonly inboxForwarders?: readonly InboxForwarder[]
+  readonly renewSignature?: SignatureRenewer
   readonly instanceId: string | undefined
   readonly logger: Logger
   readonly onAttempt?: (target: string, result: ForwardResult) => void
 }
 
 const retryDelays = { first: 1_000, max: 60_000 }
+const recentAttemptCount = 5
 const catchUpPollIntervalMs = 25
 
 /**
@@ -52,6 +58,7 @@ export const createCallbackForwarder = ({
   instanceId,
   logger,
   onAttempt,
+  renewSignature,
   inboxForwarders = [],
   ...sourceDeps
 }: CallbackForwarderOptions) => {
@@ -62,14 +69,14 @@ export const createCallbackForwarder = ({
     const name = getForwardingTargetName(url)
     const client = createDeliveryClient(undefined, { proxy })
     const inboxForwarder = inboxForwarders.find((forwarder) => forwarder.name === name)
+    const sendCallback = createCallbackSender(client, url, renewSignature)
     const send = (item: DeliveryItem<StoredCallback>) => {
-      const { query, headers, body } = item.payload
-      const post = () => client.post(appendQueryString(url, query), headers, body)
+      const post = () => sendCallback(item.payload)
       return inboxForwarder ? inboxForwarder.sendOnce(item, post) : post()
     }
-    return { url, name, client, send }
+    return { url, name, client, send, inboxForwarder }
   })
-  const registrations = new Map<string, ConsumerRegistration>()
+  const registeredTargets = new Map<string, TargetIdentity>()
 
   let loopController = new AbortController()
   let loops: readonly Promise<void>[] = []
@@ -81,17 +88,17 @@ export const createCallbackForwarder = ({
     loopController = new AbortController()
     const signal = AbortSignal.any([shutdown.signal, loopController.signal])
     loops = targets.map(async ({ name, send }) => {
-      const registration = registrations.get(name)
-      if (!registration) {
+      const identity = registeredTargets.get(name)
+      if (!identity) {
         return
       }
       await runDeliveryLoop(signal, {
         consumers,
-        registration,
+        registration: { name },
         instanceId,
         retryDelays,
-        maxStoredAttempts: 5,
-        source: pause.guard(createCallbackSource(sourceDeps, name)),
+        maxStoredAttempts: recentAttemptCount,
+        source: pause.guard(createCallbackSource(sourceDeps, identity)),
         idOf: ({ cursor }) => cursor,
         send: ([item]) => send(item!),
         onAttempt: (ok) => onAttempt?.(name, ok ? 'taken' : 'failed'),
@@ -113,7 +120,7 @@ export const createCallbackForwarder = ({
       const name = getForwardingTargetName(url)
       const consumer = await consumers.find(name)
       if (consumer) {
-        yield { name, url, state: getDeliveryState(consumer) }
+        yield { name, url, registration: consumer.registration, state: getDeliveryState(consumer) }
       }
     }
   }
@@ -139,20 +146,27 @@ export const createCallbackForwarder = ({
     /** The names of the forwarding targets. */
     targets: urls.map(getForwardingTargetName),
     /**
-     * Registers the targets. A new target starts at the end of the log, and a known target resumes from its saved cursor. Call this
-     * before accepting callbacks.
+     * Registers the targets. A new target that replaces no other starts at the end of the log, so call this before recording callbacks.
      * @throws StoreUnavailableError
      */
-    register: async (): Promise<void> => {
-      const last = targets.length > 0 ? await store.last(prefixes) : undefined
-      for (const { name } of targets) {
-        const cursor = last ? toCallbackCursor(last) : callbackStartCursor
-        await consumers.register({ name, from: 'now', cursor, types: undefined, createdBy: null })
+    register: async (history?: StartHistory): Promise<void> => {
+      const deps = { ...sourceDeps, ...history, consumers, logger }
+      await registerTargets(deps, urls.map(getForwardingTargetName)).catch((error: unknown) => {
+        // A service that forwards nothing must start even if another program has made these streams unusable.
+        const isStreamUnusable = error instanceof StreamAccessDeniedError || error instanceof StreamDeleted
+        if (urls.length > 0 || !isStreamUnusable) {
+          throw error
+        }
+      })
+      for (const { name, inboxForwarder } of targets) {
         const consumer = await consumers.find(name)
-        if (consumer) {
-          registrations.set(name, consumer.registration)
-        } else {
-          logger.warn({ target: name }, `Too many forwarding targets are registered. Recorded callbacks will not be forwarded to ${name}`)
+        if (!consumer) {
+          continue
+        }
+        const { predecessors = [] } = getTargetSettings(consumer.registration)
+        registeredTargets.set(name, { name, predecessors })
+        if (inboxForwarder) {
+          inboxForwarder.predecessors = predecessors
         }
       }
     },
@@ -183,12 +197,12 @@ export const createCallbackForwarder = ({
       }),
     /** @throws StoreUnavailableError */
     list: () =>
-      Array.fromAsync(readTargetStates(), async ({ name, url, state }) => {
+      Array.fromAsync(readTargetStates(), async ({ name, url, registration, state }) => {
         const waiting = []
         for (const { lane, after, since, failures, retryAt, why } of listFailingStreams(state)) {
           waiting.push({ stream: lane, next: await findNextCallback(after, lane), since, failures, retryAt, answer: why })
         }
-        const { attempts = [] } = state
+        const attempts = await listDeliveryAttempts(consumers, registration, recentAttemptCount)
         return {
           name,
           /** The target's URL. The query string is omitted because it may contain a secret. */
@@ -200,9 +214,7 @@ export const createCallbackForwarder = ({
            * callback type. A failing stream does not delay the others.
            */
           waiting,
-          lastAnswers: attempts
-            .toReversed()
-            .map(({ at, eventId, ok, answer, ms }) => ({ at, callback: toDisplayCursor(eventId), ok, answer, ms })),
+          lastAnswers: attempts.map(({ at, eventId, ok, answer, ms }) => ({ at, callback: toDisplayCursor(eventId), ok, answer, ms })),
         }
       }),
     /**

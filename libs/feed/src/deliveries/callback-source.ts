@@ -3,10 +3,11 @@ import { getForwardingKey, isBeforeHook, type CallbackEvidence, type CallbackReq
 import { maxClockSkewMs } from '../cursor.js'
 import { readStreamsAfter, type StreamReadStart } from '../read-streams.js'
 import type { DeliveryItem, DeliverySource } from './delivery-source.js'
+import { listTargetNames, type TargetIdentity } from './forward-target.js'
 import { getStreamsOfLane, toLanePosition } from './lanes.js'
 
 /** The parts of a vendor callback that are sent to a forwarding target. */
-export interface ForwardedCallback extends Pick<CallbackRequest, 'query' | 'headers'> {
+export interface ForwardedCallback extends Pick<CallbackRequest, 'query' | 'headers' | 'isVerified'> {
   /** The body as received. A compressed body stays compressed. */
   readonly body: string | Uint8Array
 }
@@ -16,9 +17,10 @@ export interface StoredCallback extends ForwardedCallback {
   readonly key: string
 }
 
-export const toForwardedCallback = ({ query, headers, packed }: CallbackRequest, body: string): ForwardedCallback => ({
+export const toForwardedCallback = ({ query, headers, isVerified, packed }: CallbackRequest, body: string): ForwardedCallback => ({
   query,
   headers,
+  isVerified,
   body: packed === undefined ? body : Buffer.from(packed, 'base64'),
 })
 
@@ -97,7 +99,7 @@ export const resolveCallbackCursor = async ({ store, since }: CallbackSourceDeps
  * are delivered in order.
  * @param target Leaves out the callbacks that this target accepted from the inbox.
  */
-export const createCallbackSource = (deps: CallbackSourceDeps, target = ''): DeliverySource<StoredCallback> => {
+export const createCallbackSource = (deps: CallbackSourceDeps, target?: TargetIdentity): DeliverySource<StoredCallback> => {
   const { store, prefixes } = deps
   let lastRead = { cursor: callbackStartCursor, position: -1n }
   const locate = async (cursor: string): Promise<bigint> => {
@@ -159,10 +161,13 @@ export const createCallbackSource = (deps: CallbackSourceDeps, target = ''): Del
 }
 
 /** Returns the event's delivery item in an array. The array is empty if the event has no callback to forward. */
-const toItems = (event: RecordedEvent, target: string): readonly DeliveryItem<StoredCallback>[] => {
+const toItems = (event: RecordedEvent, target: TargetIdentity | undefined): readonly DeliveryItem<StoredCallback>[] => {
   const evidence = (event.metadata['callback'] ?? {}) as Partial<CallbackEvidence>
-  const { request, body, command } = evidence
-  if (!request || body === undefined || command === undefined || request.forwardedTo?.includes(target)) {
+  const { request, body, command, receivedAt } = evidence
+  if (!request || body === undefined || command === undefined) {
+    return []
+  }
+  if (target && request.forwardedTo?.some((name) => listTargetNames(target, receivedAt).includes(name))) {
     return []
   }
   // The log may contain approval requests (before-hooks) stored by earlier releases. Never resend them, because the target could charge a

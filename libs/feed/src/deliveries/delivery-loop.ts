@@ -38,7 +38,8 @@ export const toDeliveryAttempt = (result: HttpPostResult, startedAt: number, eve
 
 interface DeliveryOptions<Payload> extends Omit<PusherOptions<Payload>, 'saveState' | 'send'> {
   readonly consumers: ConsumerStore
-  readonly registration: ConsumerRegistration
+  /** Without an `id`, the loop also serves a later registration of the same name. */
+  readonly registration: { readonly name: string; readonly id?: string }
   /** Identifies this instance. Undefined if no other instance can share the store. */
   readonly instanceId: string | undefined
   /** Sends the items in one request. It must not throw. */
@@ -62,11 +63,28 @@ const takeoverTimeoutMs = 6_000
 /** The delivery state as it is stored, including the attempts made since the previous write. */
 type StoredDeliveryState = DeliveryState & { readonly attempts?: readonly DeliveryAttempt[] }
 
-export const getDeliveryState = ({ progress: { acked, standing } }: Pick<ConsumerRecord, 'progress'>): StoredDeliveryState => ({
-  ...createDeliveryState(acked),
-  ...(standing as Partial<StoredDeliveryState> | undefined),
-  place: acked,
-})
+/** Omits the attempts. They belong to one write, and would be listed twice if they were saved again. */
+export const getDeliveryState = ({ progress: { acked, standing } }: Pick<ConsumerRecord, 'progress'>): DeliveryState => {
+  const { attempts: _, ...state } = (standing ?? {}) as Partial<StoredDeliveryState>
+  return { ...createDeliveryState(acked), ...state, place: acked }
+}
+
+/** Delivery attempts are stored in a consumer's progress records. This is the maximum number of records to read when listing them. */
+const maxProgressRecords = 100
+
+/**
+ * Returns the most recent delivery attempts, newest first.
+ * @throws StoreUnavailableError
+ */
+export const listDeliveryAttempts = async (
+  consumers: ConsumerStore,
+  registration: ConsumerRegistration,
+  limit: number,
+): Promise<readonly DeliveryAttempt[]> => {
+  const records = await consumers.readHistory(registration, maxProgressRecords)
+  const attempts = records.flatMap(({ standing }) => (standing as Partial<StoredDeliveryState> | undefined)?.attempts?.toReversed() ?? [])
+  return attempts.slice(0, limit)
+}
 
 const saveDeliveryState = (
   consumers: ConsumerStore,
@@ -149,7 +167,7 @@ export const runDeliveryLoop = async <Payload>(signal: AbortSignal, options: Del
     let stalled: { readonly revision: number; readonly since: number } | undefined
     while (!signal.aborted) {
       const consumer = await consumers.find(registration.name)
-      if (consumer?.registration.id !== registration.id) {
+      if (!consumer || (registration.id !== undefined && consumer.registration.id !== registration.id)) {
         return undefined
       }
       const state = getDeliveryState(consumer)
@@ -177,7 +195,7 @@ export const runDeliveryLoop = async <Payload>(signal: AbortSignal, options: Del
     const saveState = async (state: DeliveryState): Promise<boolean> => {
       isSaving = true
       if (revision !== undefined) {
-        revision = await saveDeliveryState(consumers, registration, { ...state, attempts: attempts.splice(0) }, revision)
+        revision = await saveDeliveryState(consumers, consumer.registration, { ...state, attempts: attempts.splice(0) }, revision)
       }
       isSaving = false
       return revision !== undefined
@@ -194,7 +212,7 @@ export const runDeliveryLoop = async <Payload>(signal: AbortSignal, options: Del
       const revisionBeforeRead = revision
       const current = await consumers.find(registration.name)
       const hasSavedMeanwhile = isSaving || revision !== revisionBeforeRead
-      if (current?.registration.id !== registration.id || (!hasSavedMeanwhile && current.revision !== revisionBeforeRead)) {
+      if (current?.registration.id !== consumer.registration.id || (!hasSavedMeanwhile && current.revision !== revisionBeforeRead)) {
         superseded.abort()
       }
     }

@@ -6,14 +6,15 @@ import type { ProxySettings } from '#outbound'
 import type { CallbackRequest } from '#room'
 import { pauseFor } from '#store'
 import { createBestEffortForwarder, type ForwardResult } from './best-effort-forwarder.js'
+import { createCallbackSender, type CallbackSender, type SignatureRenewer } from './callback-sender.js'
 import { toForwardedCallback, type ForwardedCallback, type StoredCallback } from './callback-source.js'
 import { createDeliveryClient, isSuccessResponse, type DeliveryClient, type HttpPostResult } from './delivery-client.js'
 import type { DeliveryItem } from './delivery-source.js'
-import { appendQueryString, getForwardingTargetName } from './forward-target.js'
+import { getForwardingTargetName, listTargetNames, type Predecessor } from './forward-target.js'
 
 interface InboxEntry {
   readonly id: number
-  readonly callback: { readonly body: string; readonly request?: CallbackRequest | undefined }
+  readonly callback: { readonly body: string; readonly receivedAt?: string | undefined; readonly request?: CallbackRequest | undefined }
   readonly forwarding?: { readonly lane: string; readonly key: string } | undefined
 }
 
@@ -29,6 +30,7 @@ interface InboxForwarderOptions {
   readonly url: string
   readonly proxy?: ProxySettings | undefined
   readonly inbox: ForwardingInbox
+  readonly renewSignature?: SignatureRenewer
   readonly logger: Logger
   readonly onAttempt?: (target: string, result: ForwardResult) => void
 }
@@ -43,7 +45,10 @@ const retryBackoff = { initialMs: 1_000, maxMs: 60_000 }
  */
 export class InboxForwarder {
   readonly name: string
+  /** Only the store knows them, so the list is empty until the target has been registered. */
+  predecessors: readonly Predecessor[] = []
   private readonly client: DeliveryClient
+  private readonly post: CallbackSender
   private readonly bestEffort: ReturnType<typeof createBestEffortForwarder>
   private readonly shutdown = new AbortController()
   private readonly pollTask: PeriodicTask
@@ -66,6 +71,7 @@ export class InboxForwarder {
   constructor(private readonly options: InboxForwarderOptions) {
     this.name = getForwardingTargetName(options.url)
     this.client = createDeliveryClient(undefined, { proxy: options.proxy })
+    this.post = createCallbackSender(this.client, options.url, options.renewSignature)
     this.bestEffort = createBestEffortForwarder(this.post, (result) => options.onAttempt?.(this.name, result), this.shutdown.signal)
     this.pollTask = new PeriodicTask({ intervalMs: pollIntervalMs, run: (signal) => this.startLanes(signal), onError: this.logError })
   }
@@ -85,11 +91,12 @@ export class InboxForwarder {
   }
 
   /** Call this for each entry that has left the inbox. */
-  handOver({ callback: { request, body }, forwarding }: InboxEntry, isStored: boolean): void {
+  handOver({ callback: { request, body, receivedAt }, forwarding }: InboxEntry, isStored: boolean): void {
     if (!request || !forwarding || this.sentFromStore.has(forwarding.key)) {
       return
     }
-    if (request.forwardedTo?.includes(this.name) || this.sentFromInbox.has(forwarding.key)) {
+    const isAccepted = listTargetNames(this, receivedAt).some((name) => request.forwardedTo?.includes(name))
+    if (isAccepted || this.sentFromInbox.has(forwarding.key)) {
       this.sentFromInbox.set(forwarding.key, true)
     } else if (isStored) {
       this.drainedLanes.add(forwarding.lane)
@@ -161,7 +168,8 @@ export class InboxForwarder {
   private forwardEntry({ callback, forwarding }: InboxEntry): Promise<HttpPostResult> {
     const { key } = forwarding!
     return this.keyMutex.runExclusive(key, async () => {
-      if (this.sentFromInbox.has(key) || this.sentFromStore.has(key)) {
+      const isAccepted = listTargetNames(this, callback.receivedAt).some((name) => this.options.inbox.isForwarded(key, name))
+      if (isAccepted || this.sentFromInbox.has(key) || this.sentFromStore.has(key)) {
         return alreadyAccepted
       }
       const result = await this.post(toForwardedCallback(callback.request!, callback.body))
@@ -172,9 +180,6 @@ export class InboxForwarder {
       return result
     })
   }
-
-  private readonly post = ({ query, headers, body }: ForwardedCallback, timeoutMs?: number): Promise<HttpPostResult> =>
-    this.client.post(appendQueryString(this.options.url, query), headers, body, { timeoutMs })
 
   private readonly logError = (err: unknown): void =>
     this.options.logger.error({ err, target: this.name }, 'Could not forward callbacks from the inbox')

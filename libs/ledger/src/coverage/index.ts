@@ -4,6 +4,7 @@ export { findConfigFaults, isKnownToWork, type ConfigFault } from './arrival/con
 export { correctSetting, findWorkingSetting } from './arrival/working-settings.js'
 export { readArrivalReport, type ArrivalReport, type CurrentOutage } from './arrival/current-outage.js'
 export { Coverage, toTimeSpan } from './coverage.js'
+export { CoverageReader } from './coverage-log.js'
 export { confirmInboxesOffline, hasSilentInstance } from './other-instances.js'
 export type { OutageFinding } from './outage.js'
 export { getTrailEnd, getTrailSpan, readCheckedLookupSpan, readLookupSpan } from './room-spans.js'

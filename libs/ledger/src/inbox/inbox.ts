@@ -51,6 +51,8 @@ const failureTtlMs = 5_000
 
 /** A queue of callbacks in a SQLite file. The file exists only while there is a backlog, and one process uses it at a time. */
 export class Inbox {
+  /** The entries up to this ID were left by an earlier process. */
+  readonly lastIdAtOpen: number
   private readonly path: string
   private readonly lock: Disposable
   private db: DatabaseSync | undefined
@@ -77,6 +79,7 @@ export class Inbox {
     } else if (fileBytes !== undefined) {
       this.withFile((db) => this.loadState(db))
     }
+    this.lastIdAtOpen = this.newestId
     this.deleteFileIfEmpty()
     cleanup.move()
   }

@@ -8,6 +8,7 @@ export class ForwardingIntake {
   constructor(
     private readonly intake: CallbackIntake,
     private readonly forwarders: readonly InboxForwarder[],
+    private readonly requiresSignature: boolean,
   ) {}
 
   /**
@@ -19,7 +20,7 @@ export class ForwardingIntake {
     const { sender, clientIp, rawBody } = callback
     // The query string and headers are stored with the event only if they are needed to forward the callback later.
     const received = this.forwarders.length > 0 ? callback.readQueryAndHeaders() : undefined
-    const original = received && isMirrorCopy(received) ? undefined : received
+    const original = received && !isMirrorCopy(received) ? { ...received, isVerified: this.requiresSignature } : undefined
     const request = original && body !== rawBody ? { ...original, packed: rawBody.toString('base64') } : original
     const forwardImmediately = (): void => {
       for (const forwarder of original ? this.forwarders : []) {

@@ -1,0 +1,42 @@
+import { unescape } from 'node:querystring'
+import type { CallbackRequest } from '#room'
+import { signCallback, verifyCallbackSignature } from '../wire/index.js'
+
+const signatureLifetimeMs = 60_000
+
+/**
+ * Returns a callback's query string with a current `RequestTime` and `Sign`, and every other byte unchanged. Returns undefined if the
+ * signature has not expired, or was never verified.
+ * @param tokens The callback authentication tokens, beginning with the current one.
+ * @param now The current time in Unix milliseconds.
+ */
+export const renewExpiredSignature = (
+  { query, isVerified }: Pick<CallbackRequest, 'query' | 'isVerified'>,
+  tokens: readonly string[],
+  now: number,
+): string | undefined => {
+  const parameters = new Map(Array.from(new URLSearchParams(query), ([name, value]) => [name.toLowerCase(), value]))
+  const original = { sign: parameters.get('sign'), requestTime: parameters.get('requesttime') }
+  const signedAt = Number(original.requestTime) * 1000
+  const isExpired = now - signedAt > signatureLifetimeMs
+  if (!isExpired || isVerified === false) {
+    return undefined
+  }
+  // Releases up to 0.7.0 did not store `isVerified`, so only a matching token shows that their callbacks are authentic.
+  const originalToken = tokens.find((token) => verifyCallbackSignature(original, [token], signedAt) === 'ok')
+  const token = originalToken ?? (isVerified ? tokens[0] : undefined)
+  if (token === undefined) {
+    return undefined
+  }
+  const requestTime = String(Math.floor(now / 1000))
+  const newValues = new Map([
+    ['requesttime', requestTime],
+    ['sign', signCallback(token, requestTime)],
+  ])
+  const pairs = query.split('&').map((pair) => {
+    const [name = ''] = pair.split('=')
+    const value = newValues.get(unescape(name).toLowerCase())
+    return value === undefined ? pair : `${name}=${value}`
+  })
+  return pairs.join('&')
+}
