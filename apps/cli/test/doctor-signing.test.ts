@@ -2,9 +2,10 @@ import { createPublicKey, type KeyObject } from 'node:crypto'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { PassThrough } from 'node:stream'
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { registerSigningKey, formatCheckpoint, emptyRoot, createKeyFile, openCheckpointStream, signNote, createNoteVerifier } from '#audit'
-import type { EventStore } from '#store'
+import { createNonRoomEvent, type EventStore } from '#store'
 import { openSqliteEventStore } from '#store/sqlite'
 import { checkSigning } from '../src/doctor/check-signing.js'
 import { closedAddress } from '../../../test/support/unreachable.js'
@@ -37,6 +38,16 @@ const signCheckpoint = (key: KeyObject, size: number): string =>
 describe("the doctor's signing check", () => {
   it('returns no findings when the ledger has no signing key yet', async () => {
     expect(await check(join(directory, 'none.pem'))).toEqual([])
+  })
+
+  it.each([true, false])('shows its progress only on a terminal (%s)', async (isTTY) => {
+    await store.append('room-a', [createNonRoomEvent('RoomCreated', {}, now())], 'any')
+    const output = Object.assign(new PassThrough(), { isTTY })
+    using _stderr = vi.spyOn(process, 'stderr', 'get').mockReturnValue(output)
+
+    await check(join(directory, 'none.pem'))
+
+    expect(/Checking audit log +1 events/.test(output.read())).toBe(isTTY)
   })
 
   it("passes with the ledger's own key, and fails for a wrong key, a missing key, or a wrong origin", async () => {

@@ -57,15 +57,15 @@ describe('room-ledger doctor', () => {
       'ok    API keys',
       'ok    audit key',
       'skip  sink',
-      'ok    store',
-      'ok    disk space',
       'skip  vendor',
+      'ok    disk space',
+      'ok    store',
     ])
     expect(readdirSync(directory)).toEqual([])
   })
 
   it('skips the test callback in sandbox mode, and rejects an invalid --callback URL', async () => {
-    expect((await run({}, '--callback')).lines.at(-1)).toMatch(/^skip {2}test .*requires a real vendor/)
+    expect((await run({}, '--callback')).lines).toContainEqual(expect.stringMatching(/^skip {2}test .*requires a real vendor/))
     expect(await run({}, '--callback', 'nonsense')).toMatchObject({
       code: 1,
       stderr: expect.stringMatching(/^--callback must be a URL/),
@@ -77,7 +77,7 @@ describe('room-ledger doctor', () => {
     expect([code, stderr]).toEqual([0, ''])
     const [notes, checkLines] = [true, false].map((isNote) => lines.filter((line) => line.startsWith('note') === isNote))
     expect(checkLines!.map((line) => line.slice(0, 18).trim())).toEqual(
-      ['settings', 'data dir', 'API keys', 'audit key', 'sink', 'store', 'disk space', 'callbacks', 'vendor', 'clock', 'connection'].map(
+      ['settings', 'data dir', 'API keys', 'audit key', 'sink', 'callbacks', 'vendor', 'clock', 'connection', 'disk space', 'store'].map(
         (topic) => `${topic === 'sink' ? 'skip' : 'ok  '}  ${topic}`,
       ),
     )

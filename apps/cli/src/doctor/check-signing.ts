@@ -20,6 +20,7 @@ import {
 import { merkleTreeStreams } from '#ledger'
 import type { EventLog } from '#store'
 import { checkSinkDirectory, type Settings } from '#platform/settings'
+import { runWithTerminalProgress } from '../progress.js'
 import { createErrorFinding, createNoteFinding, createOkFinding, type DoctorFinding } from './finding.js'
 
 type SigningSettings = Pick<Settings, 'audit' | 'ledgerOrigin'>
@@ -37,7 +38,9 @@ export const checkSigning = async (settings: SigningSettings, store: EventLog): 
 export const checkCheckpoints = async ({ audit, ledgerOrigin }: SigningSettings, store: EventLog): Promise<readonly DoctorFinding[]> => {
   const sink = audit.checkpointSink === undefined ? undefined : await checkSink(audit.checkpointSink, audit.s3, ledgerOrigin, store)
   const findings = sink ? await addSinkInspection(sink.finding, audit) : []
-  const { problem, head } = await inspectAuditLog(store, merkleTreeStreams, { 'the sink': sink?.checkpoint })
+  const { problem, head } = await runWithTerminalProgress('Checking audit log', undefined, (advance) =>
+    inspectAuditLog(store, merkleTreeStreams, { 'the sink': sink?.checkpoint }, advance),
+  )
   if (problem !== undefined) {
     return [
       ...findings,

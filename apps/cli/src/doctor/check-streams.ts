@@ -3,6 +3,7 @@ import { projectionStreamPrefixes } from '#ledger'
 import { isExpiringStream, isLedgerStream, ledgerStreams, stateStreams } from '#ledger/open'
 import { currentSchemaVersion, onAirStreamPrefix, roomStreamPrefix } from '#room'
 import type { EventStore } from '#store'
+import { runWithTerminalProgress, type ProgressCallback } from '../progress.js'
 import { createErrorFinding, createNoteFinding, type DoctorFinding } from './finding.js'
 
 /** The time limit for reading the ledger's events, so that `doctor` also finishes on a large ledger. */
@@ -16,7 +17,9 @@ const permanentProblems: readonly StreamProblemKind[] = ['foreign-events', 'hard
 
 /** Finds the ledger's streams and projection output streams that another program has modified. */
 export const checkStreams = async (store: EventStore): Promise<readonly DoctorFinding[]> => {
-  const { findings, deletedStreams, isComplete } = await scanEvents(store)
+  const { findings, deletedStreams, isComplete } = await runWithTerminalProgress('Checking streams', undefined, (advance) =>
+    scanEvents(store, advance),
+  )
   const configuredStreams = ((await store.listConfiguredStreams?.(ledgerStreams)) ?? []).filter(
     (stream) => isLedgerStream(stream) && !isExpiringStream(stream),
   )
@@ -44,7 +47,7 @@ const toFinding = (stream: string, kind: StreamProblemKind, reason?: string): Do
   return createFinding('streams', describeStreamProblem(stream, kind, reason))
 }
 
-const scanEvents = async (store: EventStore) => {
+const scanEvents = async (store: EventStore, advance: ProgressCallback) => {
   const findings = new Map<string, DoctorFinding>()
   const deletedStreams = new Set<string>()
   let isComplete = false
@@ -59,6 +62,7 @@ const scanEvents = async (store: EventStore) => {
         )
       }
     }
+    advance(batch.events.length)
     batch.deleted?.filter(isLedgerStream).forEach((stream) => deletedStreams.add(stream))
     if (batch.caughtUp) {
       isComplete = true

@@ -7,6 +7,7 @@ import { loadServeSettings, readEnv, readEnvWarnings } from '../settings.js'
 import { checkCertificates } from './check-certificates.js'
 import { checkConnection } from './check-connection.js'
 import { checkApiKeys, checkAuditKey, checkDataDir, checkFilePermissions } from './check-files.js'
+import { checkForwarding } from './check-forwarding.js'
 import { checkInbox } from './check-inbox.js'
 import { checkIssuer } from './check-issuer.js'
 import { checkRetentionPause } from './check-retention-pause.js'
@@ -107,10 +108,20 @@ async function* runChecks(testTarget: string | true | undefined): AsyncGenerator
   yield* checkInbox(settings)
   // The service's warning about a lost file must come before the store's check, which then advises a restore or cannot continue.
   yield* await checkRunningService(settings, inSandbox)
-  yield* await checkEventStore(settings)
+  yield* checkVendorAndCallbacks(settings, inSandbox, testTarget)
+  yield* await checkForwarding(settings)
   yield* await checkRetentionPause(settings, inSandbox)
-  yield* await checkRetention(settings)
   yield* await checkProductionChecklist(settings)
+  // These checks read the whole log, which can take minutes. Someone who is losing callbacks needs the other findings first.
+  yield* await checkEventStore(settings)
+  yield* await checkRetention(settings)
+}
+
+async function* checkVendorAndCallbacks(
+  settings: Settings,
+  inSandbox: boolean,
+  testTarget: string | true | undefined,
+): AsyncGenerator<DoctorFinding> {
   if (inSandbox) {
     yield createSkippedFinding('vendor', 'not checked: the service uses its sandbox')
     if (testTarget !== undefined) {

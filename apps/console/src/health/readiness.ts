@@ -8,7 +8,7 @@ export interface SigningProblem {
   readonly remedy: string
 }
 
-type ReadinessState = 'ready' | 'notReady' | 'held' | 'signingStopped' | 'callbacksMissing' | 'webhooksFailing'
+type ReadinessState = 'ready' | 'notReady' | 'held' | 'signingStopped' | 'callbacksMissing' | 'forwardingDelayed' | 'webhooksFailing'
 
 const fetchReadiness = async (): Promise<{ readonly state: ReadinessState; readonly signingProblem?: SigningProblem }> => {
   const { data } = await apiClient.GET('/health/ready')
@@ -29,6 +29,9 @@ const fetchReadiness = async (): Promise<{ readonly state: ReadinessState; reado
   }
   if (data.details['callbacks']?.['isOutage'] === true) {
     return { state: 'callbacksMissing' }
+  }
+  if (Number(data.details['forwards']?.['behind']) > 0) {
+    return { state: 'forwardingDelayed' }
   }
   return { state: data.details['deliveries']?.['reachable'] === false ? 'webhooksFailing' : 'ready' }
 }

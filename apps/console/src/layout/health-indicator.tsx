@@ -11,6 +11,7 @@ const tones = {
   ready: 'good',
   held: 'warn',
   callbacksMissing: 'warn',
+  forwardingDelayed: 'warn',
   webhooksFailing: 'warn',
   signingStopped: 'bad',
   notReady: 'bad',

@@ -55,6 +55,7 @@ export const layoutTexts = {
       ready: ['Healthy', '运行正常'],
       held: ['Action required', '需要处理'],
       callbacksMissing: ['Callbacks are missing', '缺少回调'],
+      forwardingDelayed: ['Forwarding is delayed', '回调转发延迟'],
       webhooksFailing: ['Webhooks are failing', 'Webhook 故障'],
       signingStopped: ['Signing has stopped', '签名已停止'],
       notReady: ['Unhealthy', '运行异常'],

@@ -20,6 +20,7 @@ export const inspectAuditLog = async (
   store: EventLog,
   streams: readonly string[],
   otherCheckpoints: Readonly<Record<string, SignedTreeHead | undefined>> = {},
+  onEvent?: () => void,
 ): Promise<LogInspection> => {
   const lastCheckpoint = await readLastCheckpoint(store)
   const previous = (await readRestores(store)).at(-1)
@@ -30,6 +31,7 @@ export const inspectAuditLog = async (
   const roots = new Map([[0, tree.root()]])
   const missing = await scanAuditedStreams(store, streams, (event) => {
     tree.append(hashLeaf(toMerkleLeaf(event).leaf))
+    onEvent?.()
     if (sizes.has(tree.size())) {
       roots.set(tree.size(), tree.root())
     }

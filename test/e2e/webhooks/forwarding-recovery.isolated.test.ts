@@ -1,0 +1,129 @@
+import { expect, it, onTestFinished } from 'vitest'
+import { startService } from '../../../apps/service/src/startup/start.js'
+import { startDocumentedReceiver } from '../../support/documented-receiver.js'
+import { findFilesContaining } from '../../support/file-search.js'
+import { expectBlockedRooms, expectTransfers, readForward, reportTransfer, skipMinutes } from '../../support/forwarding-steps.js'
+import { findFreePort } from '../../support/free-port.js'
+import { startReceiver } from '../../support/receiver.js'
+import { startRestorableWorld } from '../../support/restore-steps.js'
+import { buildTestSettings, token } from '../../support/test-settings.js'
+
+const newToken = 'the-next-callback-token'
+
+/** Nothing listens on the backend's port yet. */
+const setUp = async (path = '/callbacks') => {
+  const port = await findFreePort()
+  const forwardTo = (to: string) => ({ LIVE_CALLBACK_FORWARD_URL: `http://127.0.0.1:${port}${to}` })
+  return { port, forwardTo, ...(await startRestorableWorld(undefined, forwardTo(path))) }
+}
+
+it.each([
+  ['the same settings', '/callbacks', token, token],
+  ['a corrected URL', '/callback', token, token],
+  ['a second token', '/callbacks', `${newToken},${token}`, token],
+  ['a replaced token', '/callbacks', newToken, newToken],
+])("catches the manual's receiver up after five minutes and a restart with %s", async (_, path, tokens, backendToken) => {
+  const { world, port, forwardTo } = await setUp(path)
+  await reportTransfer(world, 'hall', 'ann')
+  await reportTransfer(world, 'stage', 'ben')
+  await expectBlockedRooms(world, 2)
+  skipMinutes(3)
+  await reportTransfer(world, 'hall', 'cy')
+  await world.restart({ ...forwardTo('/callbacks'), LIVE_CALLBACK_TOKEN: tokens })
+  skipMinutes(2)
+
+  const facts = await startDocumentedReceiver(port, backendToken)
+
+  await expectTransfers(facts, { hall: ['ann', 'cy'], stage: ['ben'] })
+})
+
+it('renews signatures with --inbox-only, and does not repeat those callbacks to a replacement', async () => {
+  const { world, port, forwardTo } = await setUp()
+  let facts
+  await world.restart(forwardTo('/callbacks?version=2'), async () => {
+    const env = { ...buildTestSettings(world.directory, world.sandbox.url), ...world.store.env, ...forwardTo('/callbacks') }
+    await using cleanup = new AsyncDisposableStack()
+    const standby = cleanup.adopt(await startService({ ...env, LOG_LEVEL: 'fatal' }, { inboxOnly: true }), (service) => service.stop())
+    await reportTransfer(standby, 'hall', 'ann')
+    skipMinutes(5)
+    facts = await startDocumentedReceiver(port, token)
+    await expectTransfers(facts, { hall: ['ann'] })
+  })
+
+  await reportTransfer(world, 'hall', 'ben')
+
+  await expectTransfers(facts, { hall: ['ann', 'ben'] })
+})
+
+it('erases a room ID from a backlog that was handed over, and delivers the rest', async () => {
+  const { world, port, forwardTo, erase } = await setUp('/callback')
+  await reportTransfer(world, 'live_annabelle', 'annabelle')
+  await world.callback({ CallbackCommand: 'Live.CallbackAfterDestroyRoom', RoomId: 'live_annabelle', EventTime: Date.now() }).expect(200)
+  await reportTransfer(world, 'hall', 'ben')
+  await expectBlockedRooms(world, 2)
+  await world.restart(forwardTo('/callbacks'))
+
+  await erase('annabelle')
+
+  await expectTransfers(await startDocumentedReceiver(port, token), { hall: ['ben'], live_annabelle: [] })
+  await world.restart({}, () => expect(findFilesContaining(world.directory, 'annabelle')).toEqual([]))
+})
+
+it('never signs an unverified or rejected callback, and sends a before-hook once', async () => {
+  const backend = await startReceiver(() => {
+    skipMinutes(2)
+    return 401
+  })
+  onTestFinished(backend.close)
+  const settings = { LIVE_CALLBACK_FORWARD_URL: backend.url, LIVE_CALLBACK_KEEP: 'Live.CallbackBeforeSendGift' }
+  const { world } = await startRestorableWorld(undefined, settings)
+  const forgery = { CallbackCommand: 'Live.CallbackAfterDestroyRoom', RoomId: 'rejected' }
+  await world.callback(forgery, { query: { Sign: 'forged' } }).expect(401)
+  const { url } = world.callback({ CallbackCommand: 'Live.CallbackBeforeSendGift' })
+  expect((await fetch(url, { method: 'POST', body: '{"RoomId":"gift"}' })).status).toBe(401)
+  await world.restart({ LIVE_CALLBACK_TOKEN: '', LIVE_CALLBACK_UNSIGNED: 'allow' })
+  await reportTransfer(world, 'unverified', 'ann')
+
+  await world.restart()
+
+  const { length } = backend.deliveries
+  await expect.poll(() => backend.deliveries.length).toBeGreaterThan(length + 1)
+  const [hook, first, ...retries] = backend.deliveries.map((delivery) => `${JSON.parse(delivery.body).RoomId} ${delivery.url}`)
+  expect([hook, first]).toEqual([expect.stringMatching(/^gift /), expect.stringMatching(/^unverified /)])
+  expect(new Set(retries)).toEqual(new Set([first]))
+})
+
+it('makes doctor name a delayed backend until it has caught up, and stays ready', async () => {
+  const { world, port, run } = await setUp('/callbacks?key=hidden')
+  await reportTransfer(world, 'hall', 'ann')
+  await expectBlockedRooms(world, 1)
+  skipMinutes(5)
+
+  const { stdout } = await run(['doctor'])
+
+  expect(stdout).toMatch(new RegExp(`^fix +forwarding .* ${(await readForward(world)).name} .*ECONNREFUSED`, 'm'))
+  expect(stdout).not.toContain('hidden')
+  await world.anonymous.get('/health/ready').expect(200)
+  await startDocumentedReceiver(port, token)
+  await expectBlockedRooms(world, 0)
+  expect((await run(['doctor'])).stdout).not.toMatch(/^\w+ +forwarding/m)
+})
+
+it('lists an attempt once after a skip, for a webhook and for a backend', async () => {
+  const target = await startReceiver(() => ({ status: 503, headers: { 'Retry-After': '3600' }, body: '' }))
+  onTestFinished(target.close)
+  const { world, get } = await startRestorableWorld(undefined, { LIVE_CALLBACK_FORWARD_URL: target.url })
+  const listAttempts = async () => (await get('/v1/webhooks/hook/attempts')).items
+  await world.api('put', '/v1/webhooks/hook').send({ url: target.url, from: 'now' }).expect(201)
+  await reportTransfer(world, 'hall', 'ann')
+  await expectBlockedRooms(world, 1)
+  await expect.poll(listAttempts).toHaveLength(1)
+  const { cursor } = await get('/v1/events')
+  const { name } = await readForward(world)
+
+  await world.api('post', '/v1/webhooks/hook/skip').send({ cursor }).expect(200)
+  await world.api('post', `/v1/forwards/${name}/skip`).send({ callback: 'now' }).expect(200)
+
+  expect(await listAttempts()).toHaveLength(1)
+  expect((await readForward(world)).lastAnswers).toMatchObject([{ answer: '503' }])
+})
