@@ -5,6 +5,7 @@ var hash = (algorithm, data, encoding) => createHash(algorithm).update(data).dig
 import { parseArgs } from "node:util";
 import { createHash, createPublicKey, verify } from "node:crypto";
 import { createReadStream, existsSync, readFileSync, readdirSync, statSync, writeFileSync } from "node:fs";
+import { basename } from "node:path";
 import { isUtf8 } from "node:buffer";
 // \0rolldown/runtime.js
 var __create = Object.create;
@@ -257,6 +258,25 @@ var englishMessages = {
 	"loss-elsewhere": "Warning: the ledger has lost events in other streams and has stopped signing. This export ends at the last signed checkpoint.",
 	fingerprint: "Key fingerprint (SHA-256): {fingerprint}",
 	"compare-fingerprint": "Compare the fingerprint with one that you obtained separately. A key that came with the export proves nothing by itself.",
+	"title-comparison": "What the older checkpoint vouches for",
+	"no-comparison": "Without an older checkpoint, this report shows only what the ledger signs today. It cannot show whether the past was changed.",
+	"own-checkpoint": "You provided that checkpoint.",
+	"enclosed-checkpoint": "Warning: the older checkpoint came with this file. It proves nothing until it is compared with your own. Verify again with the checkpoint.txt that you kept.",
+	"same-checkpoint": "This checkpoint is as new as the export itself. Unless you kept it from an earlier audit, it says nothing about the past.",
+	"unchanged-events": "{count} events are unchanged.",
+	"rewritten-events": "{count} events were rewritten since your checkpoint, so it does not vouch for their content.",
+	"emptied-events": "{count} events were emptied since your checkpoint. The newest was recorded at {time}. Compare that with the retention period.",
+	"added-events": "{count} events were added after the checkpoint.",
+	"earliest-fact": "{sentence} The earliest fact among them is dated {time}. Compare that with the time of your last audit.",
+	"backdated-facts": "{count} of the added facts are backdated to before {time}, which the record had already reached.",
+	"in-rooms": "{sentence} Rooms: {rooms}",
+	"in-many-rooms": "{sentence} Rooms: {rooms}, and {count} more. Add --all-owner-changes to list them all.",
+	"compare-reports": "An erasure, a late callback, or an import can change the past, and so can a forgery. Compare the rows below with your earlier report, look for rows that are gone, and ask for the erasure request or the import.",
+	"comparison-filtered": "These counts cover only the events in this file. Only the whole record can show that an event was moved out of this selection.",
+	"mark-rewritten": "Rewritten since your checkpoint",
+	"mark-added": "Added since your checkpoint",
+	remark: "{remark}.",
+	"more-marked-rows": "… and {count} more, including {marked} marked as changed. Add --all-owner-changes to list them all.",
 	"title-scope": "What this file covers",
 	"all-rooms": "Rooms: all",
 	"one-room": "Room: {roomId}",
@@ -276,7 +296,7 @@ var englishMessages = {
 	"no-caveats": "Nothing that the ledger knows of.",
 	"unrelated-gaps": "Gaps before the room was created or after it ended: {count}. They could hide only another use of its ID. See the technical details.",
 	"unrelated-restores": "Restores from a backup that concern other times: {count}. See the technical details.",
-	"selection-basis": "Each event is proven to be genuine. That none was left out of this selection rests on the ledger's own word.",
+	"selection-basis": "Each event is in the log that the ledger signed. That none was left out of this selection rests on the ledger's own word.",
 	"caveats-basis": "The ledger learns of changes from the vendor's messages, called callbacks. It cannot tell whether the vendor sent them all, or whether the network lost any.",
 	expired: "Records from before {time} may have expired under the retention policy. Expired owner changes are not listed.",
 	"resolved-gap": "Resolved coverage gap from {from} until {to}: {cause}. On {time}, {person} stated that the record is complete. Reason: {reason}",
@@ -302,7 +322,7 @@ var englishMessages = {
 	"owner-since": "{owner}, from {start}. This file shows no later change.",
 	"owner-in-gap": "{sentence} Callbacks may have been missed in this time, so there may have been other owners.",
 	"no-owner": "The ledger knows of no owner in the requested period.",
-	"stated-owners": "This section is the ledger's signed statement. To prove it, ask for all events of the room, without a period.",
+	"stated-owners": "This section is the ledger's signed statement. To check it, ask for all events of the room, without a period.",
 	"title-changes": "Owner changes: {count}",
 	"more-owner-changes": "… and {count} more. Add --all-owner-changes to list them all.",
 	"column-time": "Time",
@@ -539,6 +559,8 @@ var evidenceFileNames = {
 /** Allows for a download that was zipped again twice. */
 var maxArchiveDepth = 3;
 var maxTextBytes = 1048576;
+/** Reads a small file, such as a key or a checkpoint. */
+var readTextFile = async (file) => decodeText(await readBytes(file, 0, maxTextBytes));
 /**
 * Finds the export among the files that a user selected: a single export, a ZIP file, or the extracted files.
 * @throws CannotVerifyError
@@ -555,7 +577,7 @@ var findEvidenceFiles = async (selected) => {
 	const directory = exportFile.name.slice(0, exportFile.name.lastIndexOf("/") + 1);
 	const readText = async (fileName) => {
 		const file = files.find(({ name }) => name === directory + fileName);
-		return file && decodeText(await readBytes(file, 0, maxTextBytes));
+		return file && readTextFile(file);
 	};
 	return {
 		exportFile,
@@ -1243,6 +1265,14 @@ var roomStreamPrefix = `room-`;
 var toRoomStreamName = (roomId) => `${roomStreamPrefix}${roomId}`;
 /** Extracts the room ID from the name of a room stream. */
 var parseRoomStreamName = (stream) => stream.slice(roomStreamPrefix.length);
+// libs/room/src/per-room-streams.ts
+/** A room has up to two streams: `room-{roomId}` and `onAir-{roomId}`. */
+var perRoomStreamPrefixes = [roomStreamPrefix, onAirStreamPrefix];
+/** Returns the ID of the room that a stream belongs to, if any. */
+var getRoomIdOfStream = (stream) => {
+	const prefix = perRoomStreamPrefixes.find((candidate) => stream.startsWith(candidate));
+	return prefix === void 0 ? void 0 : stream.slice(prefix.length);
+};
 /** Returns the room's lifecycle state (its broadcast number and whether it was open) just before the first event in `RoomState.facts`. */
 var getInitialLifecycle = ({ snapshot, emptied }) => snapshot?.from ?? emptied ?? initialLifecycle;
 // libs/room/src/validate-event.ts
@@ -1664,6 +1694,55 @@ var briefRestartMs = 6e4;
 /** Returns true for a clean restart of under a minute. Texts for people leave these out. */
 var isBriefRestart = ({ from, to, cleanStop }) => cleanStop === true && toMs(to) - toMs(from) < briefRestartMs;
 var toMs = (time) => typeof time === "string" ? Date.parse(time) : time ?? Infinity;
+// libs/audit/src/export/verify/report/comparison.ts
+var describeMarks = ({ marks = [] }, { say }) => marks.map((mark) => say("remark", { remark: { code: `mark-${mark}` } }));
+/** Says what the older checkpoint vouches for. The verdict must have a comparison. */
+var describeComparison = (verdict, wording, maxRooms) => {
+	const { say, format } = wording;
+	const comparison = verdict.comparison;
+	const { isEnclosed, size, rewritten, backdated } = comparison;
+	const warnings = [isEnclosed && say("enclosed-checkpoint"), size === verdict.checkpoint.size && say("same-checkpoint")];
+	const paragraphs = [
+		rewritten + backdated > 0 && say("compare-reports"),
+		...verdict.notes.filter(({ code }) => code === "continues").map(format),
+		!isEnclosed && say("own-checkpoint"),
+		verdict.filtered && say("comparison-filtered")
+	];
+	return {
+		title: say("title-comparison"),
+		items: [...warnings, ...describeCounts(comparison, wording, maxRooms)].filter((line) => line !== false),
+		paragraphs: paragraphs.filter((line) => line !== false)
+	};
+};
+var describeCounts = (comparison, { say, formatTime }, maxRooms) => {
+	const { unchanged, rewritten, rewrittenRooms, emptied, newestEmptiedAt } = comparison;
+	const { added, earliestAddedAt, backdated, backdatedRooms, coveredUntil } = comparison;
+	const withRooms = (sentence, roomIds) => {
+		const values = {
+			sentence,
+			rooms: [...roomIds].slice(0, maxRooms).join(", "),
+			count: roomIds.size - maxRooms
+		};
+		return roomIds.size === 0 ? sentence : say(values.count > 0 ? "in-many-rooms" : "in-rooms", values);
+	};
+	const addedSentence = say("added-events", { count: added });
+	return [
+		unchanged > 0 && say("unchanged-events", { count: unchanged }),
+		rewritten > 0 && withRooms(say("rewritten-events", { count: rewritten }), rewrittenRooms),
+		emptied > 0 && say("emptied-events", {
+			count: emptied,
+			time: newestEmptiedAt ? formatTime(newestEmptiedAt) : "–"
+		}),
+		added > 0 && (earliestAddedAt ? say("earliest-fact", {
+			sentence: addedSentence,
+			time: formatTime(earliestAddedAt)
+		}) : addedSentence),
+		backdated > 0 && withRooms(say("backdated-facts", {
+			count: backdated,
+			time: formatTime(coveredUntil)
+		}), backdatedRooms)
+	];
+};
 // libs/audit/src/export/verify/report/owner-table.ts
 var columnTitles = [
 	"column-time",
@@ -1681,6 +1760,7 @@ var buildRow = (change, wording) => {
 	const { at, sinceWithin, roomId, from, lastKnownOwner, to, request, imported } = change;
 	const { say, formatTime, formatBounds } = wording;
 	const remarks = [
+		...describeMarks(change, wording),
 		sinceWithin && say("unreported"),
 		imported && say("imported"),
 		request?.reason && say("reason", { reason: request.reason }),
@@ -1706,7 +1786,7 @@ var describeAuthor = (change, { say }) => {
 	});
 	return say(change.attribution === "ambiguous" ? "probably-requested-by" : "requested-by", { requester });
 };
-/** The names match those of `GET /v1/owner-changes?format=csv`, so that an auditor can compare the two files. */
+/** Except for `remarks`, the names match those of `GET /v1/owner-changes?format=csv`, so that an auditor can compare the two files. */
 var csvColumns = {
 	at: ({ at }) => at,
 	roomId: ({ roomId }) => roomId,
@@ -1722,7 +1802,8 @@ var csvColumns = {
 	reason: ({ request }) => formatReasonCell(toStatedReason(request?.reason)),
 	imported: ({ imported }) => imported ?? false,
 	eventId: ({ eventId }) => eventId,
-	requestedByName: ({ request }) => request?.requestedBy.name
+	requestedByName: ({ request }) => request?.requestedBy.name,
+	remarks: ({ marks }) => marks?.map((mark) => englishMessages[`mark-${mark}`]).join("; ")
 };
 /** Formats owner changes for a spreadsheet. Times are in UTC. */
 var formatOwnerChangesCsv = (changes) => {
@@ -1837,12 +1918,9 @@ var translateRoomNote = (note, { say, formatBounds }) => {
 var describeOwners = (verdict, wording) => {
 	const { filter, statement, ownerChanges } = verdict;
 	const { say } = wording;
-	const ownerships = statement.owners?.items ?? ownerChanges?.owners.map((item) => ({
-		...item,
-		account: item.to
-	})) ?? [];
+	const ownerships = ownerChanges?.owners ?? [];
 	const gaps = statement.gaps?.filter((gap) => !isBriefRestart(gap) && !gap.resolution) ?? [];
-	const items = ownerships.map((ownership) => describeOwnership(ownership, gaps, wording));
+	const items = ownerships.map((ownership) => [describeOwnership(ownership, gaps, wording), ...describeMarks(ownership, wording)].join(" "));
 	if (!statement.owners) return {
 		items,
 		paragraphs: []
@@ -1946,6 +2024,25 @@ var messageCatalogs = {
 		"loss-elsewhere": "警告：账本丢失了其他流的事件，已停止签名。此导出截止于此前的最后一个检查点。",
 		fingerprint: "公钥指纹（SHA-256）：{fingerprint}",
 		"compare-fingerprint": "请将该指纹与您通过其他渠道获得的指纹进行比对。随导出文件附带的公钥本身不能证明任何事情。",
+		"title-comparison": "旧检查点能证明什么",
+		"no-comparison": "没有旧检查点，本报告只反映账本今天签名的内容，无法显示过去的记录是否有变。",
+		"own-checkpoint": "该检查点由您提供。",
+		"enclosed-checkpoint": "警告：旧检查点是此文件附带的，在与您自己的检查点比对之前不能证明任何事情。请用您保存的 checkpoint.txt 重新验证。",
+		"same-checkpoint": "该检查点与此导出一样新。除非它是您在以前的审计中保存的，否则不能说明过去的情况。",
+		"unchanged-events": "{count} 个事件没有变化。",
+		"rewritten-events": "{count} 个事件在您的检查点之后被改写，检查点不能证明其内容。",
+		"emptied-events": "{count} 个事件在您的检查点之后被清空，其中最新的记录于 {time}。请与保留期限比对。",
+		"added-events": "检查点之后新增了 {count} 个事件。",
+		"earliest-fact": "{sentence}其中最早的事实所报时间为 {time}。请与上次审计的时间比对。",
+		"backdated-facts": "新增的事实中有 {count} 个是补记的：所报时间早于 {time}，而账本此前已记录到该时刻。",
+		"in-rooms": "{sentence}房间：{rooms}",
+		"in-many-rooms": "{sentence}房间：{rooms}，另有 {count} 个。加上 --all-owner-changes 可全部列出。",
+		"compare-reports": "抹除、迟到的回调和导入都可能改变过去的记录，伪造也是如此。请将下列各行与上次的报告比对，留意消失的行，并索取抹除申请或导入文件。",
+		"comparison-filtered": "以上数字只涉及此文件中的事件。是否有事件被移出筛选范围，只有完整记录才能显示。",
+		"mark-rewritten": "在您的检查点之后被改写",
+		"mark-added": "在您的检查点之后补记",
+		remark: "{remark}。",
+		"more-marked-rows": "……另有 {count} 项，其中 {marked} 项标有变动。加上 --all-owner-changes 可全部列出。",
 		"title-scope": "此文件的范围",
 		"all-rooms": "房间：全部",
 		"one-room": "房间：{roomId}",
@@ -1965,7 +2062,7 @@ var messageCatalogs = {
 		"no-caveats": "账本未发现任何缺失。",
 		"unrelated-gaps": "房间创建之前或结束之后另有 {count} 处缺口，其间只可能漏记同一房间 ID 的其他直播。详见技术细节。",
 		"unrelated-restores": "另有 {count} 次备份恢复，只涉及其他时间。详见技术细节。",
-		"selection-basis": "每个事件均已证明属实；至于筛选时没有遗漏事件，则以账本自身的声明为据。",
+		"selection-basis": "每个事件都在账本签名的日志中；至于筛选时没有遗漏事件，则以账本自身的声明为据。",
 		"caveats-basis": "账本通过服务商发来的消息（即回调）得知变更。它无法判断服务商是否发出了全部回调，也无法判断网络是否丢失了回调。",
 		expired: "{time} 之前的记录可能已按保留策略过期。已过期的房主变更不会列出。",
 		"resolved-gap": "已核销的记录缺口：自 {from} 至 {to}，{cause}。{person} 于 {time} 声明记录完整。原因：{reason}",
@@ -1991,7 +2088,7 @@ var messageCatalogs = {
 		"owner-since": "{owner}：自 {start} 起，此文件中没有更晚的变更。",
 		"owner-in-gap": "{sentence}其间可能漏收回调，因此可能还有其他房主。",
 		"no-owner": "在所请求的时段内，账本没有任何房主的记录。",
-		"stated-owners": "本节来自账本的签名声明。如需证明，请索取该房间不限时段的全部事件。",
+		"stated-owners": "本节来自账本的签名声明。如需核实，请索取该房间不限时段的全部事件。",
 		"title-changes": "房主变更：{count} 次",
 		"more-owner-changes": "……另有 {count} 项。加上 --all-owner-changes 可全部列出。",
 		"column-time": "时间",
@@ -2062,7 +2159,7 @@ var formatLocalTime = (unixMs, zone) => {
 	return `${new Date(unixMs + offsetMs).toISOString().replace(/T(.{8}).*/, " $1")} ${offsetMs < 0 ? "-" : "+"}${new Date(Math.abs(offsetMs)).toISOString().slice(11, 16)}`;
 };
 // libs/audit/src/export/verify/report/report.ts
-/** @param maxRows Limits the lists of owners and owner changes. */
+/** @param maxRows Limits the lists of owners, owner changes, and rooms. */
 var buildReport = (verdict, language, maxRows = Infinity) => {
 	const wording = createWording(language, verdict.statement.zone);
 	const { say, format } = wording;
@@ -2085,6 +2182,7 @@ var buildReport = (verdict, language, maxRows = Infinity) => {
 			size: checkpoint.size
 		}),
 		sections: [
+			...buildComparisonSection(verdict, wording, maxRows),
 			...buildOwnersSection(verdict, wording, maxRows),
 			{
 				kind: "scope",
@@ -2106,27 +2204,37 @@ var buildReport = (verdict, language, maxRows = Infinity) => {
 		]
 	};
 };
-var describeScope = ({ filter, statement, notes }, { say, format, formatTime, zone }) => {
+var buildComparisonSection = (verdict, wording, maxRows) => verdict.comparison ? [{
+	kind: "comparison",
+	...describeComparison(verdict, wording, maxRows)
+}] : [];
+var describeScope = ({ filter, statement, comparison }, { say, formatTime, zone }) => {
 	const { roomId, from, to, account = filter.subject } = filter;
 	const period = {
 		from: from ? formatTime(from) : say("first-record"),
 		to: to ? formatTime(to) : say("export-time"),
 		zone
 	};
-	const comparison = notes.find(({ code }) => code === "continues");
 	return [
 		roomId === void 0 ? say("all-rooms") : say("one-room", { roomId }),
 		account && say("one-account", { account }),
 		say("period", period),
 		statement.createdAt && say("created", { time: formatTime(statement.createdAt) }),
-		comparison && format(comparison)
+		comparison ? void 0 : say("no-comparison")
 	].filter((line) => line !== void 0);
 };
-var describeOmitted = ({ length }, maxRows, { say }) => length > maxRows ? [say("more-owner-changes", { count: length - maxRows })] : [];
+var describeOmitted = (rows, maxRows, { say }) => {
+	const omitted = rows.slice(maxRows);
+	const marked = omitted.filter(({ marks }) => marks?.length).length;
+	return omitted.length > 0 ? [say(marked > 0 ? "more-marked-rows" : "more-owner-changes", {
+		count: omitted.length,
+		marked
+	})] : [];
+};
 var buildOwnersSection = (verdict, wording, maxRows) => {
 	const owners = describeOwners(verdict, wording);
 	const items = owners.items.slice(0, maxRows);
-	const paragraphs = [...describeOmitted(owners.items, maxRows, wording), ...owners.paragraphs];
+	const paragraphs = [...describeOmitted(verdict.ownerChanges?.owners ?? [], maxRows, wording), ...owners.paragraphs];
 	return items.length + paragraphs.length > 0 ? [{
 		kind: "owners",
 		title: wording.say("title-owners"),
@@ -3107,6 +3215,11 @@ var parseExportLine = (bytes) => {
 		end: fields
 	};
 };
+/** Returns undefined for an event that has no effect on any room. Content that has not been verified yet may have any shape. */
+var parseRoomEvent = (content) => {
+	const { stream } = content;
+	return stream.startsWith("room-") && findRoomEventDefect(parseRoomStreamName(stream), content) === void 0 ? content : void 0;
+};
 var linePrefixes = [
 	"{\"roomLedgerExport\":",
 	"{\"leaf\":",
@@ -3614,6 +3727,102 @@ var buildRestoreNotes = (restores, roomStream) => restores.flatMap((restore, ind
 	});
 	return notes;
 });
+// libs/audit/src/export/verify/compare-checkpoint.ts
+/** The header is line 1. */
+var firstEventLine = 2;
+var noProof = -1;
+var toTimestamp = (unixMs) => Number.isFinite(unixMs) ? new Date(unixMs).toISOString() : void 0;
+/** The result is meaningful only for a verified export, whose covered events come first. It keeps two numbers for each of them. */
+var CheckpointComparer = class {
+	#size;
+	/** For each covered event, the offset of the event whose leaf binds its content: its own, or that of its erasure record. */
+	#proofOffsets = [];
+	/** For each covered event, its recording time if it is emptied, and otherwise NaN. */
+	#emptiedTimes = [];
+	#erasedRoomsByOffset = /* @__PURE__ */ new Map();
+	#backdatedRooms = /* @__PURE__ */ new Set();
+	#coveredUntilMs = -Infinity;
+	#earliestAddedMs = Infinity;
+	#added = 0;
+	#backdated = 0;
+	/** @param size The number of leaves that the older checkpoint covers. */
+	constructor(size) {
+		this.#size = size;
+	}
+	/** Call this for each event, in order. */
+	add(line, row) {
+		if ((row.index ?? line - firstEventLine) < this.#size) this.#addCovered(row);
+		else this.#addUncovered(row);
+	}
+	/** Notes that the record on `recordLine` lists the content of an earlier, erased event. */
+	addProof(erasedLine, recordLine) {
+		if (!this.#isAdded(recordLine)) this.#proofOffsets[erasedLine - firstEventLine] = recordLine - firstEventLine;
+	}
+	finish() {
+		const counts = {
+			unchanged: 0,
+			rewritten: 0,
+			emptied: 0
+		};
+		const unchangedFlags = new Uint8Array(this.#proofOffsets.length);
+		let newestEmptiedMs = -Infinity;
+		for (let offset = unchangedFlags.length - 1; offset >= 0; offset -= 1) {
+			const [proofOffset, emptiedMs] = [this.#proofOffsets[offset], this.#emptiedTimes[offset]];
+			if (proofOffset === offset || proofOffset !== noProof && unchangedFlags[proofOffset] === 1) {
+				unchangedFlags[offset] = 1;
+				counts.unchanged += 1;
+			} else if (Number.isNaN(emptiedMs)) counts.rewritten += 1;
+			else {
+				counts.emptied += 1;
+				newestEmptiedMs = Math.max(newestEmptiedMs, emptiedMs);
+			}
+		}
+		const rewrittenRooms = [...this.#erasedRoomsByOffset].filter(([offset]) => unchangedFlags[offset] === 0).map(([, roomId]) => roomId);
+		return {
+			summary: {
+				...counts,
+				added: this.#added,
+				rewrittenRooms: new Set(rewrittenRooms),
+				newestEmptiedAt: toTimestamp(newestEmptiedMs),
+				earliestAddedAt: toTimestamp(this.#earliestAddedMs),
+				backdated: this.#backdated,
+				backdatedRooms: this.#backdatedRooms,
+				coveredUntil: toTimestamp(this.#coveredUntilMs)
+			},
+			isAdded: (line) => this.#isAdded(line),
+			isUnchanged: (line) => unchangedFlags[line - firstEventLine] === 1,
+			isBackdated: (occurredAt) => this.#isBackdated(occurredAt)
+		};
+	}
+	#addCovered({ erasure, content: { stream, type, metadata } }) {
+		const offset = this.#proofOffsets.length;
+		const { recordedAt } = metadata;
+		const recordedMs = typeof recordedAt === "string" && Date.parse(recordedAt) || -Infinity;
+		this.#coveredUntilMs = Math.max(this.#coveredUntilMs, recordedMs);
+		this.#proofOffsets.push(erasure === void 0 ? offset : noProof);
+		this.#emptiedTimes.push(type === "Emptied" ? recordedMs : NaN);
+		const roomId = erasure !== void 0 && type !== "Emptied" ? getRoomIdOfStream(stream) : void 0;
+		if (roomId !== void 0) this.#erasedRoomsByOffset.set(offset, roomId);
+	}
+	#addUncovered({ content }) {
+		this.#added += 1;
+		const event = parseRoomEvent(content);
+		if (!event || !isFact(event)) return;
+		const { occurredAt } = withPlausibleTime(event.metadata);
+		if (Date.parse(occurredAt) < this.#earliestAddedMs) this.#earliestAddedMs = Date.parse(occurredAt);
+		if (this.#isBackdated(occurredAt)) {
+			this.#backdated += 1;
+			this.#backdatedRooms.add(getRoomIdOfStream(content.stream));
+		}
+	}
+	#isAdded(line) {
+		return line - firstEventLine >= this.#proofOffsets.length;
+	}
+	/** The owner trail sorts times as strings, so a later time with a UTC offset can still land in the past. */
+	#isBackdated(occurredAt) {
+		return Date.parse(occurredAt) < this.#coveredUntilMs || occurredAt < (toTimestamp(this.#coveredUntilMs) ?? "");
+	}
+};
 // libs/audit/src/export/verify/erasures.ts
 /**
 * Matches each erased event to the record of its erasure. That record comes later in the log, and contains a hash of the event's redacted
@@ -3626,12 +3835,14 @@ var createErasureTracker = () => {
 	return {
 		/** @param hash The SHA-256 hash of the event's content in canonical JSON. */
 		addErased: (line, hash) => lines.add(hash, line),
+		/** Returns the lines of the erased events whose content this event is the first to list. */
 		addRecord: (content) => {
 			const record = parseErasureRecord(content);
-			if (!record) return;
-			const count = record.remains.map((hash) => decodeStrictBase64(String(hash))).filter((hash) => hash?.length === 32 && lines.settle(hash)).length;
+			if (!record) return [];
+			const erasedLines = record.remains.map((hash) => decodeStrictBase64(String(hash))).flatMap((hash) => hash?.length === 32 && lines.settle(hash) || []);
 			const day = String(content.metadata["recordedAt"]).slice(0, 10);
-			if (count > 0) countsByDay.set(day, (countsByDay.get(day) ?? 0) + count);
+			if (erasedLines.length > 0) countsByDay.set(day, (countsByDay.get(day) ?? 0) + erasedLines.length);
+			return erasedLines;
 		},
 		/** Returns the line numbers of erased events that have no erasure record, in ascending order. */
 		withoutRecord: () => lines.unsettled(),
@@ -3694,50 +3905,110 @@ var createErasedEventIndex = () => {
 			}
 			put(line, toWords(hash));
 		},
-		/** Marks an event as having an erasure record. Returns false if the hash is unknown or was already marked. */
+		/** Marks an event as having an erasure record, and returns its line. Returns false if the hash is unknown or was already marked. */
 		settle: (hash) => {
 			const slot = findSlot(toWords(hash));
 			if (lines[slot] <= 0) return false;
 			lines[slot] *= -1;
-			return true;
+			return -lines[slot];
 		},
 		/** Returns the line numbers of the erased events that have no matching erasure record, in ascending order. */
 		unsettled: () => lines.filter((line) => line > 0).toSorted()
 	};
 };
 var toWords = (hash) => new Uint32Array(new Uint8Array(hash).buffer);
+// libs/audit/src/export/verify/row-marks.ts
+var rowMarks = ["rewritten", "added"];
+var listBounds = (bounds) => bounds ? [bounds.after, bounds.by] : [];
+var toDistinctMarks = (marks) => rowMarks.filter((mark) => marks.includes(mark));
+/** @param facts The room's facts that can name an owner, without duplicates. */
+var createRowMarker = (roomId, facts, context) => {
+	const { comparison, hasAllRequests, getLine, findRequestLine } = context;
+	const markFact = (fact) => {
+		if (!fact || comparison.isUnchanged(getLine(fact))) return;
+		if (!comparison.isAdded(getLine(fact))) return "rewritten";
+		return comparison.isBackdated(fact.metadata.occurredAt) ? "added" : void 0;
+	};
+	const markRequest = (operationId, fact) => {
+		if (operationId === void 0) return;
+		const line = findRequestLine(operationId);
+		if (line === void 0) return hasAllRequests && fact?.type === "OwnerChanged" && comparison.summary.rewrittenRooms.has(roomId) ? "rewritten" : void 0;
+		if (comparison.isAdded(line)) return fact && !comparison.isAdded(getLine(fact)) ? "added" : void 0;
+		return comparison.isUnchanged(line) ? void 0 : "rewritten";
+	};
+	const factsById = new Map(facts.map((fact) => [fact.id, fact]));
+	const markedFactsByTime = Map.groupBy(facts.filter(markFact), ({ metadata }) => metadata.occurredAt);
+	/** A row takes its times from facts, such as the destroy that ends an ownership. */
+	const markTimes = (times) => times.flatMap((time) => markedFactsByTime.get(time) ?? []).map(markFact);
+	return {
+		markOwnership: ({ eventId, since, sinceWithin, until, untilWithin }) => {
+			const fact = factsById.get(eventId);
+			const times = [
+				since,
+				until,
+				...listBounds(sinceWithin),
+				...listBounds(untilWithin)
+			];
+			return toDistinctMarks([
+				markFact(fact),
+				markRequest(fact?.metadata.operationId, fact),
+				...markTimes(times)
+			]);
+		},
+		/** @param previousEventId The fact that named the previous owner. The row rests on it unless a callback reported that owner again. */
+		markChange: ({ eventId, operationId, sinceWithin }, previousEventId) => {
+			const fact = factsById.get(eventId);
+			const previous = fact && !sinceWithin && getReportedOwners(fact).from !== void 0 ? void 0 : factsById.get(previousEventId);
+			return toDistinctMarks([
+				markFact(fact),
+				markFact(previous),
+				markRequest(operationId, fact),
+				...markTimes(listBounds(sinceWithin))
+			]);
+		}
+	};
+};
 // libs/audit/src/export/verify/owner-changes.ts
 /** Bounds the verifier's memory. A larger export is still verified, but its owner changes are not listed. */
 var defaultMaxEvents = 1e5;
 /** Collects the events that name owners, and lists the owner changes that they show. It uses the same rules as the owner trail. */
 var createOwnerChangeCollector = (maxEvents = defaultMaxEvents) => {
 	const factsByRoom = /* @__PURE__ */ new Map();
+	const linesByFact = /* @__PURE__ */ new Map();
 	const requestsByOperation = /* @__PURE__ */ new Map();
 	let eventCount = 0;
+	const createMarkerContext = (comparison, filter) => ({
+		comparison,
+		hasAllRequests: hasWholeTrails(filter) && filter.to === void 0 && filter.types === void 0,
+		getLine: (fact) => linesByFact.get(fact),
+		findRequestLine: (operationId) => requestsByOperation.get(operationId)?.line
+	});
 	return {
-		/** The content has not been verified yet, so it may have any shape. */
-		add: (content) => {
-			const { stream, type } = content;
-			const isRelevant = stream.startsWith("room-") && (ownerFactTypes.has(type) || type === "OwnerChangeRequested");
-			const roomId = parseRoomStreamName(stream);
-			if (!isRelevant || eventCount > maxEvents || findRoomEventDefect(roomId, content) !== void 0) return;
+		add: (content, line) => {
+			const event = (ownerFactTypes.has(content.type) || content.type === "OwnerChangeRequested") && eventCount <= maxEvents ? parseRoomEvent(content) : void 0;
+			if (!event) return;
 			eventCount += 1;
-			const event = content;
-			if (event.type === "OwnerChangeRequested") requestsByOperation.set(event.data.operationId, event.data);
-			else if (isFact(event)) {
-				const facts = factsByRoom.get(roomId) ?? [];
-				facts.push(toInMemoryFact({
+			if (isFact(event)) {
+				const roomId = parseRoomStreamName(content.stream);
+				const fact = toInMemoryFact({
 					...event,
 					data: getReportedOwners(event)
-				}));
+				});
+				const facts = factsByRoom.get(roomId) ?? [];
+				facts.push(fact);
 				factsByRoom.set(roomId, facts);
-			}
+				linesByFact.set(fact, line);
+			} else if (event.type === "OwnerChangeRequested" && !requestsByOperation.has(event.data.operationId)) requestsByOperation.set(event.data.operationId, {
+				data: event.data,
+				line
+			});
 		},
-		/** @param unreported The ledger's own list of the changes that no callback reported. It replaces those that the events show. */
-		summarize: (filter, unreported) => {
+		/** @param statement Its owners, and its changes that no callback reported, replace those that the events show. */
+		summarize: (filter, statement = {}, comparison) => {
+			const [unreported, statedOwners] = [statement.unreportedChanges, statement.owners?.items];
 			if (eventCount > maxEvents) return {
 				changes: void 0,
-				owners: [],
+				owners: statedOwners ?? [],
 				limitation: {
 					code: "too-many-owners",
 					values: { limit: maxEvents }
@@ -3749,13 +4020,24 @@ var createOwnerChangeCollector = (maxEvents = defaultMaxEvents) => {
 			}));
 			const found = rooms.flatMap(({ roomId, facts }) => findChanges(roomId, facts, filter));
 			const changes = unreported ? [...unreported, ...found.filter(({ sinceWithin }) => !sinceWithin)] : found;
+			const trail = filter.roomId !== void 0 && hasConsecutiveFacts(filter) ? rooms.flatMap((room) => getOwnerTrailItems(room)) : [];
+			const owners = statedOwners ?? trail.map((item) => ({
+				...item,
+				account: item.to
+			}));
+			const context = comparison && createMarkerContext(comparison, filter);
+			const markers = new Map(context && rooms.map(({ roomId, facts }) => [roomId, createRowMarker(roomId, facts, context)]));
 			const isWholeRoom = filter.roomId !== void 0 && filter.to === void 0 && hasWholeTrails(filter);
 			return {
 				changes: changes.toSorted((a, b) => compareStrings(a.at, b.at)).map((change) => ({
 					...change,
-					request: requestsByOperation.get(change.operationId)
+					request: requestsByOperation.get(change.operationId)?.data,
+					marks: markers.get(change.roomId)?.markChange(change, change.previousEventId)
 				})),
-				owners: filter.roomId !== void 0 && hasConsecutiveFacts(filter) ? rooms.flatMap((room) => getOwnerTrailItems(room)) : [],
+				owners: owners.map((ownership) => ({
+					...ownership,
+					marks: markers.get(filter.roomId)?.markOwnership(ownership)
+				})),
 				trailPeriod: isWholeRoom ? getTrailPeriod(rooms[0]?.facts ?? []) : void 0,
 				limitation: unreported || hasWholeTrails(filter) ? void 0 : { code: "some-owner-changes" }
 			};
@@ -3781,11 +4063,13 @@ var findChanges = (roomId, facts, filter) => {
 		const previous = trail[index - 1]?.life === item.life ? trail[index - 1] : void 0;
 		const isLeadingChange = index === 0 && !hasWholeTrails(filter) && item.link === "first" && changeIds.has(item.eventId);
 		const lastKnownOwner = item.from === null ? previous?.to : void 0;
+		const at = item.since ?? item.sinceWithin.by;
 		return previous || isLeadingChange ? {
 			...item,
 			roomId,
-			at: item.since ?? item.sinceWithin.by,
-			lastKnownOwner
+			at,
+			lastKnownOwner,
+			previousEventId: previous?.eventId
 		} : [];
 	}));
 };
@@ -3799,6 +4083,7 @@ var scanExport = async (lines, findings, olderSize) => {
 	const proofs = createProofTracker();
 	const erasures = createErasureTracker();
 	const ownerChanges = createOwnerChangeCollector();
+	const comparer = olderSize === void 0 ? void 0 : new CheckpointComparer(olderSize);
 	const hints = createLeafHashPrefixCollector();
 	const tree = createIncrementalTree();
 	let olderRoot = olderSize === 0 ? tree.root() : void 0;
@@ -3845,8 +4130,9 @@ var scanExport = async (lines, findings, olderSize) => {
 			else if (flaw) findings.addLine(flaw.kind, lastLine, flaw.code, flaw.values, row.content.id);
 			if (head?.filtered) proofs.add(lastLine, row, head.size);
 			if (row.erasure !== void 0) erasures.addErased(lastLine, sha256(line.content));
-			erasures.addRecord(row.content);
-			ownerChanges.add(row.content);
+			comparer?.add(lastLine, row);
+			for (const erasedLine of erasures.addRecord(row.content)) comparer?.addProof(erasedLine, lastLine);
+			ownerChanges.add(row.content, lastLine);
 			const restore = parseRestoreRecord(row.content);
 			if (restore) {
 				restores.push(restore);
@@ -3875,6 +4161,7 @@ var scanExport = async (lines, findings, olderSize) => {
 		hints: hints.bytes(),
 		root: tree.root(),
 		olderRoot,
+		comparer,
 		proofs,
 		erasures,
 		ownerChanges,
@@ -3976,11 +4263,13 @@ var normalizeNote = (note) => {
 	return `${note.split(/[\r\n]/).map((line) => line.trim().replaceAll(/\s+/g, " ")).filter(Boolean).join("\n").replace("\n— ", "\n\n— ")}\n`;
 };
 /**
-* Verifies an export line by line. It uses four bytes of memory per event, plus a small amount per erased event and per stream, and a
-* bounded amount for the owner changes. The result depends only on SHA-256 and on the signatures of the checkpoint and the seal.
+* Verifies an export line by line. It uses four bytes of memory per event, plus a small amount per stream and per event that is erased or
+* that the older checkpoint covers, and a bounded amount for the owner changes. Whether the export is verified depends only on SHA-256 and
+* on the signatures of the checkpoint and the seal.
 * The leaf hashes in the last line are used only to locate an alteration.
 */
-var verifyExport = async (lines, { trust, old, allowUnsealed = false }) => {
+var verifyExport = async (lines, options) => {
+	const { trust, old, isOldEnclosed = false, allowUnsealed = false } = options;
 	const findings = createFindingCollector();
 	const olderResult = old === void 0 ? void 0 : verifyTrustedCheckpoint(normalizeNote(old), trust, { code: "older-checkpoint" });
 	if (olderResult?.flaw) findings.add(olderResult.flaw.kind, olderResult.flaw.sentence);
@@ -3994,6 +4283,7 @@ var verifyExport = async (lines, { trust, old, allowUnsealed = false }) => {
 	if (checkpoint && older) checkContinuation(findings, scan, checkpoint, older);
 	const ok = findings.count() === 0;
 	const statement = parseStatement(ok && scan.end?.seal !== void 0 ? scan.head?.notes ?? [] : []);
+	const comparison = ok ? scan.comparer?.finish() : void 0;
 	return {
 		ok,
 		/** False if nothing in the file looks like an export, so there was nothing to verify. */
@@ -4011,7 +4301,13 @@ var verifyExport = async (lines, { trust, old, allowUnsealed = false }) => {
 		/** The fingerprint of the provided key. Its successors are not named, because anyone can endorse a genuine key as their successor. */
 		fingerprint: ok && checkpoint ? getKeyFingerprint(trust(checkpoint.origin)[0]) : void 0,
 		/** Present only if the export is verified. */
-		ownerChanges: ok ? scan.ownerChanges.summarize(scan.head.filter, statement.unreportedChanges) : void 0
+		ownerChanges: ok ? scan.ownerChanges.summarize(scan.head.filter, statement, comparison) : void 0,
+		/** Present only if the export is verified against an older checkpoint. */
+		comparison: comparison && {
+			...comparison.summary,
+			size: older.size,
+			isEnclosed: isOldEnclosed
+		}
 	};
 };
 var checkContinuation = (findings, scan, current, older) => {
@@ -4098,9 +4394,11 @@ var verifyEvidence = async (files, options, onChunk) => {
 			onChunk(chunk.length);
 		}
 	}
+	const isOldEnclosed = options.checkpoint === void 0 || options.checkpointFileName === evidenceFileNames.earlierCheckpoint;
 	const verdict = await verifyExport(readExportLines(readChunks()), {
 		trust,
 		old: checkpoint,
+		isOldEnclosed,
 		allowUnsealed
 	});
 	if (!verdict.isExport) throw new CannotVerifyError("not-an-export", { file: files.exportFile.name });
@@ -4165,6 +4463,7 @@ var verifyExportFile = async (path, options, runWithProgress = withoutProgress) 
 var readTrustOptions = ({ key, checkpoint, rotations, origin, allowUnsealed }) => ({
 	keys: key === void 0 ? void 0 : [readKey(key)],
 	checkpoint: checkpoint === void 0 ? void 0 : readFileOption(["--checkpoint", checkpoint]),
+	checkpointFileName: checkpoint && basename(checkpoint),
 	rotations: rotations === void 0 ? void 0 : readFileOption(["--rotations", rotations]),
 	origin,
 	allowUnsealed
@@ -4231,14 +4530,15 @@ var alignColumns = (rows) => {
 var usage = `node verify.mjs FILE [options]
   FILE: an evidence ZIP file or its extracted directory, an NDJSON export, or - for an export on standard input
   --key KEY: the ledger's public key, as a verifier string or as a file that contains one or a PEM key (default: the key in the ZIP file)
-  --checkpoint FILE: an older checkpoint that the export must be consistent with
+  --checkpoint FILE: the checkpoint that you kept from an earlier audit. The report shows what has changed since
   --rotations FILE: the response of GET /v1/audit/public-keys, which links an old key to the current one
   --origin NAME: the origin of the ledger that a PEM key belongs to
   --allow-unsealed: accept an export that has no seal, even though events may be missing from it
   --all-owner-changes: list every owner change, instead of the first 20
   --csv FILE: save the owner changes to a new CSV file
   --language en|zh: the language of the report
-Exit codes: 0 if the export is verified, 1 if verification failed, 2 if it could not be checked.`;
+Exit codes: 0 if the export is verified, 1 if verification failed, 2 if it could not be checked.
+A verified export can still contain changes to the past, so read the report.`;
 var stringOption = { type: "string" };
 var parseCommandLine = () => {
 	try {

@@ -211,10 +211,10 @@ export const createProgram = (): Command => {
 
   program
     .command('verify')
-    .description('Verify offline that an export is authentic and unmodified. See docs/how-to/verify-an-export.md')
+    .description('Verify offline that the ledger signed an export, and show changes to the past. See docs/how-to/verify-an-export.md')
     .argument('<export>', 'an evidence ZIP file or its extracted directory, an NDJSON export, or - for an export on standard input')
     .option('--key <key>', "the ledger's public key: a verifier string, or a file that contains one or a PEM key (default: the ZIP file's)")
-    .option('--checkpoint <file>', 'an older checkpoint that the export must be consistent with')
+    .option('--checkpoint <file>', 'the checkpoint that you kept from an earlier audit. The report shows what has changed since')
     .option('--rotations <file>', 'the response of GET /v1/audit/public-keys, which links an old key to the current one')
     .option('--origin <name>', 'the origin of the ledger that a PEM key belongs to')
     .option('--allow-unsealed', 'accept an export that has no seal, even though events may be missing from it')

@@ -1,4 +1,5 @@
 import { createReadStream, existsSync, readdirSync, statSync, writeFileSync } from 'node:fs'
+import { basename } from 'node:path'
 import {
   buildReport,
   describeFailure,
@@ -55,7 +56,7 @@ export const verifyExportFile = async (path: string, options: VerifyOptions, run
     print(`${[toSingleLine(headline), ...sections.flatMap(formatSection)].join('\n')}\n`)
     return verdict.ok ? 0 : 1
   } catch (error) {
-    // Any other error would exit with code 1, which means that the export is not genuine.
+    // Any other error would exit with code 1, which means that verification failed.
     throw error instanceof UserError ? error : new UserError(formatVerifierMessage(describeFailure(error), messageCatalogs[language]))
   }
 }
@@ -63,6 +64,7 @@ export const verifyExportFile = async (path: string, options: VerifyOptions, run
 const readTrustOptions = ({ key, checkpoint, rotations, origin, allowUnsealed }: VerifyOptions): TrustOptions => ({
   keys: key === undefined ? undefined : [readKey(key)],
   checkpoint: checkpoint === undefined ? undefined : readFileOption(['--checkpoint', checkpoint]),
+  checkpointFileName: checkpoint && basename(checkpoint),
   rotations: rotations === undefined ? undefined : readFileOption(['--rotations', rotations]),
   origin,
   allowUnsealed,

@@ -77,6 +77,17 @@ withRequiredPrograms(['python3'], 'the evidence download', () => {
     expect(fingerprint.replaceAll(' ', '')).toBe(hash('sha256', createPublicKey(pem).export({ type: 'spki', format: 'der' })))
   })
 
+  it("does not let the enclosed checkpoint pass for the auditor's own", async () => {
+    const { cwd, verify, verifyZip } = await download({ roomId: 'managed', checkpoint: earlierNote })
+    writeFileSync(join(cwd, 'kept.txt'), earlierNote)
+    const reports = [verify(), await verifyZip(), await verifyZip('--checkpoint', join(cwd, 'kept.txt'))]
+    expect(reports.map(({ stdout }) => stdout.match(/checkpoint came with this file|You provided/g))).toEqual([
+      ['checkpoint came with this file'],
+      ['checkpoint came with this file'],
+      ['You provided'],
+    ])
+  })
+
   it('lists the reported, unreported, and imported changes of a period', async () => {
     const { stdout } = (await download({ from: '2025-03-02', to: '2025-04-01' })).verify()
     expect(listRows(stdout)).toEqual([

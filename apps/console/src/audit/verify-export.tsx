@@ -1,7 +1,7 @@
 import { useMutation } from '@tanstack/react-query'
 import { Link } from '@tanstack/react-router'
 import { ShieldCheck, Upload } from 'lucide-react'
-import { useLayoutEffect, useRef, useState } from 'react'
+import { useLayoutEffect, useRef, useState, type ComponentProps } from 'react'
 import { apiClient } from '../api/client.js'
 import { Checkbox, Field, Form, createFieldReader } from '../components/form.js'
 import { ErrorNotice, Section } from '../components/page.js'
@@ -25,7 +25,6 @@ export const ExportVerifier = () => {
   const { language } = usePreferences()
   const [auditTexts, texts] = [useUiStrings().audit, verifierTexts[language]]
   const [progress, setProgress] = useState(0)
-  const [fileName, setFileName] = useState<string>()
   const abortController = useRef(new AbortController())
   const { mutate, data, error, isPending } = useMutation({
     mutationFn: async (form: FormData) => {
@@ -37,7 +36,8 @@ export const ExportVerifier = () => {
         checkpoint: createFieldReader(form)('checkpoint') ? String(form.get('checkpoint')) : undefined,
         allowUnsealed: form.has('allowUnsealed'),
       }
-      return verifyInWorker({ files: form.getAll('file') as File[], trusted }, setProgress, abortController.current.signal)
+      const request = { files: form.getAll('file') as File[], checkpointFile: form.get('checkpointFile') as File, trusted }
+      return verifyInWorker(request, setProgress, abortController.current.signal)
     },
   })
   const verify = (form: FormData) => (form.get('file') as File).name && mutate(form)
@@ -53,20 +53,8 @@ export const ExportVerifier = () => {
       }
     >
       <Form onChange={({ currentTarget }) => verify(new FormData(currentTarget))} className="stack screen-only">
-        <div className="drop-zone">
-          <Field
-            label={texts.exportToVerify}
-            type="file"
-            name="file"
-            accept=".zip,.ndjson,.csv,.txt,.json"
-            onChange={({ target }) => setFileName(target.files?.[0]?.name)}
-          />
-          {/* This text replaces the browser's own, which is not in the console's language. */}
-          <p aria-hidden="true">
-            <Upload />
-            <span className="cut">{fileName ?? auditTexts.chooseExport}</span>
-          </p>
-        </div>
+        <DropZone label={texts.exportToVerify} name="file" accept=".zip,.ndjson,.csv,.txt,.json" hint={auditTexts.chooseExport} />
+        <DropZone label={texts.keptCheckpoint} name="checkpointFile" hint={auditTexts.chooseCheckpoint} />
         <details>
           <summary>{texts.options}</summary>
           <div className="stack">
@@ -86,6 +74,20 @@ export const ExportVerifier = () => {
       <ErrorNotice error={error} />
       {data && <Verdict verdict={data} language={language} />}
     </Section>
+  )
+}
+
+const DropZone = ({ hint, ...field }: ComponentProps<typeof Field> & { readonly hint: string }) => {
+  const [fileName, setFileName] = useState<string>()
+  return (
+    <div className="drop-zone">
+      <Field {...field} type="file" onChange={({ target }) => setFileName(target.files?.[0]?.name)} />
+      {/* This text replaces the browser's own, which is not in the console's language. */}
+      <p aria-hidden="true">
+        <Upload />
+        <span className="cut">{fileName ?? hint}</span>
+      </p>
+    </div>
   )
 }
 

@@ -51,8 +51,8 @@ export const auditListTexts = {
     ],
     earlierCheckpoint: ['Earlier checkpoint (optional)', '旧检查点（可选）'],
     earlierCheckpointHint: [
-      'Paste a checkpoint that the auditor has kept, to prove that nothing it covers was changed.',
-      '粘贴审计方保存的检查点，可证明它所涵盖的内容未被改动。',
+      'Paste a checkpoint that the auditor has kept, so that their report can show what has changed since.',
+      '粘贴审计方保存的检查点，其报告即可显示此后的变动。',
     ],
     changesOnly: ['Owner changes only', '仅房主变更'],
     personalData: ['Personal data in this file', '此文件包含的个人数据'],

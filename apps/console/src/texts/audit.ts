@@ -18,8 +18,8 @@ export const auditTexts = {
       `最新检查点包含 ${formatNumber(size)} 个事件，签名于 ${at}`,
     ],
     consistent: (summary: string, savedAt: string) => [
-      `${summary}. It is consistent with the checkpoint from ${savedAt} that this browser saved.`,
-      `${summary}，与本浏览器保存的 ${savedAt} 的检查点一致。`,
+      `${summary}. It is consistent with the checkpoint from ${savedAt} that this browser saved. To see whether events were rewritten or backdated since, verify an export with a checkpoint that you kept.`,
+      `${summary}，与本浏览器保存的 ${savedAt} 的检查点一致。如需了解此后是否有事件被改写或补记，请用您保存的检查点验证导出文件。`,
     ],
     firstVisit: (summary: string) => [
       `${summary}. This browser has saved the checkpoint and will compare it with the next one.`,
@@ -53,20 +53,21 @@ export const auditTexts = {
       verifier: ['Download verifier', '下载验证程序'],
     },
     chooseExport: ['Drop an evidence ZIP file or an export here, or click to choose a file', '将证据包或导出文件拖到此处，或点击选择文件'],
+    chooseCheckpoint: ['Optional: add it to see what has changed since', '可选：添加后可查看此后的变动'],
     offline: ['Verify without this service', '不依赖本服务进行验证'],
     separateFiles: ['Separate files', '单独的文件'],
     offlineDetails: {
       key: ['Use it to verify the signatures on checkpoints and exports.', '用于验证检查点和导出文件的签名。'],
       checkpoint: [
-        'Store a copy outside this service, to prove later that no events were changed.',
-        '请在本服务之外保存一份副本，日后可证明事件未被改动。',
+        'Store a copy outside this service, so that a later verification can show what has changed since.',
+        '请在本服务之外保存一份副本，日后验证时即可看到此后的变动。',
       ],
       verifier: [
         'A single HTML file that verifies an export in any browser, without a network.',
         '单个网页，可在任何浏览器中离线验证导出文件。',
       ],
     },
-    intact: ['The ledger is intact', '账本完好无损'],
+    intact: ['The checkpoints match', '检查点一致'],
     signatureValid: ['The latest checkpoint has a valid signature', '最新检查点的签名有效'],
     showRoutine: ['Show routine handovers and actions', '显示常规转让和操作'],
     namedBefore: ['Previously an owner or admin', '此前已是房主或管理员'],

@@ -1,4 +1,4 @@
-import { CannotVerifyError, describeFailure, findEvidenceFiles, verifyEvidence, type InputFile } from '#audit/export/verify'
+import { CannotVerifyError, describeFailure, findEvidenceFiles, readTextFile, verifyEvidence, type InputFile } from '#audit/export/verify'
 import type { FileVerdict, VerifyRequest } from './file-verdict.js'
 
 /** The number of bytes read at a time. A compressed chunk grows about tenfold. */
@@ -21,13 +21,16 @@ const toInputFile = (file: File): InputFile => ({
 
 /** Verifies an export on the calling thread, using the same code as `room-ledger verify`. It never rejects. */
 export const verifyOnThisThread = async (
-  { files, trusted }: VerifyRequest,
+  { files, trusted, checkpointFile }: VerifyRequest,
   onProgress: (progress: number) => void,
 ): Promise<FileVerdict> => {
   try {
     const evidence = await findEvidenceFiles(files.map(toInputFile))
+    const options = checkpointFile?.name
+      ? { ...trusted, checkpoint: await readTextFile(toInputFile(checkpointFile)), checkpointFileName: checkpointFile.name }
+      : trusted
     let bytesRead = 0
-    const verdict = await verifyEvidence(evidence, trusted, (bytes) => {
+    const verdict = await verifyEvidence(evidence, options, (bytes) => {
       bytesRead += bytes
       onProgress(bytesRead / (evidence.exportFile.size || 1))
     })

@@ -7,6 +7,8 @@ export type FileVerdict = { readonly verdict: ExportVerdict } | { readonly failu
 export interface VerifyRequest {
   readonly files: readonly File[]
   readonly trusted: TrustOptions
+  /** Takes precedence over `trusted.checkpoint`. The file of an empty form field has no name, and is ignored. */
+  readonly checkpointFile?: File | undefined
 }
 /** A message from the verification worker: the progress from 0 to 1, or the final verdict. */
 export type VerifyMessage = { readonly progress: number } | FileVerdict

@@ -36,6 +36,7 @@ const readForm = (): VerifyRequest => {
   const [key, checkpoint, rotations] = ['key', 'checkpoint', 'rotations'].map((name) => String(formData.get(name)).trim() || undefined)
   return {
     files: (formData.getAll('file') as File[]).filter(({ name }) => name),
+    checkpointFile: formData.get('checkpointFile') as File,
     trusted: { keys: key === undefined ? undefined : [key], checkpoint, rotations, allowUnsealed: formData.has('allowUnsealed') },
   }
 }

@@ -17,17 +17,19 @@ export const createErasureTracker = () => {
   return {
     /** @param hash The SHA-256 hash of the event's content in canonical JSON. */
     addErased: (line: number, hash: Uint8Array): void => lines.add(hash, line),
-    addRecord: (content: ExportRow['content']): void => {
+    /** Returns the lines of the erased events whose content this event is the first to list. */
+    addRecord: (content: ExportRow['content']): readonly number[] => {
       const record = parseErasureRecord(content)
       if (!record) {
-        return
+        return []
       }
       const hashes = record.remains.map((hash) => decodeStrictBase64(String(hash)))
-      const count = hashes.filter((hash) => hash?.length === hashSize && lines.settle(hash)).length
+      const erasedLines = hashes.flatMap((hash) => (hash?.length === hashSize && lines.settle(hash)) || [])
       const day = String(content.metadata['recordedAt']).slice(0, 10)
-      if (count > 0) {
-        countsByDay.set(day, (countsByDay.get(day) ?? 0) + count)
+      if (erasedLines.length > 0) {
+        countsByDay.set(day, (countsByDay.get(day) ?? 0) + erasedLines.length)
       }
+      return erasedLines
     },
     /** Returns the line numbers of erased events that have no erasure record, in ascending order. */
     withoutRecord: () => lines.unsettled(),
@@ -95,14 +97,14 @@ export const createErasedEventIndex = () => {
       }
       put(line, toWords(hash))
     },
-    /** Marks an event as having an erasure record. Returns false if the hash is unknown or was already marked. */
-    settle: (hash: Uint8Array): boolean => {
+    /** Marks an event as having an erasure record, and returns its line. Returns false if the hash is unknown or was already marked. */
+    settle: (hash: Uint8Array): number | false => {
       const slot = findSlot(toWords(hash))
       if (lines[slot]! <= 0) {
         return false
       }
       lines[slot]! *= -1
-      return true
+      return -lines[slot]!
     },
     /** Returns the line numbers of the erased events that have no matching erasure record, in ascending order. */
     unsettled: (): Int32Array => lines.filter((line) => line > 0).toSorted(),

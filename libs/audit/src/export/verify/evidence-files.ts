@@ -24,6 +24,9 @@ export interface EvidenceFiles {
 const maxArchiveDepth = 3
 const maxTextBytes = 1024 * 1024
 
+/** Reads a small file, such as a key or a checkpoint. */
+export const readTextFile = async (file: InputFile): Promise<string> => decodeText(await readBytes(file, 0, maxTextBytes))
+
 /**
  * Finds the export among the files that a user selected: a single export, a ZIP file, or the extracted files.
  * @throws CannotVerifyError
@@ -44,7 +47,7 @@ export const findEvidenceFiles = async (selected: readonly InputFile[]): Promise
   const directory = exportFile.name.slice(0, exportFile.name.lastIndexOf('/') + 1)
   const readText = async (fileName: string): Promise<string | undefined> => {
     const file = files.find(({ name }) => name === directory + fileName)
-    return file && decodeText(await readBytes(file, 0, maxTextBytes))
+    return file && readTextFile(file)
   }
   return {
     exportFile,

@@ -1,5 +1,5 @@
 // Verifies an export. Start reading at `verify-evidence.ts`. This code also runs in browsers, so it must not import Node's built-in modules.
-export { evidenceFileNames, findEvidenceFiles } from './evidence-files.js'
+export { evidenceFileNames, findEvidenceFiles, readTextFile } from './evidence-files.js'
 export { CannotVerifyError, describeFailure, type InputFile } from './input-file.js'
 export { splitLines, transcodeToUtf8, readExportLines } from './lines.js'
 export { formatVerifierMessage, type VerifierMessage } from './messages.js'

@@ -92,6 +92,33 @@ export const englishMessages = {
   'compare-fingerprint':
     'Compare the fingerprint with one that you obtained separately. A key that came with the export proves nothing by itself.',
 
+  // The report: what an older checkpoint vouches for.
+  'title-comparison': 'What the older checkpoint vouches for',
+  'no-comparison':
+    'Without an older checkpoint, this report shows only what the ledger signs today. It cannot show whether the past was changed.',
+  'own-checkpoint': 'You provided that checkpoint.',
+  'enclosed-checkpoint':
+    'Warning: the older checkpoint came with this file. It proves nothing until it is compared with your own. Verify again with the checkpoint.txt that you kept.',
+  'same-checkpoint':
+    'This checkpoint is as new as the export itself. Unless you kept it from an earlier audit, it says nothing about the past.',
+  'unchanged-events': '{count} events are unchanged.',
+  'rewritten-events': '{count} events were rewritten since your checkpoint, so it does not vouch for their content.',
+  'emptied-events':
+    '{count} events were emptied since your checkpoint. The newest was recorded at {time}. Compare that with the retention period.',
+  'added-events': '{count} events were added after the checkpoint.',
+  'earliest-fact': '{sentence} The earliest fact among them is dated {time}. Compare that with the time of your last audit.',
+  'backdated-facts': '{count} of the added facts are backdated to before {time}, which the record had already reached.',
+  'in-rooms': '{sentence} Rooms: {rooms}',
+  'in-many-rooms': '{sentence} Rooms: {rooms}, and {count} more. Add --all-owner-changes to list them all.',
+  'compare-reports':
+    'An erasure, a late callback, or an import can change the past, and so can a forgery. Compare the rows below with your earlier report, look for rows that are gone, and ask for the erasure request or the import.',
+  'comparison-filtered':
+    'These counts cover only the events in this file. Only the whole record can show that an event was moved out of this selection.',
+  'mark-rewritten': 'Rewritten since your checkpoint',
+  'mark-added': 'Added since your checkpoint',
+  remark: '{remark}.',
+  'more-marked-rows': '… and {count} more, including {marked} marked as changed. Add --all-owner-changes to list them all.',
+
   // The report: what the export covers.
   'title-scope': 'What this file covers',
   'all-rooms': 'Rooms: all',
@@ -116,7 +143,8 @@ export const englishMessages = {
   'unrelated-gaps':
     'Gaps before the room was created or after it ended: {count}. They could hide only another use of its ID. See the technical details.',
   'unrelated-restores': 'Restores from a backup that concern other times: {count}. See the technical details.',
-  'selection-basis': "Each event is proven to be genuine. That none was left out of this selection rests on the ledger's own word.",
+  'selection-basis':
+    "Each event is in the log that the ledger signed. That none was left out of this selection rests on the ledger's own word.",
   'caveats-basis':
     "The ledger learns of changes from the vendor's messages, called callbacks. It cannot tell whether the vendor sent them all, or whether the network lost any.",
   expired: 'Records from before {time} may have expired under the retention policy. Expired owner changes are not listed.',
@@ -148,7 +176,7 @@ export const englishMessages = {
   'owner-since': '{owner}, from {start}. This file shows no later change.',
   'owner-in-gap': '{sentence} Callbacks may have been missed in this time, so there may have been other owners.',
   'no-owner': 'The ledger knows of no owner in the requested period.',
-  'stated-owners': "This section is the ledger's signed statement. To prove it, ask for all events of the room, without a period.",
+  'stated-owners': "This section is the ledger's signed statement. To check it, ask for all events of the room, without a period.",
   'title-changes': 'Owner changes: {count}',
   'more-owner-changes': '… and {count} more. Add --all-owner-changes to list them all.',
   'column-time': 'Time',

@@ -1,12 +1,10 @@
 import {
   buildRoomTimeline,
   compareStrings,
-  findRoomEventDefect,
   getOwnerTrailItems,
   getReportedOwners,
   isFact,
   parseRoomStreamName,
-  roomStreamPrefix,
   sortAndDeduplicate,
   summarizeFact,
   toInMemoryFact,
@@ -18,23 +16,28 @@ import {
 } from '#room'
 import type { ExportFilter } from '../filter.js'
 import type { ExportRow } from '../format.js'
-import type { RoomOwners, StatedOwnerChange } from '../statement.js'
+import type { LedgerStatement, RoomOwners, StatedOwnerChange, StatedOwnership } from '../statement.js'
+import type { ComparedLines } from './compare-checkpoint.js'
 import type { VerifierMessage } from './messages.js'
+import { parseRoomEvent } from './parse-line.js'
+import { createRowMarker, type MarkedRow, type MarkerContext } from './row-marks.js'
 
 /** Bounds the verifier's memory. A larger export is still verified, but its owner changes are not listed. */
 const defaultMaxEvents = 100_000
 
 type RequestData = Request['data']
 
-export interface ListedOwnerChange extends StatedOwnerChange, Partial<Pick<OwnerTrailItem, 'from' | 'actor'>> {
+export interface ListedOwnerChange extends StatedOwnerChange, MarkedRow, Partial<Pick<OwnerTrailItem, 'from' | 'actor'>> {
   readonly request?: RequestData | undefined
+  /** The fact that named the previous owner, if the export has it. */
+  readonly previousEventId?: string | undefined
 }
 
 export interface OwnerSummary {
   /** Oldest first. Undefined if there are too many events. */
   readonly changes: readonly ListedOwnerChange[] | undefined
-  /** The owner trail, if the export is of one room and skips none of its facts. */
-  readonly owners: readonly OwnerTrailItem[]
+  /** The owners that the ledger states. Otherwise the owner trail, if the export is of one room and skips none of its facts. */
+  readonly owners: readonly (StatedOwnership & MarkedRow)[]
   /** From the first creation to the last destroy, if the export has one room's whole trail. An unknown or open end is omitted. */
   readonly trailPeriod?: Omit<RoomOwners, 'items'> | undefined
   /** Says why `changes` may be incomplete. */
@@ -44,42 +47,61 @@ export interface OwnerSummary {
 /** Collects the events that name owners, and lists the owner changes that they show. It uses the same rules as the owner trail. */
 export const createOwnerChangeCollector = (maxEvents = defaultMaxEvents) => {
   const factsByRoom = new Map<string, RecordedFact[]>()
-  const requestsByOperation = new Map<string | undefined, RequestData>()
+  const linesByFact = new Map<RoomEvent, number>()
+  const requestsByOperation = new Map<string | undefined, { readonly data: RequestData; readonly line: number }>()
   let eventCount = 0
+
+  const createMarkerContext = (comparison: ComparedLines, filter: ExportFilter): MarkerContext => ({
+    comparison,
+    hasAllRequests: hasWholeTrails(filter) && filter.to === undefined && filter.types === undefined,
+    getLine: (fact) => linesByFact.get(fact)!,
+    findRequestLine: (operationId) => requestsByOperation.get(operationId)?.line,
+  })
+
   return {
-    /** The content has not been verified yet, so it may have any shape. */
-    add: (content: ExportRow['content']): void => {
-      const { stream, type } = content
-      const isRelevant = stream.startsWith(roomStreamPrefix) && (ownerFactTypes.has(type) || type === 'OwnerChangeRequested')
-      const roomId = parseRoomStreamName(stream)
-      if (!isRelevant || eventCount > maxEvents || findRoomEventDefect(roomId, content) !== undefined) {
+    add: (content: ExportRow['content'], line: number): void => {
+      const isRelevant = ownerFactTypes.has(content.type) || content.type === 'OwnerChangeRequested'
+      const event = isRelevant && eventCount <= maxEvents ? parseRoomEvent(content) : undefined
+      if (!event) {
         return
       }
       eventCount += 1
-      const event = content as unknown as RoomEvent
-      if (event.type === 'OwnerChangeRequested') {
-        requestsByOperation.set(event.data.operationId, event.data)
-      } else if (isFact(event)) {
+      if (isFact(event)) {
+        const roomId = parseRoomStreamName(content.stream)
+        const fact = toInMemoryFact({ ...event, data: getReportedOwners(event) } as RecordedFact)
         const facts = factsByRoom.get(roomId) ?? []
-        facts.push(toInMemoryFact({ ...event, data: getReportedOwners(event) } as RecordedFact))
+        facts.push(fact)
         factsByRoom.set(roomId, facts)
+        linesByFact.set(fact, line)
+      } else if (event.type === 'OwnerChangeRequested' && !requestsByOperation.has(event.data.operationId)) {
+        // Only the first request counts, so that an appended copy cannot replace the requester or the reason.
+        requestsByOperation.set(event.data.operationId, { data: event.data, line })
       }
     },
 
-    /** @param unreported The ledger's own list of the changes that no callback reported. It replaces those that the events show. */
-    summarize: (filter: ExportFilter, unreported?: readonly StatedOwnerChange[]): OwnerSummary => {
+    /** @param statement Its owners, and its changes that no callback reported, replace those that the events show. */
+    summarize: (filter: ExportFilter, statement: LedgerStatement = {}, comparison?: ComparedLines): OwnerSummary => {
+      const [unreported, statedOwners] = [statement.unreportedChanges, statement.owners?.items]
       if (eventCount > maxEvents) {
-        return { changes: undefined, owners: [], limitation: { code: 'too-many-owners', values: { limit: maxEvents } } }
+        return { changes: undefined, owners: statedOwners ?? [], limitation: { code: 'too-many-owners', values: { limit: maxEvents } } }
       }
       const rooms = [...factsByRoom].map(([roomId, facts]) => ({ roomId, facts: sortAndDeduplicate(facts) }))
       const found = rooms.flatMap(({ roomId, facts }) => findChanges(roomId, facts, filter))
-      const changes = unreported ? [...unreported, ...found.filter(({ sinceWithin }) => !sinceWithin)] : found
+      const changes: ListedOwnerChange[] = unreported ? [...unreported, ...found.filter(({ sinceWithin }) => !sinceWithin)] : found
+      const trail = filter.roomId !== undefined && hasConsecutiveFacts(filter) ? rooms.flatMap((room) => getOwnerTrailItems(room)) : []
+      const owners = statedOwners ?? trail.map((item) => ({ ...item, account: item.to }))
+      const context = comparison && createMarkerContext(comparison, filter)
+      const markers = new Map(context && rooms.map(({ roomId, facts }) => [roomId, createRowMarker(roomId, facts, context)]))
       const isWholeRoom = filter.roomId !== undefined && filter.to === undefined && hasWholeTrails(filter)
       return {
         changes: changes
           .toSorted((a, b) => compareStrings(a.at, b.at))
-          .map((change) => ({ ...change, request: requestsByOperation.get(change.operationId) })),
-        owners: filter.roomId !== undefined && hasConsecutiveFacts(filter) ? rooms.flatMap((room) => getOwnerTrailItems(room)) : [],
+          .map((change) => ({
+            ...change,
+            request: requestsByOperation.get(change.operationId)?.data,
+            marks: markers.get(change.roomId)?.markChange(change, change.previousEventId),
+          })),
+        owners: owners.map((ownership) => ({ ...ownership, marks: markers.get(filter.roomId!)?.markOwnership(ownership) })),
         trailPeriod: isWholeRoom ? getTrailPeriod(rooms[0]?.facts ?? []) : undefined,
         limitation: unreported || hasWholeTrails(filter) ? undefined : { code: 'some-owner-changes' },
       }
@@ -114,7 +136,8 @@ const findChanges = (roomId: string, facts: readonly RecordedFact[], filter: Exp
       // The trail can begin with a change whose previous owner is outside the export.
       const isLeadingChange = index === 0 && !hasWholeTrails(filter) && item.link === 'first' && changeIds.has(item.eventId)
       const lastKnownOwner = item.from === null ? previous?.to : undefined
-      return previous || isLeadingChange ? { ...item, roomId, at: item.since ?? item.sinceWithin!.by, lastKnownOwner } : []
+      const at = item.since ?? item.sinceWithin!.by
+      return previous || isLeadingChange ? { ...item, roomId, at, lastKnownOwner, previousEventId: previous?.eventId } : []
     }),
   )
 }

@@ -1,6 +1,7 @@
 import { decodeUtf8 } from '#audit/crypto'
 import { isMissingEventList, toCanonicalJson, toMerkleLeaf, type MerkleLeaf } from '#audit/verify'
 import { tryParseJson } from '#formats'
+import { findRoomEventDefect, parseRoomStreamName, roomStreamPrefix, type RoomEvent } from '#room'
 import type { ExportFilter } from '../filter.js'
 import { formatExportRow, type ExportFooter, type ExportHeader, type ExportRow } from '../format.js'
 import type { VerifierMessageCode, VerifierMessage } from './messages.js'
@@ -38,6 +39,13 @@ export const parseExportLine = (bytes: Uint8Array): ParsedExportLine => {
     return { is: 'unreadable', why: { code: 'is-unusual' } }
   }
   return is === 'head' ? { is, head: fields as unknown as ExportHeader } : { is, end: fields as unknown as ExportFooter }
+}
+
+/** Returns undefined for an event that has no effect on any room. Content that has not been verified yet may have any shape. */
+export const parseRoomEvent = (content: ExportRow['content']): RoomEvent | undefined => {
+  const { stream } = content
+  const isValid = stream.startsWith(roomStreamPrefix) && findRoomEventDefect(parseRoomStreamName(stream), content) === undefined
+  return isValid ? (content as unknown as RoomEvent) : undefined
 }
 
 const linePrefixes = ['{"roomLedgerExport":', '{"leaf":', '{"checkpoint":']

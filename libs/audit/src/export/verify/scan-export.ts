@@ -13,6 +13,7 @@ import {
 import { toRoomStreamName } from '#room'
 import { hasExportFilter, isRoomOnlyFilter, createExportSelector } from '../filter.js'
 import { supportedExportVersions, createLeafHashPrefixCollector, type ExportFooter, type ExportHeader, type ExportRow } from '../format.js'
+import { CheckpointComparer } from './compare-checkpoint.js'
 import { createErasureTracker } from './erasures.js'
 import type { FindingCollector, ExportFindingKind } from './findings.js'
 import type { RawLine } from './lines.js'
@@ -33,6 +34,7 @@ export const scanExport = async (lines: AsyncIterable<RawLine>, findings: Findin
   const proofs = createProofTracker()
   const erasures = createErasureTracker()
   const ownerChanges = createOwnerChangeCollector()
+  const comparer = olderSize === undefined ? undefined : new CheckpointComparer(olderSize)
   const hints = createLeafHashPrefixCollector()
   const tree = createIncrementalTree()
   let olderRoot = olderSize === 0 ? tree.root() : undefined
@@ -85,8 +87,11 @@ export const scanExport = async (lines: AsyncIterable<RawLine>, findings: Findin
       if (row.erasure !== undefined) {
         erasures.addErased(lastLine, sha256(line.content))
       }
-      erasures.addRecord(row.content)
-      ownerChanges.add(row.content)
+      comparer?.add(lastLine, row)
+      for (const erasedLine of erasures.addRecord(row.content)) {
+        comparer?.addProof(erasedLine, lastLine)
+      }
+      ownerChanges.add(row.content, lastLine)
       const restore = parseRestoreRecord(row.content)
       if (restore) {
         restores.push(restore)
@@ -123,6 +128,7 @@ export const scanExport = async (lines: AsyncIterable<RawLine>, findings: Findin
     hints: hints.bytes(),
     root: tree.root(),
     olderRoot,
+    comparer,
     proofs,
     erasures,
     ownerChanges,

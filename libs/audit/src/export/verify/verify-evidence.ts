@@ -1,6 +1,6 @@
 import { parseUnverifiedCheckpoint, verifyNote } from '#audit/verify'
 import { decodeText } from '#formats'
-import type { EvidenceFiles } from './evidence-files.js'
+import { evidenceFileNames, type EvidenceFiles } from './evidence-files.js'
 import { CannotVerifyError, readBytes, type InputFile } from './input-file.js'
 import { readExportLines } from './lines.js'
 import { installPolyfills } from './polyfills.js'
@@ -15,6 +15,8 @@ export interface TrustOptions {
   readonly origin?: string | undefined
   /** An earlier checkpoint (a signed note) that the export must be consistent with. */
   readonly checkpoint?: string | undefined
+  /** The name of the file that `checkpoint` was read from, without its directory. */
+  readonly checkpointFileName?: string | undefined
   /** The response of `GET /v1/audit/public-keys`, which links an old key to the current one. */
   readonly rotations?: string | undefined
   readonly allowUnsealed?: boolean | undefined
@@ -46,7 +48,9 @@ export const verifyEvidence = async (
       onChunk(chunk.length)
     }
   }
-  const verdict = await verifyExport(readExportLines(readChunks()), { trust, old: checkpoint, allowUnsealed })
+  // The command in the evidence's instructions passes the enclosed checkpoint by name.
+  const isOldEnclosed = options.checkpoint === undefined || options.checkpointFileName === evidenceFileNames.earlierCheckpoint
+  const verdict = await verifyExport(readExportLines(readChunks()), { trust, old: checkpoint, isOldEnclosed, allowUnsealed })
   if (!verdict.isExport) {
     throw new CannotVerifyError('not-an-export', { file: files.exportFile.name })
   }

@@ -15,6 +15,8 @@ export interface VerifyExportOptions {
   readonly trust: TrustedKeyLookup
   /** An older signed checkpoint. If it is provided, the export must be consistent with it. */
   readonly old?: string | undefined
+  /** True if `old` came with the export, so that the sender chose it. */
+  readonly isOldEnclosed?: boolean | undefined
   /** Accepts an export without a seal (signature), even though removed lines may then go undetected. Defaults to false. */
   readonly allowUnsealed?: boolean | undefined
 }
@@ -28,11 +30,13 @@ export const normalizeNote = (note: string): string => {
 export type ExportVerdict = Awaited<ReturnType<typeof verifyExport>>
 
 /**
- * Verifies an export line by line. It uses four bytes of memory per event, plus a small amount per erased event and per stream, and a
- * bounded amount for the owner changes. The result depends only on SHA-256 and on the signatures of the checkpoint and the seal.
+ * Verifies an export line by line. It uses four bytes of memory per event, plus a small amount per stream and per event that is erased or
+ * that the older checkpoint covers, and a bounded amount for the owner changes. Whether the export is verified depends only on SHA-256 and
+ * on the signatures of the checkpoint and the seal.
  * The leaf hashes in the last line are used only to locate an alteration.
  */
-export const verifyExport = async (lines: AsyncIterable<RawLine>, { trust, old, allowUnsealed = false }: VerifyExportOptions) => {
+export const verifyExport = async (lines: AsyncIterable<RawLine>, options: VerifyExportOptions) => {
+  const { trust, old, isOldEnclosed = false, allowUnsealed = false } = options
   const findings = createFindingCollector()
   const olderResult = old === undefined ? undefined : verifyTrustedCheckpoint(normalizeNote(old), trust, { code: 'older-checkpoint' })
   if (olderResult?.flaw) {
@@ -50,6 +54,7 @@ export const verifyExport = async (lines: AsyncIterable<RawLine>, { trust, old, 
   }
   const ok = findings.count() === 0
   const statement = parseStatement(ok && scan.end?.seal !== undefined ? (scan.head?.notes ?? []) : [])
+  const comparison = ok ? scan.comparer?.finish() : undefined
   return {
     ok,
     /** False if nothing in the file looks like an export, so there was nothing to verify. */
@@ -67,7 +72,9 @@ export const verifyExport = async (lines: AsyncIterable<RawLine>, { trust, old, 
     /** The fingerprint of the provided key. Its successors are not named, because anyone can endorse a genuine key as their successor. */
     fingerprint: ok && checkpoint ? getKeyFingerprint(trust(checkpoint.origin)[0]!) : undefined,
     /** Present only if the export is verified. */
-    ownerChanges: ok ? scan.ownerChanges.summarize(scan.head!.filter, statement.unreportedChanges) : undefined,
+    ownerChanges: ok ? scan.ownerChanges.summarize(scan.head!.filter, statement, comparison) : undefined,
+    /** Present only if the export is verified against an older checkpoint. */
+    comparison: comparison && { ...comparison.summary, size: older!.size, isEnclosed: isOldEnclosed },
   }
 }
 

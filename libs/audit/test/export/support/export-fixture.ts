@@ -25,6 +25,7 @@ import {
 } from '../../../src/export/index.js'
 import type { VerifyExportOptions } from '../../../src/export/verify/verify-export.js'
 import type { ExportSource } from '../../../src/export/write/select-leaves.js'
+import { buildConsistencyProof } from '../../../src/merkle/proofs.js'
 import { createMemoryEventIndex } from '../../support/memory-event-index.js'
 import { withRawView } from '../../../../../test/support/raw-view.js'
 
@@ -119,7 +120,13 @@ export interface FakeLedger extends ExportSource {
   /** Returns the export as a string. Pass `sealed: false` to omit the seal. */
   export(
     filter?: ExportFilter,
-    options?: { readonly size?: number; readonly sealed?: boolean; readonly after?: string; readonly statement?: LedgerStatement },
+    options?: {
+      readonly size?: number
+      readonly sealed?: boolean
+      readonly after?: string
+      readonly statement?: LedgerStatement
+      readonly consistentWith?: number
+    },
   ): Promise<string>
   verify(text: string | Buffer, options?: Partial<VerifyExportOptions>): Promise<ExportVerdict>
 }
@@ -147,6 +154,7 @@ export const createFakeLedger = (events: readonly RecordedEvent[], signer = crea
       ...createMemoryEventIndex(store, ['room-', 'auditAccess', 'erasures'], events),
       indexOf: (id) => indexesById.get(id),
       leafHash: (index) => hashes[index]!,
+      consistency: (from, to) => buildConsistencyProof(from, to, readNode),
       inclusion: (index, size) => buildInclusionProof(index, size, readNode),
     },
   }
@@ -157,12 +165,13 @@ export const createFakeLedger = (events: readonly RecordedEvent[], signer = crea
     signer,
     size: events.length,
     checkpoint,
-    export: async (filter = {}, { size = events.length, sealed = true, after, statement } = {}) => {
+    export: async (filter = {}, { size = events.length, sealed = true, after, statement, consistentWith } = {}) => {
       const request = {
         filter,
         checkpoint: { size, origin: signer.name, note: checkpoint(size) },
         after,
         statement,
+        consistentWith,
         ...(sealed && { signer }),
       }
       return (await Array.fromAsync(writeNdjson(source, request))).join('')

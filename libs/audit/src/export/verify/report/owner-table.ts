@@ -1,6 +1,8 @@
 import { formatCsvRow, type CsvColumns } from '#formats'
 import { formatCredential, formatReasonCell, toStatedReason } from '#room'
+import { englishMessages } from '../messages.js'
 import type { ListedOwnerChange } from '../owner-changes.js'
+import { describeMarks } from './comparison.js'
 import type { Wording } from './wording.js'
 
 export interface ReportTable {
@@ -19,6 +21,7 @@ const buildRow = (change: ListedOwnerChange, wording: Wording): readonly string[
   const { at, sinceWithin, roomId, from, lastKnownOwner, to, request, imported } = change
   const { say, formatTime, formatBounds } = wording
   const remarks = [
+    ...describeMarks(change, wording),
     sinceWithin && say('unreported'),
     imported && say('imported'),
     request?.reason && say('reason', { reason: request.reason }),
@@ -46,7 +49,7 @@ const describeAuthor = (change: ListedOwnerChange, { say }: Wording): string => 
   return say(change.attribution === 'ambiguous' ? 'probably-requested-by' : 'requested-by', { requester })
 }
 
-/** The names match those of `GET /v1/owner-changes?format=csv`, so that an auditor can compare the two files. */
+/** Except for `remarks`, the names match those of `GET /v1/owner-changes?format=csv`, so that an auditor can compare the two files. */
 const csvColumns: CsvColumns<ListedOwnerChange> = {
   at: ({ at }) => at,
   roomId: ({ roomId }) => roomId,
@@ -63,6 +66,7 @@ const csvColumns: CsvColumns<ListedOwnerChange> = {
   imported: ({ imported }) => imported ?? false,
   eventId: ({ eventId }) => eventId,
   requestedByName: ({ request }) => request?.requestedBy.name,
+  remarks: ({ marks }) => marks?.map((mark) => englishMessages[`mark-${mark}`]).join('; '),
 }
 
 /** Formats owner changes for a spreadsheet. Times are in UTC. */

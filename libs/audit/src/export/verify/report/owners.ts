@@ -1,6 +1,7 @@
 import { isBriefRestart, type CoverageGap } from '#room'
 import type { StatedOwnership } from '../../statement.js'
 import type { ExportVerdict } from '../verify-export.js'
+import { describeMarks } from './comparison.js'
 import { overlapsPeriod } from './relevance.js'
 import type { Wording } from './wording.js'
 
@@ -8,9 +9,9 @@ import type { Wording } from './wording.js'
 export const describeOwners = (verdict: ExportVerdict, wording: Wording): Record<'items' | 'paragraphs', readonly string[]> => {
   const { filter, statement, ownerChanges } = verdict
   const { say } = wording
-  const ownerships = statement.owners?.items ?? ownerChanges?.owners.map((item) => ({ ...item, account: item.to })) ?? []
+  const ownerships = ownerChanges?.owners ?? []
   const gaps = statement.gaps?.filter((gap) => !isBriefRestart(gap) && !gap.resolution) ?? []
-  const items = ownerships.map((ownership) => describeOwnership(ownership, gaps, wording))
+  const items = ownerships.map((ownership) => [describeOwnership(ownership, gaps, wording), ...describeMarks(ownership, wording)].join(' '))
   if (!statement.owners) {
     return { items, paragraphs: [] }
   }

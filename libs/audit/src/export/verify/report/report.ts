@@ -1,14 +1,16 @@
 import { toBase64 } from '#audit/crypto'
 import { isBriefRestart } from '#room'
+import type { MarkedRow } from '../row-marks.js'
 import type { ExportVerdict } from '../verify-export.js'
 import { describeGap, isProofNote, listCaveats } from './caveats.js'
+import { describeComparison } from './comparison.js'
 import { buildOwnerTable, type ReportTable } from './owner-table.js'
 import { describeOwners } from './owners.js'
 import { listUnrelatedRestores, splitGaps } from './relevance.js'
 import { createWording, type ReportLanguage, type Wording } from './wording.js'
 
 export interface ReportSection {
-  readonly kind: 'problems' | 'scope' | 'caveats' | 'key' | 'owners' | 'changes' | 'details'
+  readonly kind: 'problems' | 'comparison' | 'scope' | 'caveats' | 'key' | 'owners' | 'changes' | 'details'
   readonly title?: string
   readonly table?: ReportTable | undefined
   readonly items?: readonly string[]
@@ -21,7 +23,7 @@ export interface VerifierReport {
   readonly sections: readonly ReportSection[]
 }
 
-/** @param maxRows Limits the lists of owners and owner changes. */
+/** @param maxRows Limits the lists of owners, owner changes, and rooms. */
 export const buildReport = (verdict: ExportVerdict, language: ReportLanguage, maxRows = Infinity): VerifierReport => {
   const wording = createWording(language, verdict.statement.zone)
   const { say, format } = wording
@@ -36,6 +38,7 @@ export const buildReport = (verdict: ExportVerdict, language: ReportLanguage, ma
   return {
     headline: say(filtered ? 'verified-filtered' : 'verified', { events, origin: checkpoint.origin, size: checkpoint.size }),
     sections: [
+      ...buildComparisonSection(verdict, wording, maxRows),
       ...buildOwnersSection(verdict, wording, maxRows),
       { kind: 'scope', title: say('title-scope'), paragraphs: describeScope(verdict, wording) },
       buildCaveatsSection(verdict, wording),
@@ -46,27 +49,32 @@ export const buildReport = (verdict: ExportVerdict, language: ReportLanguage, ma
   }
 }
 
-const describeScope = ({ filter, statement, notes }: ExportVerdict, { say, format, formatTime, zone }: Wording): readonly string[] => {
+const buildComparisonSection = (verdict: ExportVerdict, wording: Wording, maxRows: number): readonly ReportSection[] =>
+  verdict.comparison ? [{ kind: 'comparison', ...describeComparison(verdict, wording, maxRows) }] : []
+
+const describeScope = ({ filter, statement, comparison }: ExportVerdict, { say, formatTime, zone }: Wording): readonly string[] => {
   const { roomId, from, to, account = filter.subject } = filter
   const period = { from: from ? formatTime(from) : say('first-record'), to: to ? formatTime(to) : say('export-time'), zone }
-  const comparison = notes.find(({ code }) => code === 'continues')
   const lines = [
     roomId === undefined ? say('all-rooms') : say('one-room', { roomId }),
     account && say('one-account', { account }),
     say('period', period),
     statement.createdAt && say('created', { time: formatTime(statement.createdAt) }),
-    comparison && format(comparison),
+    comparison ? undefined : say('no-comparison'),
   ]
   return lines.filter((line) => line !== undefined)
 }
 
-const describeOmitted = ({ length }: readonly unknown[], maxRows: number, { say }: Wording): readonly string[] =>
-  length > maxRows ? [say('more-owner-changes', { count: length - maxRows })] : []
+const describeOmitted = (rows: readonly MarkedRow[], maxRows: number, { say }: Wording): readonly string[] => {
+  const omitted = rows.slice(maxRows)
+  const marked = omitted.filter(({ marks }) => marks?.length).length
+  return omitted.length > 0 ? [say(marked > 0 ? 'more-marked-rows' : 'more-owner-changes', { count: omitted.length, marked })] : []
+}
 
 const buildOwnersSection = (verdict: ExportVerdict, wording: Wording, maxRows: number): readonly ReportSection[] => {
   const owners = describeOwners(verdict, wording)
   const items = owners.items.slice(0, maxRows)
-  const paragraphs = [...describeOmitted(owners.items, maxRows, wording), ...owners.paragraphs]
+  const paragraphs = [...describeOmitted(verdict.ownerChanges?.owners ?? [], maxRows, wording), ...owners.paragraphs]
   return items.length + paragraphs.length > 0 ? [{ kind: 'owners', title: wording.say('title-owners'), items, paragraphs }] : []
 }
 
