@@ -263,12 +263,14 @@ var englishMessages = {
 	"own-checkpoint": "You provided that checkpoint.",
 	"enclosed-checkpoint": "Warning: the older checkpoint came with this file. It proves nothing until it is compared with your own. Verify again with the checkpoint.txt that you kept.",
 	"same-checkpoint": "This checkpoint is as new as the export itself. Unless you kept it from an earlier audit, it says nothing about the past.",
-	"unchanged-events": "{count} events are unchanged.",
-	"rewritten-events": "{count} events were rewritten since your checkpoint, so it does not vouch for their content.",
-	"emptied-events": "{count} events were emptied since your checkpoint. The newest was recorded at {time}. Compare that with the retention period.",
-	"added-events": "{count} events were added after the checkpoint.",
-	"earliest-fact": "{sentence} The earliest fact among them is dated {time}. Compare that with the time of your last audit.",
-	"backdated-facts": "{count} of the added facts are backdated to before {time}, which the record had already reached.",
+	"one-event-was": "1 event was",
+	"events-were": "{count} events were",
+	"unchanged-events": "{eventsWere} left unchanged.",
+	"rewritten-events": "{eventsWere} rewritten since your checkpoint, so it does not vouch for that content.",
+	"emptied-events": "{eventsWere} emptied since your checkpoint. The newest was recorded at {time}. Compare that with the retention period.",
+	"added-events": "{eventsWere} added after the checkpoint.",
+	"earliest-fact": "{sentence} The earliest added fact is dated {time}. Compare that with the time of your last audit.",
+	"backdated-facts": "Added facts that are backdated: {count}. They are dated before {time}, which the record had already reached.",
 	"in-rooms": "{sentence} Rooms: {rooms}",
 	"in-many-rooms": "{sentence} Rooms: {rooms}, and {count} more. Add --all-owner-changes to list them all.",
 	"compare-reports": "An erasure, a late callback, or an import can change the past, and so can a forgery. Compare the rows below with your earlier report, look for rows that are gone, and ask for the erasure request or the import.",
@@ -1714,6 +1716,10 @@ var describeComparison = (verdict, wording, maxRooms) => {
 		paragraphs: paragraphs.filter((line) => line !== false)
 	};
 };
+var countEvents = (count) => ({
+	code: count === 1 ? "one-event-was" : "events-were",
+	values: { count }
+});
 var describeCounts = (comparison, { say, formatTime }, maxRooms) => {
 	const { unchanged, rewritten, rewrittenRooms, emptied, newestEmptiedAt } = comparison;
 	const { added, earliestAddedAt, backdated, backdatedRooms, coveredUntil } = comparison;
@@ -1725,12 +1731,12 @@ var describeCounts = (comparison, { say, formatTime }, maxRooms) => {
 		};
 		return roomIds.size === 0 ? sentence : say(values.count > 0 ? "in-many-rooms" : "in-rooms", values);
 	};
-	const addedSentence = say("added-events", { count: added });
+	const addedSentence = say("added-events", { eventsWere: countEvents(added) });
 	return [
-		unchanged > 0 && say("unchanged-events", { count: unchanged }),
-		rewritten > 0 && withRooms(say("rewritten-events", { count: rewritten }), rewrittenRooms),
+		unchanged > 0 && say("unchanged-events", { eventsWere: countEvents(unchanged) }),
+		rewritten > 0 && withRooms(say("rewritten-events", { eventsWere: countEvents(rewritten) }), rewrittenRooms),
 		emptied > 0 && say("emptied-events", {
-			count: emptied,
+			eventsWere: countEvents(emptied),
 			time: newestEmptiedAt ? formatTime(newestEmptiedAt) : "–"
 		}),
 		added > 0 && (earliestAddedAt ? say("earliest-fact", {
@@ -2029,10 +2035,12 @@ var messageCatalogs = {
 		"own-checkpoint": "该检查点由您提供。",
 		"enclosed-checkpoint": "警告：旧检查点是此文件附带的，在与您自己的检查点比对之前不能证明任何事情。请用您保存的 checkpoint.txt 重新验证。",
 		"same-checkpoint": "该检查点与此导出一样新。除非它是您在以前的审计中保存的，否则不能说明过去的情况。",
-		"unchanged-events": "{count} 个事件没有变化。",
-		"rewritten-events": "{count} 个事件在您的检查点之后被改写，检查点不能证明其内容。",
-		"emptied-events": "{count} 个事件在您的检查点之后被清空，其中最新的记录于 {time}。请与保留期限比对。",
-		"added-events": "检查点之后新增了 {count} 个事件。",
+		"one-event-was": "1 个事件",
+		"events-were": "{count} 个事件",
+		"unchanged-events": "{eventsWere}没有变化。",
+		"rewritten-events": "{eventsWere}在您的检查点之后被改写，检查点不能证明其内容。",
+		"emptied-events": "{eventsWere}在您的检查点之后被清空，其中最新的记录于 {time}。请与保留期限比对。",
+		"added-events": "检查点之后新增了 {eventsWere}。",
 		"earliest-fact": "{sentence}其中最早的事实所报时间为 {time}。请与上次审计的时间比对。",
 		"backdated-facts": "新增的事实中有 {count} 个是补记的：所报时间早于 {time}，而账本此前已记录到该时刻。",
 		"in-rooms": "{sentence}房间：{rooms}",

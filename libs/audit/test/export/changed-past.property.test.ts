@@ -86,7 +86,7 @@ describe.each([
       // A room's evidence cannot show that the room's last events have left it, and says so.
       const last = audited.findLastIndex(({ stream }) => stream === 'room-show')
       const hasLostLastEvent = verdict.filtered && events[last].stream !== 'room-show'
-      const warning = hasLostLastEvent ? /moved out of this selection/ : /events were (rewritten|emptied) since your checkpoint|backdated/
+      const warning = hasLostLastEvent ? /moved out of this selection/ : /(was|were) (rewritten|emptied) since your checkpoint|backdated/
       expect(listReportLines(verdict).join()).toMatch(verdict.ok ? warning : /^NOT VERIFIED/)
     })
     await fc.assert(property, options)

@@ -23,11 +23,11 @@ describe('the section after the verdict', () => {
   it('counts each kind of event, with its rooms or times', async () => {
     const emptied = rewrite(rewrite(replaceBen(audited, 'zora'), 7, { type: 'Emptied' }), 6, { type: 'Emptied' })
     expect(await readSummary(audited, appendChange(emptied, 'late', 'ida', 'jon', { occurredAt: timeAt(3) }))).toEqual([
-      '8 events are unchanged.',
+      '8 events were left unchanged.',
       expect.stringMatching(/^2 events were rewritten since your checkpoint.* Rooms: show$/),
       expect.stringMatching(`^2 events were emptied since your checkpoint.*${timeAt(7)}`),
       expect.stringMatching(`^5 events were added.*${timeAt(3)}`),
-      expect.stringMatching(`^1 of the added facts are backdated to before ${timeAt(11)}.* Rooms: late$`),
+      expect.stringMatching(`^Added facts that are backdated: 1.*${timeAt(11)}.* Rooms: late$`),
     ])
   })
 
@@ -35,7 +35,7 @@ describe('the section after the verdict', () => {
     const erased = replaceBen(audited, 'erased:1')
     const events = rewrite(appendBroadcast(erased, 'show'), erased.length + 1, { data: { to: 'erased:2' } })
     const verdict = await verifySince(erased, appendChange(events, 'new', 'ida', 'jon', { occurredAt: timeAt(11) }))
-    expect(readReport(verdict).summary[0]).toBe('14 events are unchanged.')
+    expect(readReport(verdict).summary[0]).toBe('14 events were left unchanged.')
     expect(JSON.stringify(buildReport(verdict, 'en'))).not.toMatch(/since your checkpoint|rewritten|emptied|backdated|forgery|as new as/i)
   })
 

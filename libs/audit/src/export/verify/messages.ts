@@ -101,13 +101,15 @@ export const englishMessages = {
     'Warning: the older checkpoint came with this file. It proves nothing until it is compared with your own. Verify again with the checkpoint.txt that you kept.',
   'same-checkpoint':
     'This checkpoint is as new as the export itself. Unless you kept it from an earlier audit, it says nothing about the past.',
-  'unchanged-events': '{count} events are unchanged.',
-  'rewritten-events': '{count} events were rewritten since your checkpoint, so it does not vouch for their content.',
+  'one-event-was': '1 event was',
+  'events-were': '{count} events were',
+  'unchanged-events': '{eventsWere} left unchanged.',
+  'rewritten-events': '{eventsWere} rewritten since your checkpoint, so it does not vouch for that content.',
   'emptied-events':
-    '{count} events were emptied since your checkpoint. The newest was recorded at {time}. Compare that with the retention period.',
-  'added-events': '{count} events were added after the checkpoint.',
-  'earliest-fact': '{sentence} The earliest fact among them is dated {time}. Compare that with the time of your last audit.',
-  'backdated-facts': '{count} of the added facts are backdated to before {time}, which the record had already reached.',
+    '{eventsWere} emptied since your checkpoint. The newest was recorded at {time}. Compare that with the retention period.',
+  'added-events': '{eventsWere} added after the checkpoint.',
+  'earliest-fact': '{sentence} The earliest added fact is dated {time}. Compare that with the time of your last audit.',
+  'backdated-facts': 'Added facts that are backdated: {count}. They are dated before {time}, which the record had already reached.',
   'in-rooms': '{sentence} Rooms: {rooms}',
   'in-many-rooms': '{sentence} Rooms: {rooms}, and {count} more. Add --all-owner-changes to list them all.',
   'compare-reports':

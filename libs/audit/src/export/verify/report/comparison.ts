@@ -1,4 +1,5 @@
 import type { CheckpointComparison } from '../compare-checkpoint.js'
+import type { VerifierMessage } from '../messages.js'
 import type { MarkedRow } from '../row-marks.js'
 import type { ExportVerdict } from '../verify-export.js'
 import type { Wording } from './wording.js'
@@ -25,6 +26,8 @@ export const describeComparison = (verdict: ExportVerdict, wording: Wording, max
   }
 }
 
+const countEvents = (count: number): VerifierMessage => ({ code: count === 1 ? 'one-event-was' : 'events-were', values: { count } })
+
 const describeCounts = (comparison: CheckpointComparison, { say, formatTime }: Wording, maxRooms: number): readonly (string | false)[] => {
   const { unchanged, rewritten, rewrittenRooms, emptied, newestEmptiedAt } = comparison
   const { added, earliestAddedAt, backdated, backdatedRooms, coveredUntil } = comparison
@@ -32,11 +35,11 @@ const describeCounts = (comparison: CheckpointComparison, { say, formatTime }: W
     const values = { sentence, rooms: [...roomIds].slice(0, maxRooms).join(', '), count: roomIds.size - maxRooms }
     return roomIds.size === 0 ? sentence : say(values.count > 0 ? 'in-many-rooms' : 'in-rooms', values)
   }
-  const addedSentence = say('added-events', { count: added })
+  const addedSentence = say('added-events', { eventsWere: countEvents(added) })
   return [
-    unchanged > 0 && say('unchanged-events', { count: unchanged }),
-    rewritten > 0 && withRooms(say('rewritten-events', { count: rewritten }), rewrittenRooms),
-    emptied > 0 && say('emptied-events', { count: emptied, time: newestEmptiedAt ? formatTime(newestEmptiedAt) : '–' }),
+    unchanged > 0 && say('unchanged-events', { eventsWere: countEvents(unchanged) }),
+    rewritten > 0 && withRooms(say('rewritten-events', { eventsWere: countEvents(rewritten) }), rewrittenRooms),
+    emptied > 0 && say('emptied-events', { eventsWere: countEvents(emptied), time: newestEmptiedAt ? formatTime(newestEmptiedAt) : '–' }),
     added > 0 && (earliestAddedAt ? say('earliest-fact', { sentence: addedSentence, time: formatTime(earliestAddedAt) }) : addedSentence),
     backdated > 0 && withRooms(say('backdated-facts', { count: backdated, time: formatTime(coveredUntil!) }), backdatedRooms),
   ]
