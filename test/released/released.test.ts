@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { createReadStream, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { createReadStream, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Command as Program } from 'commander'
@@ -7,9 +7,11 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { createProgram } from '../../apps/cli/src/program.js'
 import { createSandbox, readSandboxSettings, type Sandbox } from '../../apps/sandbox/src/index.js'
 import { startService, type RunningService } from '../../apps/service/src/startup/start.js'
-import { readExportLines, createTrustedKeyLookup, verifyExport } from '#audit/export/verify'
+import { readExportLines, readTextFile, createTrustedKeyLookup, verifyExport } from '#audit/export/verify'
 import { verifyConsistencyProof } from '#audit/verify'
 import { readSettings, SettingsError } from '#platform/settings'
+import { listZipFiles } from '../../libs/audit/src/export/verify/zip.js'
+import { toChunks } from '../../libs/audit/test/export/support/export-fixture.js'
 import { routes } from '../../libs/client/src/generated/routes.js'
 import * as client from '../../libs/client/src/index.js'
 import * as liveEngine from '../../libs/live-engine/src/sdk/index.js'
@@ -388,6 +390,21 @@ describe.each(releases)('the service, on a data directory from release $release'
     const claim = { from: Number(size), to, fromRoot: decodeHash(oldRoot!), toRoot: decodeHash(toRoot), proof: proof.map(decodeHash) }
     expect(verifyConsistencyProof(claim)).toBe(true)
   })
+
+  // Earlier releases had no evidence file, so their fixtures have no verifier.
+  if (existsSync(join(home, 'evidence.zip'))) {
+    it("writes exports that the old release's verifier accepts", async () => {
+      const archive = readFileSync(join(home, 'evidence.zip'))
+      const files = await listZipFiles({ name: 'evidence.zip', size: archive.length, read: (offset) => toChunks(archive.subarray(offset)) })
+      writeFileSync(join(home, 'verify.mjs'), await readTextFile(files.find(({ name }) => name === 'verify.mjs')!))
+      const [, size] = readFileSync(join(home, 'checkpoint.txt'), 'utf8').split('\n')
+      for (const query of ['', `?roomId=show&consistentWith=${size}`]) {
+        writeFileSync(join(home, 'new.ndjson'), (await sendRequest({ method: 'GET', path: `/v1/audit/export${query}` })).answer)
+        const args = ['verify.mjs', 'new.ndjson', '--key', 'key.pem', '--checkpoint', 'checkpoint.txt']
+        expect(execFileSync(process.execPath, args, { cwd: home, encoding: 'utf8' })).toMatch(/^Verified/)
+      }
+    })
+  }
 
   it('accepts an If-Match that is built from the revision, as released clients build it', async () => {
     const path = '/v1/rooms/never-used'

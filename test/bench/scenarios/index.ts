@@ -26,6 +26,7 @@ import { runFullSoak, runRoomSoak } from './soak.js'
 import { measureStartup } from './start.js'
 import { measureSteadyRate, measureSteadyRateOnEventStore } from './steady-rate.js'
 import { measureSync, measureSyncQueries } from './sync.js'
+import { measureVerifier } from './verify.js'
 import { measureViewerCallbacks } from './viewers.js'
 import { measureEventStoreSize, measureExpiredRooms } from './aged-eventstore.js'
 import { measureGifts } from './gifts.js'
@@ -64,6 +65,7 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
   'expired-rooms': measureExpiredRooms,
   broadcasts: measureBroadcasts,
   'audit-lists': measureAuditLists,
+  verify: measureVerifier,
   dashboard: measureDashboard,
   erasure: measureErasure,
   'erasure-long-room': measureLongRoomErasure,

@@ -1,8 +1,10 @@
+import { execFileSync } from 'node:child_process'
 import { hash } from 'node:crypto'
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { createLedgerClient } from '../../../libs/client/src/index.js'
 import { eventually } from '../../support/eventually.js'
 import { readCodeBlock, startExternalProgram } from '../../support/documented-programs.js'
 import { withRequiredPrograms } from '../../support/required-programs.js'
@@ -97,5 +99,18 @@ withRequiredPrograms(['bash', 'curl', 'node'], 'the tutorials', () => {
 
     await writeFile(record, (await readFile(record, 'utf8')).replace('"to":"carla"', '"to":"anna"'))
     expect(await run(verify)).toEqual({ code: 1, output: expect.stringMatching(/^- Line \d+ \(event \S+\) was altered/m) })
+  })
+
+  it('shows the remark that the audit tutorial describes, after anna is erased from the demo', async () => {
+    const ledger = { url: findInOutput(/Service\s+(http\S+)/), apiKey: findInOutput(/API key\s+(\S+)/) }
+    const get = (path: string) => fetch(ledger.url + path, { headers: { Authorization: `Bearer ${ledger.apiKey}` } })
+    const { checkpoint } = JSON.parse((await (await get('/v1/audit/export?roomId=morning-show')).text()).trimEnd().split('\n').at(-1)!)
+
+    await createLedgerClient(ledger).eraseAccount({ account: 'anna', reason: 'Request 17' })
+    const evidence = await get(`/v1/audit/evidence?${new URLSearchParams({ roomId: 'morning-show', checkpoint })}`)
+    await writeFile(join(directory, 'evidence.zip'), await evidence.bytes())
+
+    const report = execFileSync(process.execPath, ['libs/audit/verify.mjs', join(directory, 'evidence.zip')], { encoding: 'utf8' })
+    expect(report).toMatch(/^Verified[^]*checkpoint came with this file[^]*erased:1 +ben .*Rewritten since your checkpoint/)
   })
 })

@@ -1,0 +1,70 @@
+import { execFileSync } from 'node:child_process'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { beforeAll, describe, expect, it } from 'vitest'
+import { messageCatalogs } from '#audit/export/verify'
+import { verifierTexts } from '../../apps/console/src/texts/verifying.js'
+import { createAuditSteps } from '../support/audit-steps.js'
+import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../support/on-air-steps.js'
+import { withRequiredPrograms } from '../support/required-programs.js'
+import { createRoomSteps } from '../support/room-steps.js'
+import { expectAccessible, openConsoleAs, setUpBrowserAndService } from './console.js'
+
+const withoutLayout = (text: string): string => text.replaceAll(/^- |\s/gm, '')
+
+withRequiredPrograms(['chromium'], 'a second audit', () => {
+  describe('a second audit, after an erasure and late callbacks', () => {
+    const setup = setUpBrowserAndService({ RECONCILE_RATE: '0' })
+    const toPath = (name: string): string => join(setup.world.directory, name)
+
+    beforeAll(async () => {
+      const { world } = setup
+      const steps = createRoomSteps(world)
+      await steps.create('show').set('Prefer', 'wait=10').expect(200)
+      await steps.changeOwner('show', 'ben').set('Prefer', 'wait=10').expect(200)
+      const { note } = await createAuditSteps(world).signCheckpoint()
+      await world.api('post', '/v1/erasures').send({ account: 'anna', reason: 'Request 17' }).expect(202)
+      await sendCallbacks(
+        world,
+        buildCreateCallback('show', 'ida', Date.now() - 900_000),
+        buildDestroyCallback('show', Date.now() - 800_000),
+      )
+      const response = await fetch(`${world.url}/v1/audit/evidence?${new URLSearchParams({ roomId: 'show', checkpoint: note })}`, {
+        headers: { Authorization: `Bearer ${world.secret}` },
+      })
+      writeFileSync(toPath('evidence.zip'), await response.bytes())
+      writeFileSync(toPath('checkpoint.txt'), note)
+    })
+
+    it.each(['en', 'zh'])('gives the same report in the command, the script, the console, and the offline page (%s)', async (language) => {
+      const [texts, messages] = [verifierTexts[language], messageCatalogs[language]]
+      const args = [toPath('evidence.zip'), '--checkpoint', toPath('checkpoint.txt'), '--language', language]
+      const { stdout } = await createAuditSteps(setup.world).run(['verify', ...args, '--csv', toPath(`${language}.csv`)])
+      expect(stdout).toMatch(new RegExp(`- ida.*${messages['mark-added']}.*\n- erased:1.*${messages['mark-rewritten']}`))
+      expect(execFileSync(process.execPath, ['libs/audit/verify.mjs', ...args], { encoding: 'utf8' })).toBe(stdout)
+
+      const page = await openConsoleAs('auditor', setup, '/audit')
+      const expectSameReport = async () => {
+        await page.getByLabel(texts.exportToVerify).setInputFiles(toPath('evidence.zip'))
+        await page.getByText(messages['enclosed-checkpoint']).waitFor()
+        await page.getByLabel(texts.keptCheckpoint).setInputFiles(toPath('checkpoint.txt'))
+        await page.getByText(messages['own-checkpoint']).waitFor()
+        const parts = await page.locator('.verifier-report > :not(.report-actions)').allTextContents()
+        expect(withoutLayout(parts.join(''))).toBe(withoutLayout(stdout))
+        const [download] = await Promise.all([page.waitForEvent('download'), page.getByText(texts.saveCsv).click()])
+        expect(readFileSync(await download.path(), 'utf8')).toBe(readFileSync(toPath(`${language}.csv`), 'utf8'))
+        await expectAccessible(page)
+      }
+      await page.evaluate(`localStorage.preferences = '{"language":"${language}","zone":"utc"}'`)
+      await page.reload()
+      await expectSameReport()
+
+      await page.goto(pathToFileURL('libs/audit/verify.html').href)
+      if (language === 'zh') {
+        await page.getByRole('button', { name: '中文' }).click()
+      }
+      await expectSameReport()
+    })
+  })
+})
