@@ -119,8 +119,8 @@ describe('room-ledger doctor', () => {
     expect([code, conclusion]).toEqual([1, '3 problems to fix. See docs/reference/settings.md\n'])
     expect(lines.filter((line) => line.startsWith('fix '))).toEqual([
       expect.stringMatching(/^fix {3}API keys .*wrong\.json, entry 1: sha256 must/),
-      expect.stringMatching(/^fix {3}store .*EVENT_STORE_URL.*not a SQLite database/),
       expect.stringMatching(/^fix {3}vendor .*60010 .*LIVE_ADMIN_ACCOUNT must be an App admin/),
+      expect.stringMatching(/^fix {3}store .*EVENT_STORE_URL.*not a SQLite database/),
     ])
   })
 
