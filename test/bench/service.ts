@@ -14,6 +14,7 @@ export interface Service {
   readonly pid: number
   readonly secret: string
   memoryMb(): number
+  readLog(): string
   /** Waits until all derived data has caught up with the log. */
   caughtUp(): Promise<void>
   get(path: string): Promise<Response>
@@ -55,6 +56,7 @@ export const startService = async (directory: string, env: Readonly<Record<strin
     secret,
     pid: program.pid,
     memoryMb: () => readResidentMb(program.pid),
+    readLog: program.output,
     get,
     caughtUp: waitUntilCaughtUp,
     suspend,

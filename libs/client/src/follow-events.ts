@@ -44,7 +44,7 @@ export async function* followEvents<Type extends EventType>(
 }
 
 /** Reads one page, with a timeout and retries. Returns undefined if the signal is aborted. */
-export const readPage = (
+const readPage = (
   listEvents: ListEvents,
   params: OperationParams<'listEvents'>,
   options: RetryOptions,

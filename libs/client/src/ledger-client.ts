@@ -41,6 +41,9 @@ export interface LedgerClient extends OperationMethods {
   /**
    * Keeps a read up to date. Yields the result of `query` at once, and then each result that differs from the previous one. It runs
    * `query` after events, at most once a second, and every 30 s without any. The credential also needs `events:read`.
+   *
+   * Do not watch an audit query such as `findOwner` or `listAnomalies`, because each run adds a permanent entry to the access log. Watch
+   * `getRoom`, `listOwnerChanges`, or `countOpenAnomalies`, which are not logged.
    */
   watch<Result>(query: () => Promise<Result>, options?: WatchOptions): AsyncGenerator<Result, void>
   /** The underlying openapi-fetch client. It gives access to each response's status and headers. */

@@ -33,5 +33,5 @@ export const retry = async <Result>(read: () => Promise<Result>, { signal, onRet
   return undefined
 }
 
-const isTemporary = (error: unknown): error is LedgerError | LedgerConnectionError =>
+export const isTemporary = (error: unknown): error is LedgerError | LedgerConnectionError =>
   error instanceof LedgerConnectionError || (error instanceof LedgerError && isRetryableStatus(error.status))

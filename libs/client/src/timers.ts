@@ -39,3 +39,14 @@ export const runWithTimeout = async <Result>(
     signal?.removeEventListener('abort', abort)
   }
 }
+
+/** Stops waiting for work that ignores the signal. */
+export const rejectOnAbort = <Result>(work: Promise<Result>, signal: AbortSignal): Promise<Result> =>
+  new Promise((resolve, reject) => {
+    const abort = (): void => reject(signal.reason)
+    signal.addEventListener('abort', abort)
+    if (signal.aborted) {
+      abort()
+    }
+    void work.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort))
+  })

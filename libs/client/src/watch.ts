@@ -1,95 +1,89 @@
-import { LedgerConnectionError, LedgerError } from './errors.js'
-import { followEvents, readPage, type ListEvents } from './follow-events.js'
-import { eventTypes } from './generated/routes.js'
-import { retry, type RetryOptions } from './retry.js'
-import { runWithTimeout, sleep } from './timers.js'
+import { FeedEndReader } from './feed-end-reader.js'
+import type { ListEvents } from './follow-events.js'
+import { QueryRunner } from './query-runner.js'
+import type { RetryOptions } from './retry.js'
+import { sleep } from './timers.js'
 
-export type WatchOptions = RetryOptions
+export interface WatchOptions extends RetryOptions {
+  /** Called once the result is current again after one or more calls of `onRetry`, even if the result is unchanged. */
+  readonly onRecover?: () => void
+}
 
-const minIntervalMs = 1_000
-/** Some changes have no event, such as retention, and another instance can serve an event before its lists include the change. */
-const maxIntervalMs = 30_000
-/** How long a failing feed can delay the first result. */
-const firstCursorTimeoutMs = 1_000
+const pollIntervalMs = 1_000
+/** Once the feed has been quiet for this long, polls slow down, which halves what an idle page costs the service. */
+const quietAfterMs = 5_000
+const quietPollIntervalMs = 2_000
+/** Some changes have no event, such as retention. */
+const refreshIntervalMs = 30_000
+/** How long a failing feed can delay a run that is due. */
+const feedGraceMs = 1_000
 
 /**
  * Yields the result of `query`, and then each result that differs from the previous one.
  *
- * Each round notes the end of the feed, runs the query, and waits for one event after that cursor. So no change is missed, a busy feed is
- * skipped instead of downloaded, and nothing runs or piles up while the consumer handles a result.
+ * Each round notes the end of the feed, runs the query, and polls until the end has moved. So no change is missed, no event is downloaded,
+ * and nothing piles up while the consumer handles a result. A long poll would occupy one of a browser's six connections to the host.
  */
 export async function* watch<Result>(
   listEvents: ListEvents,
   query: () => Promise<Result>,
-  { signal, onRetry }: WatchOptions = {},
+  { signal, onRetry, onRecover }: WatchOptions = {},
 ): AsyncGenerator<Result, void> {
   if (typeof query !== 'function') {
     throw new TypeError('query must be a function, as in ledger.watch(() => ledger.listRooms()).')
   }
-  let earliestRunAt = 0
-  const runThrottled = async (): Promise<{ result: Result }> => {
-    await sleep(earliestRunAt - performance.now(), signal)
-    earliestRunAt = performance.now() + minIntervalMs
-    return { result: await runQuery(query, signal) }
+  let isRecovering = false
+  const retryOptions: RetryOptions = {
+    signal,
+    onRetry: (error) => {
+      isRecovering = true
+      onRetry?.(error)
+    },
   }
-  const readFeedEnd = async (timeout: AbortSignal): Promise<string | undefined> =>
-    (await readPage(listEvents, { after: 'now', types: eventTypes, wait: 0 }, { signal: timeout, onRetry }))?.cursor
+  const feedEnd = new FeedEndReader(listEvents, retryOptions)
+  const runner = new QueryRunner(query, retryOptions)
+  let lastEventAt = performance.now()
 
-  let cursor = await runWithTimeout(firstCursorTimeoutMs, signal, readFeedEnd)
-  let previousSnapshot: string | undefined
-  for (;;) {
-    const run = await retry(runThrottled, { signal, onRetry })
-    if (!run) {
-      return
-    }
-    const latestRunAt = performance.now() + maxIntervalMs
-    const snapshot = toSnapshot(run.result)
-    if (snapshot !== previousSnapshot) {
-      previousSnapshot = snapshot
-      yield run.result
-    }
-    cursor = await runWithTimeout(latestRunAt - performance.now(), signal, async (timeout) => {
-      if (cursor !== undefined) {
-        await waitForEvent(listEvents, cursor, { signal: timeout, onRetry })
+  /** Waits until the query must run again. Returns the end of the feed, or undefined if the feed is unavailable. */
+  const waitForNextRound = async (previousCursor: string | undefined, refreshAt: number): Promise<string | undefined> => {
+    // Waiting before the cursor is read lets one run cover a burst of events.
+    await runner.waitUntilReady()
+    for (;;) {
+      const cursor = await feedEnd.read(Math.max(refreshAt - performance.now(), feedGraceMs))
+      const remainingMs = refreshAt - performance.now()
+      if (cursor !== previousCursor) {
+        lastEventAt = performance.now()
+        return cursor
       }
-      // Waiting before the cursor is read lets one run cover a burst of events.
-      await sleep(earliestRunAt - performance.now(), timeout)
-      return (await readFeedEnd(timeout)) ?? cursor
-    })
-  }
-}
-
-/** Returns when an event follows the cursor, a restore has invalidated the cursor, or the signal is aborted. */
-const waitForEvent = async (listEvents: ListEvents, after: string, options: RetryOptions): Promise<void> => {
-  try {
-    // Without `types`, the feed would omit the on-air events.
-    await followEvents(listEvents, { after, types: eventTypes, ...options }).next()
-  } catch (error) {
-    if (!(error instanceof LedgerError && error.status === 409)) {
-      throw error
+      if (cursor === undefined || isRecovering || remainingMs <= 0) {
+        return cursor
+      }
+      const isQuiet = performance.now() - lastEventAt >= quietAfterMs
+      await sleep(Math.min(isQuiet ? quietPollIntervalMs : pollIntervalMs, remainingMs), signal)
     }
   }
+
+  try {
+    let cursor = await feedEnd.read(feedGraceMs)
+    let previousSnapshot: string | undefined
+    for (let run = await runner.run(); run; run = await runner.run()) {
+      const refreshAt = performance.now() + refreshIntervalMs
+      // Without the feed, the result would not stay current.
+      if (isRecovering && cursor !== undefined) {
+        isRecovering = false
+        onRecover?.()
+      }
+      const snapshot = toSnapshot(run.result)
+      if (snapshot !== previousSnapshot) {
+        previousSnapshot = snapshot
+        yield run.result
+      }
+      cursor = await waitForNextRound(cursor, refreshAt)
+    }
+  } finally {
+    feedEnd.close()
+  }
 }
-
-/** Rejects as soon as the signal is aborted, even if the query ignores that signal. */
-const runQuery = <Result>(query: () => Promise<Result>, signal: AbortSignal | undefined): Promise<Result> =>
-  new Promise((resolve, reject) => {
-    signal?.throwIfAborted()
-    const abort = (): void => reject(signal?.reason)
-    signal?.addEventListener('abort', abort)
-    void Promise.resolve()
-      .then(query)
-      .then(resolve, (error: unknown) => reject(isFetchFailure(error) ? new LedgerConnectionError(error) : error))
-      .finally(() => signal?.removeEventListener('abort', abort))
-  })
-
-/**
- * Recognizes the failure of a query that has its own timeout, or that uses `fetch` or `ledger.http`. This is stricter than
- * `isNetworkFailure`, because a query can run any code, and a programming error must not be retried.
- */
-const isFetchFailure = (error: unknown): boolean =>
-  (error instanceof Error && error.name === 'TimeoutError') ||
-  (error instanceof TypeError && /^(fetch failed|terminated|Failed to fetch|Load failed|NetworkError)/.test(error.message))
 
 /** Serializes a result for comparison, so that the consumer may modify the result. Plain JSON would make all maps and sets equal. */
 const toSnapshot = (result: unknown): string =>

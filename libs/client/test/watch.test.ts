@@ -3,16 +3,20 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 
 import { createLedgerClient, LedgerConnectionError, LedgerError } from '#client'
 
 const advance = (ms: number) => vi.advanceTimersByTimeAsync(ms)
+const resolveAfter = (ms: number, value: unknown) => new Promise((resolve) => setTimeout(resolve, ms, value))
 const createError = (status: number, headers = {}) => new LedgerError(new Response('', { status, headers }), undefined)
 
 /** Creates a client on a simulated feed, whose cursor is the number of events. By default, the query returns that number. */
 const setUp = () => {
-  const feed = { size: 0, status: 200, deliveredCount: 0, types: [], wake: () => {} }
+  const feed = { size: 0, status: 200, deliveredCount: 0, requestCount: 0, heldCount: 0, losesNext: false, types: [], wake: () => {} }
   const fetch = async ({ url, signal }: Request) => {
     const { after, wait, types } = Object.fromEntries(new URL(url).searchParams)
     feed.types = types.split(',')
     const start = after === 'now' ? feed.size : Number(after)
-    if (wait !== '0' && start === feed.size && feed.status === 200) {
+    feed.requestCount += 1
+    if (feed.losesNext || (wait !== '0' && start === feed.size && feed.status === 200)) {
+      feed.losesNext = false
+      feed.heldCount += 1
       await new Promise<void>((resolve, reject) => {
         feed.wake = resolve
         signal.addEventListener('abort', () => reject(signal.reason))
@@ -28,7 +32,8 @@ const setUp = () => {
   onTestFinished(() => controller.abort())
   const query = vi.fn<() => Promise<unknown>>(async () => feed.size)
   const onRetry = vi.fn<(error: Error) => void>()
-  const watcher = createLedgerClient({ url: 'https://example.org', fetch }).watch(query, { signal: controller.signal, onRetry })
+  const onRecover = vi.fn<() => void>()
+  const watcher = createLedgerClient({ url: 'https://example.org', fetch }).watch(query, { signal: controller.signal, onRetry, onRecover })
   const results: unknown[] = []
   const collect = async () => {
     for await (const result of watcher) {
@@ -36,7 +41,7 @@ const setUp = () => {
     }
   }
   const changeFeed = (change: object) => Object.assign(feed, change).wake()
-  return { feed, changeFeed, query, onRetry, controller, watcher, results, collect }
+  return { feed, changeFeed, query, onRetry, onRecover, controller, watcher, results, collect }
 }
 
 describe('watch', () => {
@@ -70,7 +75,7 @@ describe('watch', () => {
     await advance(5_000)
 
     expect(results).toEqual([0, 100, 200, 250])
-    expect(feed.deliveredCount).toBe(3)
+    expect(feed.deliveredCount).toBe(0)
   })
 
   it('also waits for on-air events, which the feed omits by default', async () => {
@@ -84,7 +89,7 @@ describe('watch', () => {
 
   it('runs a slow query again after it ends, if an event arrived meanwhile', async () => {
     const { changeFeed, query, results, collect } = setUp()
-    query.mockImplementationOnce(() => new Promise((resolve) => setTimeout(resolve, 40_000, 0)))
+    query.mockImplementationOnce(() => resolveAfter(40_000, 0))
     void collect()
     await advance(100)
 
@@ -94,6 +99,84 @@ describe('watch', () => {
     await advance(1_000)
 
     expect(results).toEqual([0, 1])
+  })
+
+  it('holds no request while it waits, and polls a quiet feed every 2 s', async () => {
+    const { feed, changeFeed, results, collect } = setUp()
+    void collect()
+    await advance(60_000)
+    expect(feed.heldCount).toBe(0)
+    expect(feed.requestCount).toBeLessThanOrEqual(35)
+
+    changeFeed({ size: 1 })
+    await advance(2_000)
+
+    expect(results).toEqual([0, 1])
+  })
+
+  it('reports each lost response within a minute, and ignores it if it arrives after a newer one', async () => {
+    const { query, results, collect, onRetry, onRecover } = setUp()
+    query.mockImplementationOnce(() => resolveAfter(100_000, 'outdated')).mockImplementationOnce(() => new Promise(() => {}))
+    void collect()
+
+    await advance(46_000)
+    expect(onRetry.mock.calls).toEqual([[expect.any(LedgerConnectionError)]])
+    expect(onRecover).not.toHaveBeenCalled()
+    await advance(60_000)
+
+    expect(results).toEqual([0])
+    expect([onRetry.mock.calls.length, onRecover.mock.calls.length]).toEqual([2, 1])
+  })
+
+  it.each([0, 15_000, 28_000])('reports and outlasts a response of the feed that is lost after %i ms', async (delayMs) => {
+    const { feed, results, collect, onRetry, onRecover } = setUp()
+    void collect()
+    await advance(delayMs)
+
+    feed.losesNext = true
+    await advance(15_000)
+
+    expect([results, onRetry.mock.calls.length, onRecover.mock.calls.length]).toEqual([[0], 1, 1])
+  })
+
+  it.each([45_050, 70_000, 600_000])('lets a query finish that always takes %i ms', async (durationMs) => {
+    const { query, results, collect } = setUp()
+    query.mockImplementation(() => resolveAfter(durationMs, 'slow'))
+    void collect()
+
+    await advance(durationMs + 10_000)
+
+    expect(results).toEqual(['slow'])
+  })
+
+  it('keeps waiting for the current run if a run that timed out fails', async () => {
+    const { query, results, collect, onRetry } = setUp()
+    query.mockImplementationOnce(() => resolveAfter(50_000, 0).then(() => Promise.reject(createError(504))))
+    query.mockImplementationOnce(() => resolveAfter(20_000, 'second'))
+    void collect()
+
+    await advance(70_000)
+
+    expect([results, query.mock.calls.length, onRetry.mock.calls.length]).toEqual([['second'], 2, 1])
+  })
+
+  it('calls onRecover once, when both the feed and the query work again, without yielding the same result', async () => {
+    const { changeFeed, query, results, collect, onRecover } = setUp()
+    void collect()
+    await advance(40_000)
+    changeFeed({ status: 503 })
+    await advance(55_000)
+    query.mockRejectedValue(createError(503))
+    changeFeed({ status: 200 })
+    await advance(11_000)
+    expect(onRecover).not.toHaveBeenCalled()
+
+    query.mockResolvedValue(0)
+    await advance(11_000)
+    expect(onRecover).toHaveBeenCalledTimes(1)
+    await advance(60_000)
+
+    expect([results, onRecover.mock.calls.length]).toEqual([[0], 1])
   })
 
   it('gives a slow consumer the newest result, and leaves nothing running meanwhile', async () => {

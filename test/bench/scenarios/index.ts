@@ -13,6 +13,7 @@ import { measureErasure } from './erasure.js'
 import { measureCallbacksOnBothStores, measureEventStore } from './eventstore.js'
 import { measureFanOut } from './fan-out.js'
 import { measureForwarding } from './forwards.js'
+import { measureIdleWatches } from './idle-watches.js'
 import { measureInboxDrain, measureInboxOverhead } from './inbox.js'
 import { measureGiftErasure, measureLongRoomErasure } from './long-streams.js'
 import { measureLongHistories } from './past.js'
@@ -67,6 +68,7 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
   'audit-lists': measureAuditLists,
   verify: measureVerifier,
   dashboard: measureDashboard,
+  'idle-watches': measureIdleWatches,
   erasure: measureErasure,
   'erasure-long-room': measureLongRoomErasure,
   'erasure-gifts': measureGiftErasure,

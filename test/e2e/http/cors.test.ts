@@ -31,6 +31,7 @@ describe('a dashboard on another origin', () => {
     const response = await sendPreflight(method, path, headers)
     expect(response.status).toBe(204)
     expect(response.headers['access-control-allow-origin']).toBe(dashboardOrigin)
+    expect(response.headers['access-control-max-age']).toBe('600')
     expect(parseHeaderList(response.headers['access-control-allow-methods'])).toContain(method.toLowerCase())
     expect(parseHeaderList(response.headers['access-control-allow-headers'])).toEqual(expect.arrayContaining(headers.split(',')))
   })
