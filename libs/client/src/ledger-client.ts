@@ -1,4 +1,5 @@
 import createFetchClient from 'openapi-fetch'
+import { bypassStalledRequests } from './bypass-stalled-requests.js'
 import type { EventType, FeedEvent } from './feed-event.js'
 import { followEvents, type FollowOptions } from './follow-events.js'
 import { rejectForeignResponses } from './foreign-responses.js'
@@ -51,8 +52,13 @@ export interface LedgerClient extends OperationMethods {
 }
 
 /** Creates a client for Room Ledger's HTTP API. */
-export const createLedgerClient = ({ url, apiKey, fetch }: LedgerClientOptions): LedgerClient => {
-  const http: HttpClient = createFetchClient({ baseUrl: toBaseUrl(url), headers: toAuthHeaders(apiKey), fetch })
+export const createLedgerClient = ({ url, apiKey, fetch = globalThis.fetch }: LedgerClientOptions): LedgerClient => {
+  const isBrowser = 'location' in globalThis
+  const http: HttpClient = createFetchClient({
+    baseUrl: toBaseUrl(url),
+    headers: toAuthHeaders(apiKey),
+    fetch: isBrowser ? bypassStalledRequests(fetch) : fetch,
+  })
   http.use(rejectForeignResponses)
   const methods = Object.fromEntries(
     Object.entries(routes).map(([id, route]) => [
