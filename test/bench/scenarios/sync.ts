@@ -26,8 +26,8 @@ const toDate = (unixMs: number): string => new Date(unixMs).toISOString().slice(
 /** Returns one of the guide's queries, for a number of days that ends with `lastDay`. */
 const readGuideQuery = async (title: string, days: number, lastDay: number): Promise<string> =>
   (await readCodeBlock('docs/how-to/load-a-warehouse.md', `-- ${title}`))
-    .replace(/'[\d-]+'(?= AS first_day)/, `'${toDate(lastDay - (days - 1) * dayMs)}'`)
-    .replace(/'[\d-]+'(?= AS last_day)/, `'${toDate(lastDay)}'`)
+    .replace(/current_date - 29(?= AS first_day)/, `date '${toDate(lastDay - (days - 1) * dayMs)}'`)
+    .replace(/current_date(?= AS last_day)/, `date '${toDate(lastDay)}'`)
 
 const connect = ({ url, secret }: Service) => createLedgerClient({ url, apiKey: secret })
 

@@ -14,6 +14,11 @@ import { createWorld, type World } from '../../support/world.js'
 
 const page = 'docs/how-to/produce-a-pay-statement.md'
 const inJakarta = (time: string): number => Date.parse(`2026-${time}:00+07:00`)
+const parseRows = (csv: string): Record<string, string>[] => {
+  const [header, ...rows] = csv.trim().split(/\r?\n/)
+  const columns = header!.split(',')
+  return rows.map((row) => Object.fromEntries(row.split(',').map((value, index) => [columns[index], value])))
+}
 
 withRequiredPrograms(['curl'], 'the pay statement guide', () => {
   describe('the pay statement guide', () => {
@@ -23,15 +28,20 @@ withRequiredPrograms(['curl'], 'the pay statement guide', () => {
       const command = edit(await readCodeBlock(page, `-o ${file}`))
       await startExternalProgram('sh', ['-c', command], { cwd: world.directory, env: { LEDGER_URL: world.url, API_KEY: world.secret } })
         .ended
-      const [header, ...rows] = (await readFile(join(world.directory, file), 'utf8')).trim().split('\r\n')
-      const columns = header!.split(',')
-      return rows.map((row) => Object.fromEntries(row.split(',').map((value, index) => [columns[index], value])))
+      return parseRows(await readFile(join(world.directory, file), 'utf8'))
     }
 
     beforeAll(async () => {
       world = await createWorld({ LIVE_RECORD_ON_AIR: 'true', RECONCILE_RATE: '0' })
       await sendCallbacks(
         world,
+        // The example of this guide and of the guide to time on air.
+        buildCreateCallback('live_anna', 'anna', inJakarta('10-12T20:00')),
+        buildSeatsCallback('live_anna', { 0: 'anna' }, inJakarta('10-12T20:00')),
+        buildMemberCallback('live_anna', 'HeartbeatInterrupt', ['anna'], inJakarta('10-12T20:10')),
+        buildMemberCallback('live_anna', 'HeartbeatRecover', ['anna'], inJakarta('10-12T20:10') + 30_000),
+        buildMemberCallback('live_anna', 'Leave', ['anna'], inJakarta('10-12T20:20')),
+        { ...buildDestroyCallback('live_anna', inJakarta('10-12T20:50')), EventType: 'DestroyBySystem' },
         // The host leaves after 31 minutes, and the vendor closes the room 30 minutes later.
         buildCreateCallback('early', 'anna', inJakarta('11-10T20:00')),
         buildSeatsCallback('early', { 0: 'anna' }, inJakarta('11-10T20:00')),
@@ -49,6 +59,20 @@ withRequiredPrograms(['curl'], 'the pay statement guide', () => {
       )
     })
     afterAll(() => world.close())
+
+    it('prints the figures that the service returns for its example', async () => {
+      const october = await download('statement.csv', (command) =>
+        command.replace('from=2026-11-01&to=2026-12-01', 'from=2026-10-01&to=2026-11-01'),
+      )
+
+      expect(october).toMatchObject(parseRows(await readCodeBlock(page, 'account,seconds')))
+    })
+
+    it('has the same example as the guide to time on air, which prints its periods', async () => {
+      const { body } = await world.api('get', '/v1/rooms/live_anna/on-air').expect(200)
+
+      expect(body).toMatchObject(JSON.parse(await readCodeBlock('docs/how-to/record-time-on-air.md', '"untilWithin"')))
+    })
 
     it('has a command that downloads one row per account and day for November', async () => {
       expect(await download('statement.csv')).toMatchObject([

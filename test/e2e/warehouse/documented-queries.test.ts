@@ -14,8 +14,8 @@ const guide = 'docs/how-to/load-a-warehouse.md'
 const tools = ['plain SQL', 'Grafana', 'Metabase']
 const selectLastWeek = (sql: string): string =>
   sql
-    .replace(/'2026-11-01'|\{\{first_day\}\}/, "'2026-03-04'")
-    .replace(/'2026-11-30'|\{\{last_day\}\}/, "'2026-03-10'")
+    .replace(/'2026-11-01'|current_date - 29|\{\{first_day\}\}/, "date '2026-03-04'")
+    .replace(/'2026-11-30'|current_date|\{\{last_day\}\}/, "date '2026-03-10'")
     // The viewer is in Shanghai, where a day begins an hour earlier than in Jakarta.
     .replaceAll('$__timezone', 'Asia/Shanghai')
     .replace('$__timeFrom()', "'2026-03-03T16:00:00Z'")
