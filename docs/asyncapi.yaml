@@ -468,9 +468,9 @@ components:
             separately.
         life:
           type: integer
-          description: The number of the room's incarnation, as known when the event was recorded. A new incarnation starts each time the
-            room is created. Only events that report the room's state (facts) have this number. It is 0 for a reconciliation check
-            on a room that never existed, and is omitted if the stored event has no number.
+          description: The number of the room's life (broadcast), as known when the event was recorded. A new life starts each time the room
+            is created. Only events that report the room's state (facts) have this number. It is 0 for a reconciliation check on a
+            room that never existed, and is omitted if the stored event has no number.
         origin:
           type: string
           enum:

@@ -3,6 +3,7 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import { eventually } from '../support/eventually.js'
 import { withRequiredPrograms } from '../support/required-programs.js'
 import { createRoomSteps } from '../support/room-steps.js'
+import { createThrottleSteps } from '../support/throttle-steps.js'
 import { openConsole, openConsoleAs, setUpBrowserAndService } from './console.js'
 
 withRequiredPrograms(['chromium'], 'the overview, feed, and event pages', () => {
@@ -100,6 +101,34 @@ withRequiredPrograms(['chromium'], 'the overview, feed, and event pages', () => 
       await json.waitFor()
       await page.getByRole('link', { name: event.operationid }).click()
       await region(page, 'Selected operation').getByText('confirmed').waitFor()
+    })
+
+    it('stops counting a throttled attempt once its retry has succeeded', async () => {
+      const { sendRejected, update } = createThrottleSteps(setup.world)
+      const retry = await sendRejected(() => update('stage', { roomName: 'Encore' }))
+      const page = await openConsoleAs('support', setup)
+      await page.getByRole('link', { name: /^Failed operations 2 / }).waitFor()
+
+      await retry().expect(200)
+
+      await page.getByRole('link', { name: /^Failed operations 1 / }).click()
+      await page.getByRole('row', { name: /dora.*rejected/ }).waitFor()
+      expect(await page.getByRole('row', { name: 'Encore' }).count()).toBe(0)
+    })
+
+    // This test comes last, because the clock stays changed for the whole browser.
+    it("keeps the chart's period at midnight, and shows the new day", async () => {
+      const page = await openConsoleAs('analyst', setup)
+      await page.getByLabel('Period').selectOption('Today')
+      const nextMidnight = new Date().setUTCHours(24, 0, 0, 0)
+      const nextDayRequest = page.waitForRequest(
+        (request) => request.url().includes('/series') && Date.parse(new URL(request.url()).searchParams.get('to')) > nextMidnight,
+      )
+
+      await page.clock.setSystemTime(nextMidnight + 1_000)
+
+      expect(Date.parse(new URL((await nextDayRequest).url()).searchParams.get('from'))).toBe(nextMidnight)
+      expect(await page.getByLabel('Period').inputValue()).toBe('day')
     })
   })
 })

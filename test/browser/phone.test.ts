@@ -37,6 +37,20 @@ withRequiredPrograms(['chromium'], 'the console on a phone', () => {
       await ownerFilter.waitFor()
     })
 
+    it("shows the audit's tabs in one row, and scrolls to the current tab", async () => {
+      await open('/audit/access-log')
+      const tabs = page.locator('.tabs').getByRole('link')
+      await expect
+        .poll(() =>
+          tabs
+            .last()
+            .boundingBox()
+            .then((box) => box.x + box.width),
+        )
+        .toBeLessThan(width)
+      expect((await tabs.last().boundingBox()).y).toBe((await tabs.first().boundingBox()).y)
+    })
+
     it("keeps a room's commands and time fields visible", async () => {
       await open('/rooms/stage')
       for (const name of ['Change owner', 'Edit room', 'Destroy room', 'Check with the vendor', 'Show']) {

@@ -69,11 +69,32 @@ export const buildOperationsQuery = ({ requestedBy, ...filter }: OperationFilter
   descending: true,
 })
 
-const operationConditions = ({ status, roomId, onBehalfOf, since }: OperationFilter): readonly SqlCondition[] => [
+const operationConditions = ({ status, roomId, onBehalfOf, since, retries }: OperationFilter): readonly SqlCondition[] => [
   ...(status === undefined ? [] : statusConditions(status)),
   ...optionalCondition(roomId, 'room_id = ?'),
   ...optionalCondition(onBehalfOf, 'on_behalf_of = ?'),
   ...optionalCondition(since, 'requested_at >= ?'),
+  ...(retries ? [retryCondition(retries)] : []),
+]
+
+/**
+ * A retry is the same command from the same requester within an hour, with or without an idempotency key. Only the room's next 100
+ * operations are searched, so that a flood of attempts does not take quadratic time.
+ */
+const retryCondition = ({ isRetried, errorCodes }: NonNullable<OperationFilter['retries']>): SqlCondition => [
+  `CASE WHEN status = 'rejected' AND view ->> '$.vendor.errorCode' IN (${errorCodes.map(() => '?').join()}) THEN EXISTS (
+     SELECT 1 FROM (
+       SELECT status, requested_by, on_behalf_of, view FROM operations AS later
+       WHERE later.room_id = operations.room_id AND later.requested_at > operations.requested_at
+         AND later.requested_at <= strftime('%Y-%m-%dT%H:%M:%fZ', operations.requested_at, '+1 hour')
+       ORDER BY later.requested_at LIMIT 100
+     ) AS retry
+     WHERE retry.status IN ('accepted', 'confirmed')
+       AND (retry.requested_by, retry.on_behalf_of, retry.view -> 'kind', retry.view -> 'parameters')
+         IS (operations.requested_by, operations.on_behalf_of, operations.view -> 'kind', operations.view -> 'parameters')
+   ) ELSE 0 END = ?`,
+  ...errorCodes,
+  Number(isRetried),
 ]
 
 /**

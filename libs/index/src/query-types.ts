@@ -26,6 +26,8 @@ export interface OperationFilter {
   /** Matches the requester's ID or name. */
   readonly requestedBy?: string
   readonly onBehalfOf?: string
+  /** Selects or excludes the attempts that failed with one of the vendor's error codes, and whose retry succeeded. */
+  readonly retries?: { readonly isRetried: boolean; readonly errorCodes: readonly number[] } | undefined
   /** Matches operations that were requested at or after this time (RFC 3339, UTC, with milliseconds). */
   readonly since?: string
 }

@@ -2,6 +2,7 @@ import { Link } from '@tanstack/react-router'
 import type { ReactNode } from 'react'
 import { useHasScope } from '../api/session.js'
 import { Page } from '../components/page.js'
+import { useCenteredItem } from '../components/use-centered-item.js'
 import { listPageScopes } from '../layout/page-scopes.js'
 import { useUiStrings } from '../preferences/preferences.js'
 import { IntegrityAlert } from './integrity-check.js'
@@ -11,6 +12,7 @@ import { SigningStoppedAlert } from './restores.js'
 export const AuditLayout = ({ children }: { readonly children: ReactNode }) => {
   const { layout, audit: texts, ownerChanges, people, evidenceDownload, legalHolds, erasures } = useUiStrings()
   const hasScope = useHasScope()
+  const tabList = useCenteredItem('[aria-current]')
   const tabs = [
     ['/audit', texts.tabs.lookup],
     ['/audit/owner-changes', ownerChanges.title],
@@ -24,7 +26,7 @@ export const AuditLayout = ({ children }: { readonly children: ReactNode }) => {
   ] as const
   return (
     <Page title={layout.audit} description={texts.description}>
-      <ul className="tabs">
+      <ul ref={tabList} className="tabs">
         {tabs
           .filter(([to]) => listPageScopes(to).some(hasScope))
           .map(([to, label]) => (

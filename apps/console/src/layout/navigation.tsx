@@ -12,9 +12,9 @@ import {
   Webhook,
   type LucideIcon,
 } from 'lucide-react'
-import { useEffect, useRef } from 'react'
 import { useHasScope } from '../api/session.js'
 import { useOpenAnomalyCount } from '../audit/open-anomalies.js'
+import { useCenteredItem } from '../components/use-centered-item.js'
 import { useUiStrings } from '../preferences/preferences.js'
 import { listPageScopes } from './page-scopes.js'
 
@@ -48,20 +48,7 @@ export const Navigation = () => {
   const pages = useMenuPages()
   const section = useLocation().pathname.split('/')[1]!
   const currentPage = parentPages[section] ?? section
-  const list = useRef<HTMLUListElement>(null)
-  // On a narrow screen, the menu scrolls sideways. Keep the current page's link in the middle.
-  useEffect(() => {
-    const menu = list.current!
-    const item = menu.querySelector<HTMLElement>(`[data-page="${CSS.escape(currentPage)}"]`)
-    if (!item) {
-      return undefined
-    }
-    const observer = new ResizeObserver(() => {
-      menu.scrollLeft = item.offsetLeft - (menu.clientWidth - item.offsetWidth) / 2
-    })
-    observer.observe(menu)
-    return () => observer.disconnect()
-  }, [currentPage])
+  const list = useCenteredItem(`[data-page="${CSS.escape(currentPage)}"]`)
   return (
     <nav aria-label={texts.mainMenu}>
       <ul ref={list}>

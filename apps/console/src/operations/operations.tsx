@@ -2,12 +2,13 @@ import { ListChecks, type LucideIcon } from 'lucide-react'
 import { formatCredential } from '#room'
 import { OperationParameters, toneByStatus, RetryButton } from '../commands/progress.js'
 import { api, type Schemas } from '../api/client.js'
-import { flattenPages, paginationOptions, useLoadMore } from '../api/pagination.js'
+import { flattenPages, paginationOptions, useLoadEveryPage, useLoadMore } from '../api/pagination.js'
 import { SelectFilter, FilterBar, TextFilter, useFilters, type SearchParams } from '../components/filters.js'
 import { QueryResult, Page, Section } from '../components/page.js'
 import { Badge, Reason, RoomLink } from '../components/inline.js'
 import { Table, toSearchText, type TableColumn } from '../components/table.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
+import type { ScopedListProps } from '../room/shared.js'
 import { capitalize } from '../texts/format.js'
 
 /** Lists the operations of all users, with pending operations at the top. */
@@ -28,6 +29,7 @@ export const OperationsPage = () => {
         <TextFilter name="requestedBy" label={texts.requestedBy} />
         <TextFilter name="onBehalfOf" label={fields.onBehalfOf} />
         <TextFilter name="since" label={texts.requestedSince} type="time" />
+        {search['retried'] && <SelectFilter name="retried" label={texts.throttledAttempts} options={texts.retriedOptions} />}
       </FilterBar>
       {search['requestedBy'] && !search['onBehalfOf'] && (
         <PersonOperations
@@ -99,18 +101,22 @@ export const PersonOperations = ({ title, filter }: { readonly title: string; re
 }
 
 /** Lists one room's operations and their outcomes. */
-export const RoomOperations = ({ roomId }: { readonly roomId: string }) => {
+export const RoomOperations = ({ roomId, scope, description }: { readonly roomId: string } & ScopedListProps) => {
   const { layout, operations: texts } = useUiStrings()
-  const query = api.useInfiniteQuery('get', '/v1/rooms/{roomId}/operations', { params: { path: { roomId } } }, paginationOptions)
+  const params = { path: { roomId }, query: scope && { since: scope.range.from, limit: 500 } }
+  const query = api.useInfiniteQuery('get', '/v1/rooms/{roomId}/operations', { params }, paginationOptions)
   const loadMore = useLoadMore(query)
+  // The operations of later broadcasts come first.
+  const isSearching = scope !== undefined && query.hasNextPage
+  useLoadEveryPage({ ...query, hasNextPage: isSearching })
   return (
-    <Section title={layout.operations}>
-      <QueryResult query={query}>
+    <Section title={layout.operations} description={description}>
+      <QueryResult query={isSearching ? { ...query, data: undefined } : query}>
         {(data) => (
           <OperationsTable
-            operations={flattenPages(data)}
+            operations={scope ? flattenPages(data).filter(scope.includesOperation) : flattenPages(data)}
             pageSize={5}
-            emptyText={texts.emptyForRoom}
+            emptyText={scope ? texts.emptyForBroadcast : texts.emptyForRoom}
             onEnd={loadMore}
             hasMore={query.hasNextPage}
           />

@@ -1,4 +1,3 @@
-import { useState } from 'react'
 import { api } from '../api/client.js'
 import { BarChart } from '../components/bar-chart.js'
 import { Select } from '../components/form.js'
@@ -8,10 +7,14 @@ import { Table, type TableColumn } from '../components/table.js'
 import { useFormat, useMinuteFormat, useTimeZoneName, useUiStrings } from '../preferences/preferences.js'
 import { formatNumber } from '../texts/format.js'
 
+interface OpenRoomsChartProps {
+  readonly periodName: string
+  readonly onPeriodChange: (periodName: string) => void
+}
+
 /** Charts the largest number of rooms that were open at once, per hour or per day. */
-export const OpenRoomsChart = () => {
+export const OpenRoomsChart = ({ periodName, onPeriodChange }: OpenRoomsChartProps) => {
   const { overview: texts, broadcasts, history, showAsTable } = useUiStrings()
-  const [periodName, setPeriodName] = useState('7d')
   const { from, end, kind } = usePeriod({ period: periodName })
   const step = kind === 'last30Days' ? 'day' : 'hour'
   const params = { query: { from, to: end, step, zone: useTimeZoneName() } } as const
@@ -33,7 +36,7 @@ export const OpenRoomsChart = () => {
           aria-label={broadcasts.period}
           value={periodName}
           options={{ day: texts.today, '7d': broadcasts.last7Days, '': broadcasts.last30Days }}
-          onChange={({ target }) => setPeriodName(target.value)}
+          onChange={({ target }) => onPeriodChange(target.value)}
         />
       }
       isCard

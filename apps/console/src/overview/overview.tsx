@@ -31,6 +31,7 @@ export const OverviewPage = () => {
   const { overview: texts, layout, broadcasts } = useUiStrings()
   const hasScope = useHasScope()
   const [openedAt] = useState(Date.now)
+  const [chartPeriod, setChartPeriod] = useState('7d')
   const live = api.useQuery('get', '/v1/broadcasts', { params: { query: { status: 'live', limit: rowsPerList, count: true } } }, polling)
   // The week moves forward once an hour on a page that stays open.
   const hoursOpen = Math.max(0, Math.floor((live.dataUpdatedAt - openedAt) / hourMs))
@@ -38,12 +39,12 @@ export const OverviewPage = () => {
   const failures = api.useQuery(
     'get',
     '/v1/operations',
-    { params: { query: { ...failureFilter, limit: rowsPerList, count: true } } },
+    { params: { query: { ...failureFilter, retried: false, limit: rowsPerList, count: true } } },
     polling,
   )
   const today = useFormat({ dateStyle: 'short' }).format(live.dataUpdatedAt || openedAt)
   const liveLink = { to: '/rooms', search: { status: 'active' } } as const
-  const failuresLink = { to: '/operations', search: failureFilter } as const
+  const failuresLink = { to: '/operations', search: { ...failureFilter, retried: 'false' } } as const
   return (
     <Page title={layout.overview} description={texts.description}>
       <SigningStoppedAlert />
@@ -61,7 +62,7 @@ export const OverviewPage = () => {
       </ul>
       {/* The key moves the periods forward on a page that stays open past midnight. */}
       <div key={today} className="columns uneven">
-        <OpenRoomsChart />
+        <OpenRoomsChart periodName={chartPeriod} onPeriodChange={setChartPeriod} />
         <TopHosts />
       </div>
       <div className="columns">

@@ -1,6 +1,6 @@
 import { useCallback, useMemo, useState } from 'react'
 import { api } from '../api/client.js'
-import { livePaginationOptions, flattenPages, useIsScrolledDown, useLoadMore } from '../api/pagination.js'
+import { livePaginationOptions, flattenPages, useIsScrolledDown, useLoadEveryPage, useLoadMore } from '../api/pagination.js'
 import { useFilters } from '../components/filters.js'
 import { Select } from '../components/form.js'
 import { QueryResult, Section } from '../components/page.js'
@@ -16,24 +16,45 @@ import {
   ImportedBadge,
   type HistoryEntry,
   type RoomSectionProps,
+  type ScopedListProps,
 } from './shared.js'
 import { useOwnerTrail } from './owner-trail.js'
 import { HistoryEntryDetails } from './evidence.js'
-import { isPlainCheck, listShownChanges, type LoadedHistory } from './late-changes.js'
+import { isPlainCheck, listShownChanges, type LoadedHistory, type ShownChange } from './late-changes.js'
 
-/** Lists a room's events, newest first by default, with old and new values. Each command is grouped with its outcome. */
-export const RoomHistory = ({ roomId, position }: RoomSectionProps) => {
+const pageSize = 200
+
+interface RoomHistoryProps extends RoomSectionProps, ScopedListProps {
+  /** Whether each row says which broadcast it belongs to. */
+  readonly namesBroadcasts: boolean
+}
+
+/** Lists a room's events, by default the last recorded first, with old and new values. Each command is grouped with its outcome. */
+export const RoomHistory = ({ roomId, position, scope, description, namesBroadcasts }: RoomHistoryProps) => {
   const texts = useUiStrings().history
   const [search, setFilters] = useFilters()
   const order = search['order'] === 'asc' ? 'asc' : 'desc'
   const isScrolledDown = useIsScrolledDown()
   const [shownPosition, setShownPosition] = useState(position)
-  const query = { limit: 200, order, include: 'operations', minPosition: shownPosition, ...usePointInTimeParams() } as const
+  const query = {
+    limit: pageSize,
+    order,
+    include: 'operations',
+    minPosition: shownPosition,
+    ...scope?.range,
+    ...usePointInTimeParams(),
+  } as const
   const history = api.useInfiniteQuery('get', '/v1/rooms/{roomId}/history', { params: { path: { roomId }, query } }, livePaginationOptions)
   const isFrozen = isScrolledDown && (history.data?.pages.length ?? 0) > 1
   if (shownPosition !== position && !isFrozen) {
     setShownPosition(position)
   }
+  const entries = useMemo(() => {
+    const loadedEntries = history.data ? flattenPages<HistoryEntry>(history.data as never) : []
+    return scope ? scope.selectEntries(loadedEntries) : loadedEntries
+  }, [history.data, scope])
+  // A page can consist of a neighboring broadcast's entries.
+  useLoadEveryPage({ ...history, hasNextPage: history.hasNextPage && entries.length < pageSize / 2 })
   const loadMore = useLoadMore(history)
   const trail = useOwnerTrail({ roomId, position }).data
   const inferredOwners = useMemo(
@@ -43,6 +64,7 @@ export const RoomHistory = ({ roomId, position }: RoomSectionProps) => {
   return (
     <Section
       title={texts.title}
+      description={description}
       actions={
         <Select
           aria-label={texts.order}
@@ -53,9 +75,10 @@ export const RoomHistory = ({ roomId, position }: RoomSectionProps) => {
       }
     >
       <QueryResult query={history}>
-        {(data) => (
+        {() => (
           <HistoryTable
-            entries={flattenPages<HistoryEntry>(data as never)}
+            entries={entries}
+            namesBroadcasts={namesBroadcasts}
             inferredOwners={inferredOwners}
             order={order}
             onEnd={loadMore}
@@ -71,7 +94,7 @@ const getShownType = (entry: HistoryEntry): string => (isPlainCheck(entry) ? 'Ro
 
 const keyOf = ({ key }: Group): string => key
 
-interface HistoryTableProps {
+interface HistoryTableProps extends Pick<RoomHistoryProps, 'namesBroadcasts'> {
   readonly entries: readonly HistoryEntry[]
   /** Maps an event's ID to the previous owner named in that event. It includes only the owners that are not known from any other event. */
   readonly inferredOwners: ReadonlyMap<string, string>
@@ -80,13 +103,25 @@ interface HistoryTableProps {
   readonly onEnd: () => void
 }
 
-const HistoryTable = ({ entries, inferredOwners, order, ...paging }: HistoryTableProps) => {
-  const { history: texts, eventTypes, fields } = useUiStrings()
+const HistoryTable = ({ entries, inferredOwners, order, namesBroadcasts, ...paging }: HistoryTableProps) => {
+  const { history: texts, trail, eventTypes, fields } = useUiStrings()
   const groups = useMemo(() => groupByOperation(entries), [entries])
   const { at } = usePointInTimeParams()
   const loaded = { entries, order, hasMore: paging.hasMore, at }
   const columns: readonly TableColumn<Group>[] = [
-    { title: texts.time, className: 'when', cell: (group) => <TimeCell entry={summarizeGroup(group).main} /> },
+    {
+      title: texts.time,
+      className: 'when',
+      cell: (group) => {
+        const { main } = summarizeGroup(group)
+        return (
+          <>
+            <TimeCell entry={main} />
+            {namesBroadcasts && main.life !== null && <span className="line quiet">{trail.broadcastNumber(main.life)}</span>}
+          </>
+        )
+      },
+    },
     { title: texts.event, className: 'wide', cell: (group) => <EventCell group={group} loaded={loaded} inferredOwners={inferredOwners} /> },
     { title: texts.actor, className: 'text inline', cell: (group) => <ActorCell entry={summarizeGroup(group).main} /> },
   ]
@@ -112,11 +147,17 @@ interface EventCellProps extends Pick<HistoryTableProps, 'inferredOwners'> {
   readonly loaded: LoadedHistory
 }
 
+/** A destroy lists the room's final settings. A setting that no earlier event mentioned is only news to the ledger, not a change. */
+const isInformative = ({ type }: HistoryEntry, { field, before, beforeErased, after }: ShownChange): boolean => {
+  const isFirstMention = type === 'RoomDestroyed' && before === null && !beforeErased && field !== 'owner' && field !== 'roomName'
+  return !isFirstMention && (!isEmptyValue(before) || !isEmptyValue(after))
+}
+
 const EventCell = ({ group, loaded, inferredOwners }: EventCellProps) => {
   const { eventTypes, rooms, history, fields } = useUiStrings()
   const { main, outcome } = summarizeGroup(group)
   const isCheck = isPlainCheck(main)
-  const changes = listShownChanges(main, loaded).filter(({ before, after }) => !isEmptyValue(before) || !isEmptyValue(after))
+  const changes = listShownChanges(main, loaded).filter((change) => isInformative(main, change))
   const isAlreadyRecorded = changes.length > 0 && changes.every(({ lateness }) => lateness === 'already-recorded')
   const erasedFields = (main.life !== null && main.erasedFields) || []
   const hadKnownOwner = changes.some(({ field, before }) => field === 'owner' && before !== null)

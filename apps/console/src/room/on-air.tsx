@@ -18,12 +18,13 @@ const pollIntervalMs = 10_000
 
 interface OnAirSectionProps extends RoomSectionProps {
   readonly life: number
+  readonly namesBroadcast: boolean
   readonly isLive: boolean
 }
 
 /** Shows who was on air during one broadcast. Renders nothing if the broadcast has no on-air data. */
-export const OnAirSection = ({ roomId, position, life, isLive }: OnAirSectionProps) => {
-  const { onAir: texts, showAsTable } = useUiStrings()
+export const OnAirSection = ({ roomId, position, life, namesBroadcast, isLive }: OnAirSectionProps) => {
+  const { onAir: texts, trail: trailTexts, showAsTable } = useUiStrings()
   const { at } = usePointInTimeParams()
   const trail = useOwnerTrail({ roomId, position }).data
   const owners = trail ? flattenPages(trail) : []
@@ -42,7 +43,10 @@ export const OnAirSection = ({ roomId, position, life, isLive }: OnAirSectionPro
     return null
   }
   return (
-    <Section title={texts.title} description={texts.description}>
+    <Section
+      title={texts.title}
+      description={namesBroadcast ? `${trailTexts.broadcastNumber(life)} · ${texts.description}` : texts.description}
+    >
       <ErrorNotice error={query.error} onRetry={query.refetch} />
       {periods.length > 0 && (
         <>

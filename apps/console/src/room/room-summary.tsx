@@ -1,5 +1,5 @@
 import { Undo2 } from 'lucide-react'
-import { useState } from 'react'
+import { useState, type ReactNode } from 'react'
 import { ChangeOwnerDialog } from '../commands/dialogs.js'
 import type { Schemas } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
@@ -16,7 +16,7 @@ interface RoomSummaryProps {
 }
 
 /** Shows a room's state and flags the fields whose values are uncertain. */
-export const RoomSummary = ({ room, isNow }: RoomSummaryProps) => {
+export const RoomSummary = ({ room, isNow, description }: RoomSummaryProps & { readonly description: ReactNode }) => {
   const { room: texts, rooms, fields } = useUiStrings()
   const { status, admins, info, createdAt, updatedAt, destroyedAt, destroyCause, statistics, metadata } = room
   const withLabels = (values: object) => Object.entries(values).map(([name, value]) => [getFieldLabel(fields, name), value, name] as const)
@@ -29,6 +29,7 @@ export const RoomSummary = ({ room, isNow }: RoomSummaryProps) => {
   return (
     <Section
       title={isNow ? texts.currentState : texts.pastState}
+      description={description}
       actions={status && <Badge tone={status === 'active' ? 'good' : 'quiet'}>{rooms.statuses[status]}</Badge>}
       isCard
     >

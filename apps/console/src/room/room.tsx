@@ -9,16 +9,16 @@ import { CopyableText, EmptyState, ErrorNotice, QueryResult, LoadingIndicator, P
 import { useUiStrings } from '../preferences/preferences.js'
 import { RoomActions, ReconcileButton } from './actions.js'
 import { usePointInTimeParams, useSelectedLife } from './shared.js'
-import { RoomHistory } from './history.js'
 import { OnAirSection } from './on-air.js'
 import { NotYetKnown, PointInTimeForm } from './point-in-time.js'
 import { OwnerTrail } from './owner-trail.js'
+import { RoomRecords } from './room-records.js'
 import { RoomSummary } from './room-summary.js'
 
 /** Shows everything that the ledger knows about a room, either now or at another point in time. */
 export const RoomPage = () => {
   const { roomId } = useParams({ from: '/rooms/$roomId' })
-  const texts = useUiStrings().room
+  const { room: texts, trail } = useUiStrings()
   const asOf = usePointInTimeParams()
   const isNow = !asOf.at && !asOf.knownAt
   const [reconcileMessage, setReconcileMessage] = useState<string>()
@@ -30,6 +30,9 @@ export const RoomPage = () => {
   const hasState = shown.data || !shown.error
   const life = useSelectedLife((shown.data ?? data)?.life ?? 1)
   const isNotFound = toProblem(room.error).status === 404
+  const isReused = (data?.life ?? 1) > 1
+  const describeState = (stateLife: number) =>
+    isReused && (life === 'all' || life === stateLife ? trail.broadcastNumber(stateLife) : texts.stateOfOtherBroadcast(stateLife, life))
 
   return (
     <Page
@@ -58,7 +61,9 @@ export const RoomPage = () => {
           {toProblem(shown.error).status === 404 ? (
             <NotYetKnown roomId={roomId} />
           ) : (
-            <QueryResult query={shown}>{(room) => <RoomSummary room={room} isNow={isNow} />}</QueryResult>
+            <QueryResult query={shown}>
+              {(room) => <RoomSummary room={room} isNow={isNow} description={describeState(room.life)} />}
+            </QueryResult>
           )}
           <PointInTimeForm roomId={roomId} />
           {/* Before the room's first event, there is no trail or history. */}
@@ -70,14 +75,14 @@ export const RoomPage = () => {
               roomId={roomId}
               position={data.position}
               life={life}
+              namesBroadcast={isReused}
               isLive={data.status === 'active' && life === data.life}
             />
           )}
         </>
       )}
-      <RoomOperations roomId={roomId} />
-      {/* The history grows as the user scrolls, so it comes last. */}
-      {data && hasState && <RoomHistory roomId={roomId} position={data.position} />}
+      {data && hasState && <RoomRecords key={`records ${roomId}`} room={data} life={life} />}
+      {!room.isPending && !(data && hasState) && <RoomOperations roomId={roomId} />}
     </Page>
   )
 }

@@ -1,3 +1,4 @@
+import type { ReactNode } from 'react'
 import { formatCredential } from '#room'
 import type { Schemas } from '../api/client.js'
 import type { paths } from '../api/schema.js'
@@ -5,6 +6,7 @@ import { useFilters } from '../components/filters.js'
 import { AccountLink, Badge, Id, Reason } from '../components/inline.js'
 import { parseTime } from '../preferences/time-input.js'
 import { Time, usePreferences, useUiStrings, useTimeFormat } from '../preferences/preferences.js'
+import type { BroadcastScope } from './broadcast-scope.js'
 
 export type HistoryEntry = paths['/v1/rooms/{roomId}/history']['get']['responses'][200]['content']['application/json']['items'][number]
 
@@ -114,4 +116,11 @@ export interface RoomSectionProps {
   readonly roomId: string
   /** The event log position of the displayed room state. Sections send it as `minPosition`, so that their data is at least as recent. */
   readonly position: string
+}
+
+/** Props of a list that can follow the selected broadcast. Without `scope`, it covers the whole room. */
+export interface ScopedListProps {
+  readonly scope?: BroadcastScope | undefined
+  /** Says which broadcasts the list covers. */
+  readonly description?: ReactNode
 }

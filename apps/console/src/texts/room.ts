@@ -20,6 +20,10 @@ export const roomTexts = {
     details: ['All properties', '全部属性'],
     currentState: ['Current state', '当前状态'],
     pastState: ['State at the selected time', '所选时间的状态'],
+    stateOfOtherBroadcast: (life: number, selectedLife: number) => [
+      `This state belongs to broadcast ${life}. You have selected broadcast ${selectedLife} below.`,
+      `此状态属于第 ${life} 次开播。下方选择的是第 ${selectedLife} 次开播。`,
+    ],
     lastReported: ['Last vendor report', '服务商最近上报'],
     mayChange: ['A pending operation may change this room.', '有操作尚未完成，内容可能改变。'],
     uncertain: (field: string, candidates: readonly string[], after: string | null, by: string) => [
@@ -116,8 +120,8 @@ export const roomTexts = {
   history: {
     title: ['History', '历史'],
     order: ['Sort order', '排序方式'],
-    newestFirst: ['Newest first', '最新在前'],
-    oldestFirst: ['Oldest first', '最早在前'],
+    newestFirst: ['Last recorded first', '最近记录的在前'],
+    oldestFirst: ['In recording order', '按记录顺序'],
     time: ['Time', '时间'],
     event: ['Event', '事件'],
     actor: ['Actor', '操作人'],

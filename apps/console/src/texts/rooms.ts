@@ -15,7 +15,12 @@ export const roomsPageTexts = {
     created: ['Created', '创建时间'],
     updated: ['Updated', '更新时间'],
     pendingCount: (count: number) => [`${formatNumber(count)} pending`, `${formatNumber(count)} 个操作未完成`],
-    flags: { gap: ['Owner gap', '房主断档'], late: ['Late', '迟到'], uncertain: ['Uncertain', '不确定'], anomaly: ['Anomaly', '异常'] },
+    flags: {
+      gap: ['Owner gap', '房主断档'],
+      late: ['Late callback', '回调迟到'],
+      uncertain: ['Uncertain', '不确定'],
+      anomaly: ['Anomaly', '异常'],
+    },
     flagDetails: {
       gap: ['An owner change is missing from the owner trail.', '房主记录中缺少一次变更。'],
       late: ['A callback arrived out of order.', '有回调未按顺序到达。'],

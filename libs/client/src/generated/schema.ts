@@ -4039,7 +4039,7 @@ export interface components {
       recordedtime: string
       /** @description The event's position in its room's stream, starting at 0. On-air events have their own stream, and are numbered separately. */
       revision: number
-      /** @description The number of the room's incarnation, as known when the event was recorded. A new incarnation starts each time the room is created. Only events that report the room's state (facts) have this number. It is 0 for a reconciliation check on a room that never existed, and is omitted if the stored event has no number. */
+      /** @description The number of the room's life (broadcast), as known when the event was recorded. A new life starts each time the room is created. Only events that report the room's state (facts) have this number. It is 0 for a reconciliation check on a room that never existed, and is omitted if the stored event has no number. */
       life?: number
       /**
        * @description How the ledger learned of the event. `reconciliation` means that a reconciliation check found it before any callback reported it.
@@ -6455,6 +6455,8 @@ export interface operations {
         onBehalfOf?: string
         /** @description Only operations requested at or after this time. Unix milliseconds are also accepted. */
         since?: string
+        /** @description `false` leaves out the throttled attempts whose retry succeeded, and `true` lists only those. A retry is the same command from the same requester, within an hour and 100 operations of the room. */
+        retried?: boolean
         /** @description Adds `total`, the number of matches on all pages. */
         count?: boolean
       }
@@ -6547,6 +6549,8 @@ export interface operations {
         onBehalfOf?: string
         /** @description Only operations requested at or after this time. Unix milliseconds are also accepted. */
         since?: string
+        /** @description `false` leaves out the throttled attempts whose retry succeeded, and `true` lists only those. A retry is the same command from the same requester, within an hour and 100 operations of the room. */
+        retried?: boolean
         /** @description Adds `total`, the number of matches on all pages. */
         count?: boolean
       }

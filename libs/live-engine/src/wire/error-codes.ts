@@ -50,6 +50,8 @@ const classByCode = new Map<number, VendorErrorCategory>(
 )
 classByCode.set(0, 'ok')
 
+export const throttledErrorCodes = codesByClass.throttled
+
 export const classifyErrorCode = (code: number): VendorErrorCategory => classByCode.get(code) ?? 'unlisted'
 
 /** The error codes that get special handling. */

@@ -1,6 +1,6 @@
 import { IntersectionType } from '@nestjs/swagger'
 import type { OperationStatus } from '#room'
-import { OptionalString, OptionalTime, QueryEnumList } from '../../common/dto/query-fields.js'
+import { OptionalString, OptionalTime, QueryBoolean, QueryEnumList } from '../../common/dto/query-fields.js'
 import { CountDto, PageDto } from '../../common/dto/read.dto.js'
 import { OptionalRoomId } from '../../common/dto/room-id-field.js'
 
@@ -19,6 +19,11 @@ class OperationFiltersDto {
 
   @OptionalTime('Only operations requested at or after this time.')
   since?: string
+
+  @QueryBoolean(
+    '`false` leaves out the throttled attempts whose retry succeeded, and `true` lists only those. A retry is the same command from the same requester, within an hour and 100 operations of the room.',
+  )
+  retried?: boolean
 }
 
 export class ListOperationsDto extends IntersectionType(PageDto, OperationFiltersDto, CountDto) {}

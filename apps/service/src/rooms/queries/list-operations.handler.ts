@@ -2,6 +2,7 @@ import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import type { MatchCount, RoomIndex } from '#index'
 import { isRefusal, type Page, type Refusal } from '#ledger'
+import { throttledErrorCodes } from '#live-engine'
 import { defaultPageSize } from '../../common/dto/read.dto.js'
 import type { IndexLag } from '../../infrastructure/read-consistency.service.js'
 import { ROOM_INDEX } from '../../infrastructure/tokens.js'
@@ -22,8 +23,9 @@ export class ListOperationsHandler implements IQueryHandler<ListOperationsQuery>
   constructor(@Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex) {}
 
   async execute({ options }: ListOperationsQuery): Promise<OperationsPage | Refusal> {
-    const { limit = defaultPageSize, ...filter } = options
-    const page = this.roomIndex.listOperations({ limit, ...filter })
+    const { limit = defaultPageSize, retried, ...filter } = options
+    const retries = retried === undefined ? undefined : { isRetried: retried, errorCodes: throttledErrorCodes }
+    const page = this.roomIndex.listOperations({ limit, retries, ...filter })
     if (isRefusal(page)) {
       return page
     }
