@@ -73,8 +73,9 @@ withRequiredPrograms(['chromium'], "the dashboard guide's staff page", () => {
         issuer.token({ scope: 'rooms:read events:read', exp: Math.floor(Date.now() / 1000) + seconds })
       let isIssuerDown = false
       const page = await openPage(url, () => (isIssuerDown ? Promise.reject(new Error('Bad Gateway')) : issueToken(3_600)))
-      const expectAll = (tag: string, text: string) =>
-        expect.poll(() => page.locator(tag).allTextContents()).toEqual(roomIds.map(() => text))
+      const expectAll = async (tag: string, text: string) => {
+        await expect.poll(() => page.locator(tag).allTextContents()).toEqual(roomIds.map(() => text))
+      }
       const transferAll = (owner: string) =>
         Promise.all(roomIds.map((id) => rooms.changeOwner(id, owner).set('Prefer', 'wait=10').expect(200)))
       await expectAll('output', 'anna')
