@@ -1,6 +1,7 @@
 import { EventStoreDBClient } from '@eventstore/db-client'
 import type { Logger } from 'pino'
 import { withTimeout } from '#async'
+import { disableGrpcCompression } from './compression.js'
 import { disableGrpcSniForIpAddresses } from './server-name.js'
 import { ServerGuard } from './server-guard.js'
 import { withUtf8CertificateFiles } from './certificate-files.js'
@@ -103,6 +104,7 @@ const createClient = (connectionString: string, logger?: Logger): EventStoreDBCl
   if (/throwOnAppendFailure=false/i.test(connectionString)) {
     throw createInvalidError('throwOnAppendFailure=false is not supported')
   }
+  disableGrpcCompression()
   if (!/[?&]tls=false/i.test(connectionString)) {
     disableGrpcSniForIpAddresses()
   }

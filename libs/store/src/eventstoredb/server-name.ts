@@ -1,7 +1,7 @@
-import { createRequire } from 'node:module'
 import { isIP } from 'node:net'
 import type { ConnectionOptions } from 'node:tls'
 import type * as Grpc from '@grpc/grpc-js'
+import { loadClientGrpc } from './client-grpc.js'
 
 /**
  * Returns the TLS server name (SNI) for a host, or undefined for an IP address. RFC 6066 forbids an IP address as a server name, and Node
@@ -25,9 +25,7 @@ export const disableGrpcSniForIpAddresses = (): void => {
     return
   }
   isPatched = true
-  // Load the copy of gRPC that the client uses.
-  const clientPath = createRequire(import.meta.url).resolve('@eventstore/db-client')
-  const grpc = createRequire(clientPath)('@grpc/grpc-js') as typeof Grpc
+  const grpc = loadClientGrpc() as typeof Grpc
   const prototype = Object.getPrototypeOf(grpc.credentials.createSsl()) as SecureCredentials
   const createConnector = prototype._createSecureConnector
   prototype._createSecureConnector = function (...args) {
