@@ -55,6 +55,16 @@ describe('ProjectionWatchdog', () => {
     expect(status).not.toHaveBeenCalled()
   })
 
+  it('checks running projections every five seconds', async () => {
+    const { projections } = createFaultingProjections(0)
+    const areRunning = vi.spyOn(projections, 'areRunning')
+    const watchdog = new ProjectionWatchdog(projections, createLogger('silent'))
+    watchdog.start()
+    await vi.advanceTimersByTimeAsync(60_000)
+    await watchdog.stop()
+    expect(areRunning).toHaveBeenCalledTimes(12)
+  })
+
   it('backs off if a projection keeps faulting', async () => {
     const { projections, enabled } = createFaultingProjections(Infinity)
     const watchdog = new ProjectionWatchdog(projections, createLogger('silent'))

@@ -6,6 +6,8 @@ import { isProjectionSetupError, type Projections, type ProjectionStatus } from 
 import { PROJECTIONS } from '../infrastructure/tokens.js'
 
 const checkIntervalMs = 1_000
+/** Each check takes several calls to the server, and no query depends on the projections. */
+const healthyCheckIntervalMs = 5_000
 const restartBackoff = { initialMs: 1_000, maxMs: 300_000 }
 /** How long to wait before restarting a stopped projection. Rebuilds and deployments also stop projections briefly. */
 const stoppedGracePeriodMs = 5_000
@@ -29,6 +31,7 @@ export class ProjectionWatchdog {
   private readonly deploymentBackoff = new Backoff({ initialMs: 1_000, maxMs: 30_000 })
   /** When the next attempt to deploy is due. It is Infinity during an attempt, and undefined if there is nothing to deploy. */
   private nextDeploymentAt: number | undefined
+  private nextCheckAt = 0
   private readonly task = new PeriodicTask({
     intervalMs: checkIntervalMs,
     run: () => this.checkProjections(),
@@ -82,8 +85,12 @@ export class ProjectionWatchdog {
       }
       return
     }
+    if (performance.now() < this.nextCheckAt) {
+      return
+    }
     // `areRunning` is much cheaper than `status`, which also measures the lag.
     if (this.outages.size === 0 && (await this.projections.areRunning())) {
+      this.nextCheckAt = performance.now() + healthyCheckIntervalMs
       return
     }
     for (const projection of await this.projections.status()) {
