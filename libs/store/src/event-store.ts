@@ -164,6 +164,14 @@ export interface SharedAccess {
 
   /** Makes all subscriptions read new events now, instead of waiting for a larger batch. */
   readonly wakeFollowers: () => void
+
+  /**
+   * Wakes the subscriptions, and returns a position at which they have all their events from before this call. Waiting for `head` would
+   * take more reads, because a busy log usually ends with a projection's entry, which no subscription receives.
+   *
+   * @throws StoreUnavailableError
+   */
+  readonly readFollowedEnd: () => Promise<bigint>
 }
 
 /** The capability of a local file that only this process writes to. */

@@ -308,6 +308,10 @@ export const openProjector = async (
     },
     status: () => status,
     waitFor: (position, timeoutMs) => tracker.waitFor(position, isClosed ? 0 : timeoutMs),
+    readToEnd: async (timeoutMs) => {
+      const followedEnd = await store.readFollowedEnd?.()
+      return tracker.waitFor(followedEnd ?? (await store.head()), isClosed ? 0 : timeoutMs, { isReading: followedEnd !== undefined })
+    },
     rebuild: () =>
       withFollowingPaused((wasFollowing) => {
         if (wasFollowing) {

@@ -20,6 +20,11 @@ export interface Projector {
   status(): ProjectorStatus
   /** Waits until the log is processed up to `position`. Returns false on timeout, or immediately if the projector is stopped. */
   waitFor(position: bigint, timeoutMs?: number): Promise<boolean>
+  /**
+   * Processes the events that any instance has recorded so far. Returns false if that takes `timeoutMs` after the store has responded.
+   * @throws StoreUnavailableError
+   */
+  readToEnd(timeoutMs: number): Promise<boolean>
   /** Updates the read model after stored events were modified. Once this resolves, no query returns data from the original events. */
   rewrite(change: RewriteSummary): Promise<void>
   /** Removes deleted and overwritten data from the disk. */

@@ -7,6 +7,7 @@ import { getErrorMessage } from './error-message.js'
 /** A request from the main thread. `hurry` makes all projectors read new events now. `close` stops them and closes their store. */
 export type ProjectorRequest =
   | { readonly name: string; readonly method: 'start' | 'stop' | 'rebuild' | 'compact' | 'rewrite'; readonly change?: RewriteSummary }
+  | { readonly name: string; readonly method: 'readToEnd'; readonly timeoutMs: number }
   | { readonly method: 'hurry' | 'close' }
   | { readonly method: 'run'; readonly task: string; readonly input: unknown }
 
@@ -50,6 +51,9 @@ export const serveProjectors = (port: MessagePort, open: ProjectorHostFactory): 
   let host: ProjectorHost
   const onStatusChange = (name: string): void => send({ name, status: host.projectors[name]!.status() })
   const handleRequest = async (request: ProjectorRequest): Promise<unknown> => {
+    if (request.method === 'readToEnd') {
+      return host.projectors[request.name]!.readToEnd(request.timeoutMs)
+    }
     if ('name' in request) {
       return host.projectors[request.name]![request.method](request.change!)
     }

@@ -56,7 +56,7 @@ export const createEsdbEventStore = (deps: EsdbEventStoreDeps): ServerStore => {
   const inspector = createStreamInspector({ connection, reader, append: appendToServer, retryForMs })
   const invalidation = new CacheInvalidation()
   const logReplacements = new LogReplacementDetector(reader, inspector.inspectStream, invalidation, connection.guard)
-  const { follow, wake } = createLogFollower(connection, reader, logReplacements, { signalStream })
+  const { follow, wake, readFollowedEnd } = createLogFollower(connection, reader, logReplacements, { signalStream })
   const appendsInFlight = new Set<Promise<unknown>>()
   let lastWriteAt = -Infinity
   let knownHead = head
@@ -104,6 +104,7 @@ export const createEsdbEventStore = (deps: EsdbEventStoreDeps): ServerStore => {
     follow: (options = {}) =>
       skipPlaceholdersInBatches(follow(options, options.signal ? AbortSignal.any([options.signal, closing]) : closing)),
     wakeFollowers: wake,
+    readFollowedEnd,
     head: () => reader.head(),
     last: (prefixes) => reader.last(prefixes),
     isDeleted: (stream) => reader.isDeleted(stream),

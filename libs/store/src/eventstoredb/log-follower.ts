@@ -1,4 +1,3 @@
-import { Backoff } from '#async'
 import {
   createLogGrowthSignal,
   followLog,
@@ -20,14 +19,11 @@ import { createJitteredBackoff } from './retry.js'
 import { maxEventsPerBatch, createSharedLogReads } from './shared-reads.js'
 
 /** The interval between polls while the log is growing. Events that arrive in between are read as one batch. */
-const pollInterval = { initialMs: 100, maxMs: 400 }
-/**
- * If a poll returns at least this many events and all subscribers have set `canWait`, the poll interval increases. A few large reads are
- * cheaper than many small ones.
- */
-const busyPollEventCount = 20
+const pollIntervalMs = 100
+/** The interval if all subscribers have set `canWait`. A few large reads are cheaper than many small ones. */
+const slowPollIntervalMs = 500
 /** A busy log is polled indefinitely, so the check at the start of each subscription is not enough. */
-const pollsPerReplacementCheck = 10
+const replacementCheckIntervalMs = 1_000
 /** The subscription is restarted if it is silent for this long, because the connection may be dead. */
 const idleTimeoutMs = 30_000
 /** How long a subscriber waits before reading again after a read has exhausted its retries. */
@@ -120,20 +116,18 @@ export const createLogFollower = (
       }
 
       isPolling = true
-      const pollBackoff = new Backoff(pollInterval)
-      let pollCount = 0
+      let msSinceReplacementCheck = 0
       do {
-        pollCount += 1
-        if (pollCount % pollsPerReplacementCheck === 0) {
+        if (msSinceReplacementCheck >= replacementCheckIntervalMs) {
+          msSinceReplacementCheck = 0
           // If the server is unavailable, polling ends, and the next subscription repeats the check.
           await logReplacements.check().catch(() => undefined)
         }
-        if (eventsSinceLastPoll < busyPollEventCount || !canAllFollowersWait) {
-          pollBackoff.reset()
-        }
         eventsSinceLastPoll = 0
         growth.notify()
-        await pause(pollBackoff.next(), closing)
+        const pauseMs = canAllFollowersWait ? slowPollIntervalMs : pollIntervalMs
+        await pause(pauseMs, closing)
+        msSinceReplacementCheck += pauseMs
         await sharedReads.waitUntilIdle()
       } while (eventsSinceLastPoll > 0 && !closing.aborted)
       isPolling = false
@@ -177,5 +171,12 @@ export const createLogFollower = (
     watcher ??= watchLog()
     return followLog({ read, growth, signal }, after)
   }
-  return { follow, wake: growth.notify }
+
+  /** Shares the read that the woken subscribers make anyway. A batch that is not full has reached the end of the log. */
+  const readFollowedEnd = async (): Promise<bigint> => {
+    growth.notify()
+    const batch = livePosition === undefined ? undefined : await sharedReads.read(livePosition)
+    return batch && batch.events.length < maxEventsPerBatch ? batch.position : reader.head()
+  }
+  return { follow, wake: growth.notify, readFollowedEnd }
 }

@@ -39,10 +39,11 @@ const followLog = async (canWait = false) => {
   const pauses: number[] = []
   let endPause: (() => void) | undefined
   const pause = (ms: number) => new Promise<void>((resolve) => void (pauses.push(ms), (endPause = resolve)))
-  const { follow, wake } = createLogFollower(
+  const check = vi.fn<() => Promise<void>>(async () => undefined)
+  const { follow, wake, readFollowedEnd } = createLogFollower(
     { client: {}, closing: closing.signal, guard: new ServerGuard() } as never,
     reader as never,
-    { count: 0, check: async () => undefined },
+    { count: 0, check },
     { subscribe: () => subscription as never, pause, signalStream: 'room-signal' },
   )
   const batches = follow({ prefixes: ['room-'], canWait }, closing.signal)
@@ -55,6 +56,8 @@ const followLog = async (canWait = false) => {
     add,
     next,
     wake,
+    readFollowedEnd,
+    check,
     confirm: () => subscription.write(true),
     /** Reports a new event, which makes the follower switch to polling. */
     beginPolling: async () => {
@@ -81,17 +84,20 @@ it('advances its position past events appended just before the subscription star
 })
 
 it.each([
-  ['can wait', true, [100, 100, 200, 400, 400, 100]],
-  ['cannot wait', false, [100, 100, 100, 100, 100, 100]],
-])('increases the poll interval under load only if the subscriber tolerates delays (the subscriber %s)', async (_, canWait, expected) => {
-  const { beginPolling, add, endPause, next, pauses } = await followLog(canWait)
+  ['can wait', true, [500, 500, 500, 500, 500, 500], 2],
+  ['cannot wait', false, Array.from({ length: 21 }, () => 100), 2],
+])('polls at a fixed interval, and checks for a replaced log each second (the subscriber %s)', async (_, canWait, expected, checkCount) => {
+  const { beginPolling, add, endPause, next, pauses, check } = await followLog(canWait)
   await beginPolling()
-  for (const count of [20, 20, 20, 19, 1]) {
+  check.mockClear()
+  for (let poll = 1; poll < expected.length; poll += 1) {
+    const count = poll % 2 === 0 ? 1 : 50
     add(count)
     endPause()
     expect((await next()).events).toHaveLength(count)
   }
   expect(pauses).toEqual(expected)
+  expect(check).toHaveBeenCalledTimes(checkCount)
 })
 
 it('delivers new events immediately when woken, without waiting for the next poll', async () => {
@@ -101,6 +107,22 @@ it('delivers new events immediately when woken, without waiting for the next pol
   wake()
   expect((await next()).events).toHaveLength(3)
   expect(pauses).toHaveLength(1)
+})
+
+it('returns an end of the log that subscribers reach in one read, although other events follow it', async () => {
+  const { beginPolling, add, streams, readFollowedEnd, next } = await followLog(true)
+  await beginPolling()
+  add(3)
+  streams.push('roomHistory-1')
+  expect(await readFollowedEnd()).toBe(3n)
+  expect(await next()).toMatchObject({ position: 3n, caughtUp: true })
+})
+
+it('does not take a full batch for the end of the log', async () => {
+  const { beginPolling, add, readFollowedEnd } = await followLog(true)
+  await beginPolling()
+  add(maxEventsPerBatch + 3)
+  expect(await readFollowedEnd()).toBe(BigInt(maxEventsPerBatch + 3))
 })
 
 it('reports caughtUp after the last batch if one poll finds more events than fit in a batch', async () => {
