@@ -6,7 +6,7 @@ import { readCpuTimeMs, readPeakResidentMb } from '../../support/process-stats.j
 import { createCallbackClient, runAtRate } from '../../support/vendor-load.js'
 import { copyIndexedLedger } from '../aged-ledger.js'
 import type { Bench } from '../bench.js'
-import { createCallbackSender } from '../callback-load.js'
+import { createCallbackSender, type CallbackLoad } from '../callback-load.js'
 import { compareBuilds, noRegression } from '../compare-builds.js'
 import { callbackAt, type CallbackSeries } from '../generator/series.js'
 import { waitUntilIdle } from '../idle.js'
@@ -16,6 +16,8 @@ import type { Service } from '../service.js'
 
 const callbacksPerSecond = 20
 const openRooms = 500
+const readers = 32
+const listsPerReader = 30
 
 /** Measures the everyday load of an application on an aged ledger. The baseline is the `--release` checkout, if given. */
 export const measureSteadyRate = (bench: Bench): Promise<Measurement[]> =>
@@ -83,11 +85,14 @@ async function* measureBuild(bench: Bench, startService: () => Promise<Service>)
   yield
 
   const cachedListMs = await repeat(40, timeList)
+  const concurrentListsMs = await timeTask(() => Promise.all(Array.from({ length: readers }, () => repeat(listsPerReader, timeList))))
   const feedMs = await repeat(20, timeFeedDelivery)
-  const burstCpuMs: number[] = []
-  while (burstCpuMs.length < (bench.isQuick ? 1 : 3)) {
+  const bursts: CallbackLoad[] = []
+  while (bursts.length < (bench.isQuick ? 1 : 3)) {
     yield
-    burstCpuMs.push((await sendBurst(burstOptions)).cpuMs)
+    bursts.push(await sendBurst(burstOptions))
+    // The server's projections must not slow down the other build's burst.
+    await service.caughtUp()
   }
   const peakMb = readPeakResidentMb(service.pid)
   await vendor.close()
@@ -98,9 +103,15 @@ async function* measureBuild(bench: Bench, startService: () => Promise<Service>)
     { what: `${label}: CPU time per callback`, unit: 'ms', values: [cpuMs], target: noRegression },
     { what: `${label}, with a list each second: CPU time per callback`, unit: 'ms', values: [cpuMsWithReader] },
     { what: `${label}, with a list each second: its p95`, unit: 'ms', values: [percentile(listMs, 0.95)] },
-    { what: 'a cached list: p50', unit: 'ms', values: [percentile(cachedListMs, 0.5)] },
+    { what: 'a list on an idle ledger: p50', unit: 'ms', values: [percentile(cachedListMs, 0.5)] },
+    {
+      what: `a list on an idle ledger: rate with ${readers} readers`,
+      unit: '/s',
+      values: [(readers * listsPerReader * 1000) / concurrentListsMs],
+    },
     { what: 'from a callback to the feed: p50', unit: 'ms', values: [percentile(feedMs, 0.5)] },
-    { what: 'bursts: CPU time per callback', unit: 'ms', values: [mean(burstCpuMs)], target: noRegression },
+    { what: 'bursts: callbacks per second', unit: '/s', values: [mean(bursts.map(({ rate }) => rate))] },
+    { what: 'bursts: CPU time per callback', unit: 'ms', values: [mean(bursts.map((burst) => burst.cpuMs))], target: noRegression },
     { what: 'peak memory', unit: 'MB', values: [peakMb], target: noRegression },
   ]
 }
