@@ -8,7 +8,7 @@ import { findResponseContent, readQueryTime, type CompletenessRules, type RawQue
 /** Makes a request wait for its data before the handler runs, until the request's deadline. */
 export class QueryGate {
   constructor(
-    private readonly erasureSync: Pick<ErasureSync, 'waitUntilCurrent' | 'assertRecentPoll'>,
+    private readonly erasureSync: Pick<ErasureSync, 'waitUntilCurrent' | 'assertRecentPoll' | 'isAloneInOutage'>,
     private readonly readConsistency: ReadConsistencyService,
   ) {}
 
@@ -38,6 +38,7 @@ export class QueryGate {
       content: findResponseContent(rules, query),
       minPosition: query['minPosition']?.toString(),
       isPoll: readQueryTime(query, 'recordedSince') !== null,
+      isAloneInOutage: this.erasureSync.isAloneInOutage,
     }
     return unwrapOrThrow(await this.readConsistency.beginRead(options, deadline))
   }

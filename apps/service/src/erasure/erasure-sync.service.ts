@@ -177,6 +177,11 @@ export class ErasureSync {
     }
   }
 
+  /** True if the last poll failed, and there is no other instance that could still reach the store. */
+  get isAloneInOutage(): boolean {
+    return this.isStoreUnavailable && this.isOnlyInstance
+  }
+
   /** True if no other instance has ever used the ledger. An instance last seen as stopped may have restarted and erased data since. */
   private get isOnlyInstance(): boolean {
     return new Set(this.coverage.runs.map(({ instance }) => instance)).size <= 1

@@ -1,9 +1,9 @@
 import { Inject, Injectable } from '@nestjs/common'
-import { Deadline, withTimeout } from '#async'
+import { createKeyedBatcher, Deadline, withTimeout } from '#async'
 import type { RoomIndex } from '#index'
 import { createReadConsistencyBarrier, maxCatchUpWaitMs, type ReadConsistencyBarrier, type Refusal, type RoomLedger } from '#ledger'
 import { CallbackIntake, Inbox } from '#ledger/inbox'
-import type { EventStore } from '#store'
+import { isSharedStore, type EventStore } from '#store'
 import { calculateReadModelLag } from '../common/lag.js'
 import { EVENT_STORE, OWN_WRITES_WAIT_MS, ROOM_INDEX, ROOM_LEDGER } from './tokens.js'
 
@@ -36,6 +36,8 @@ export interface ReadOptions {
   readonly minPosition: string | undefined
   /** A poll with `recordedSince` waits for every event in the log, so it has no lag to report. */
   readonly isPoll?: boolean
+  /** The store is unavailable, and no other instance can have recorded anything. */
+  readonly isAloneInOutage?: boolean
 }
 
 /** What one request's data lacks. */
@@ -45,13 +47,20 @@ export interface ReadShortfall {
   readonly getLag: () => number | undefined
 }
 
-/** Lists are served from the index even if the store does not respond, so measuring the lag must not wait for it. */
-const headTimeoutMs = 1000
+/** Lists are served from the index even if the store does not respond, so measuring the lag must not wait long for it. */
+const headTimeoutMs = 250
+/** How long a list waits for the events of other instances, before it reports a lag instead. */
+const endOfLogWaitMs = 750
 
-/** Gives queries read-your-writes consistency (`minPosition`), and reports when the room index is behind. */
+/** Makes queries wait for the events that were recorded before them, and reports when the room index is still behind. */
 @Injectable()
 export class ReadConsistencyService {
   private readonly waitForPosition: ReadConsistencyBarrier
+  /** Concurrent requests share the next catch-up. The one in flight may have read the log before a write that they must include. */
+  private readonly joinNextCatchUp = createKeyedBatcher<void, boolean>(async (_key, requests) => {
+    const isCaughtUp = await this.catchUp().catch(() => false)
+    return requests.map(() => isCaughtUp)
+  })
 
   constructor(
     @Inject(EVENT_STORE) private readonly store: EventStore,
@@ -74,14 +83,21 @@ export class ReadConsistencyService {
    * that catches up during the query does not make the result complete.
    */
   async beginRead(options: ReadOptions, deadline = new Deadline(maxCatchUpWaitMs)): Promise<ReadShortfall | Refusal> {
-    const { readsIndex, looksUpInIndex, content, minPosition, isPoll = false } = options
+    const { readsIndex, looksUpInIndex, content, minPosition, isPoll = false, isAloneInOutage = false } = options
     const isFile = content === 'file'
     if (isFile && !(await this.waitForInbox(deadline))) {
       return { refused: 'inbox-backlog' }
     }
     const inboxBacklog = isFile ? undefined : this.inbox.backlog.waiting || undefined
     const lastWrittenPosition = this.ledger.lastWrittenPosition()
-    const refusal = await this.waitForPosition(readsIndex || looksUpInIndex ? 'roomIndex' : 'ledger', minPosition, deadline)
+    const waitsForOtherInstances = readsIndex && !isFile && !isPoll && !isAloneInOutage && isSharedStore(this.store)
+    const mayLackOtherWrites = waitsForOtherInstances && !(await this.waitForEndOfLog(deadline))
+    const refusal = await this.waitForPosition(
+      readsIndex || looksUpInIndex ? 'roomIndex' : 'ledger',
+      minPosition,
+      deadline,
+      lastWrittenPosition,
+    )
     if (refusal) {
       return refusal
     }
@@ -93,9 +109,24 @@ export class ReadConsistencyService {
       return { refused: 'not-caught-up' }
     }
     const startPosition = this.roomIndex.position()
-    const { indexLag = 0 } = needsWholeLog ? {} : await this.indexLag(lastWrittenPosition)
+    const { indexLag = 0 } = needsWholeLog ? {} : await this.indexLag(lastWrittenPosition, mayLackOtherWrites)
     // The position moves backward if a rebuild starts during the request.
     return { inboxBacklog, getLag: () => indexLag + calculateReadModelLag(this.roomIndex.position(), startPosition) || undefined }
+  }
+
+  /** Waits briefly until the index has the events of all instances. Returns false if that is not certain. */
+  private async waitForEndOfLog(deadline: Deadline): Promise<boolean> {
+    const timeoutMs = Math.min(endOfLogWaitMs, deadline.remainingMs)
+    return !this.isIndexRebuilding && withTimeout(timeoutMs, () => this.joinNextCatchUp('roomIndex'), { fallback: false })
+  }
+
+  private async catchUp(): Promise<boolean> {
+    // On an idle ledger, one small read is enough, even while the worker thread is busy with something else.
+    const hasOwnWrites = this.roomIndex.position() >= this.ledger.lastWrittenPosition()
+    if (hasOwnWrites && (await this.store.head()) <= this.roomIndex.position()) {
+      return true
+    }
+    return this.roomIndex.readToEnd(endOfLogWaitMs)
   }
 
   /** Waits until the callbacks in the inbox are recorded. Returns false if that fails or takes too long. */
@@ -108,10 +139,10 @@ export class ReadConsistencyService {
     }
   }
 
-  /** Measures the lag of the room index. It queries the store only if the index is catching up or has not reached `requiredPosition`. */
-  async indexLag(requiredPosition = this.ledger.lastWrittenPosition()): Promise<IndexLag> {
+  /** Measures the lag of the room index. It queries the store only if the index may be behind. */
+  async indexLag(requiredPosition = this.ledger.lastWrittenPosition(), mayLackOtherWrites = false): Promise<IndexLag> {
     const { position, caughtUp } = this.roomIndex.status()
-    if (caughtUp && position >= requiredPosition) {
+    if (caughtUp && position >= requiredPosition && !mayLackOtherWrites) {
       return {}
     }
     const head = await withTimeout(headTimeoutMs, () => this.store.head()).catch(() => undefined)

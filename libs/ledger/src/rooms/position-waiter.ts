@@ -57,8 +57,12 @@ export const createReadConsistencyBarrier = ({ store, ledger, roomIndex, ownWrit
     return roomIndex.waitFor(position, timeoutMs)
   }
 
-  return async (model: ReadModel, minPosition?: string, deadline = new Deadline(maxCatchUpWaitMs)): Promise<Refusal | undefined> => {
-    const lastWrittenPosition = ledger.lastWrittenPosition()
+  return async (
+    model: ReadModel,
+    minPosition?: string,
+    deadline = new Deadline(maxCatchUpWaitMs),
+    lastWrittenPosition = ledger.lastWrittenPosition(),
+  ): Promise<Refusal | undefined> => {
     if (minPosition !== undefined) {
       const target = decodePosition(minPosition)
       if (!target) {
