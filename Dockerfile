@@ -1,5 +1,5 @@
-# One image for the service, the sandbox, and the CLI. It uses the same Node version as package.json.
-FROM node:24.21.0-bookworm-slim AS manifest
+# One image for the service, the sandbox, and the CLI. It uses the same major version of Node as package.json.
+FROM node:24.24.0-bookworm-slim AS manifest
 WORKDIR /app
 COPY package.json package-lock.json .npmrc ./
 
@@ -14,7 +14,7 @@ RUN node build.ts
 FROM manifest AS dependencies
 RUN npm ci --omit=dev --ignore-scripts
 
-FROM node:24.21.0-bookworm-slim
+FROM node:24.24.0-bookworm-slim
 ENV NODE_ENV=production HOST=0.0.0.0 PORT=3000 DATA_DIR=/data EVENT_STORE_URL=sqlite:/data/room-ledger.db
 WORKDIR /app
 # A new volume inherits the owner of its mount point. The service writes only here, to /keys, and to /checkpoints.

@@ -51,7 +51,7 @@ jobs:
       # The workspace belongs to the runner's user, and Git rejects a repository that another user owns.
       - run: chown -R root .
       # Caddy, DuckDB, Helm, and MinIO come from conda-forge.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none

@@ -14,12 +14,14 @@ const { dependencies, devDependencies } = JSON.parse(read('package.json')) as Re
 >
 
 describe('the Docker image', () => {
-  it('pins the Node version that the project uses', () => {
+  it("pins one release of the project's major version of Node", () => {
     const baseImages = [...dockerfile.matchAll(/^FROM (\S+)/gm)].map(([, image]) => image!)
     const stageNames = [...dockerfile.matchAll(/ AS (\w+)$/gm)].map(([, name]) => name!)
-    expect(new Set(baseImages.filter((image) => !stageNames.includes(image)))).toEqual(
-      new Set([`node:${devDependencies['node']}-bookworm-slim`]),
-    )
+    const [major] = devDependencies['node']!.split('.')
+    // Dependabot updates the image and the npm package in separate pull requests.
+    expect([...new Set(baseImages.filter((image) => !stageNames.includes(image)))]).toEqual([
+      expect.stringMatching(new RegExp(`^node:${major}\\.\\d+\\.\\d+-bookworm-slim$`)),
+    ])
   })
 
   it('contains the build output and production dependencies, but no build tools', () => {

@@ -32,14 +32,22 @@ describe('the callback endpoint, given an unusual request', () => {
     expect((await world.api('get', '/v1/rooms/trailing-slash')).status).toBe(200)
   })
 
-  it.each([undefined, '', 'text/plain', 'json', ';charset=utf-8', 'application/x-www-form-urlencoded'])(
-    'accepts a callback with the Content-Type %j',
-    async (contentType) => {
-      const roomId = `type ${contentType ?? 'none'}`.slice(0, 48)
-      expect(await post(contentType, buildUpdateCallback(roomId, 1_774_546_156_000))).toBe(200)
-      expect((await world.api('get', `/v1/rooms/${encodeURIComponent(roomId)}`)).body.info.roomName).toBe('at 1774546156000')
-    },
-  )
+  it.each([
+    undefined,
+    '',
+    'text/plain',
+    'json',
+    ';charset=utf-8',
+    'application/x-www-form-urlencoded',
+    'application/json;',
+    'application/json; charset',
+    'application/json, text/plain',
+    'application/json\tx',
+  ])('accepts a callback with the Content-Type %j', async (contentType) => {
+    const roomId = `type ${contentType ?? 'none'}`.slice(0, 48)
+    expect(await post(contentType, buildUpdateCallback(roomId, 1_774_546_156_000))).toBe(200)
+    expect((await world.api('get', `/v1/rooms/${encodeURIComponent(roomId)}`)).body.info.roomName).toBe('at 1774546156000')
+  })
 
   it.each([
     ['that is not JSON', '{', 400],

@@ -1,6 +1,7 @@
 import 'reflect-metadata'
 import { NestFactory } from '@nestjs/core'
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify'
+import Fastify from 'fastify'
 import { Coverage } from '#ledger/coverage'
 import {
   getBasePath,
@@ -47,8 +48,10 @@ export const createApp = async (options: Omit<InfrastructureOptions, 'clock'>, p
   const { settings, logger } = options
   const basePath = getBasePath(settings.publicUrl)
   const module = AppModule.forRoot({ ...options, clock: port.gateway.clock, gateway: port.gateway })
+  // Nest would use the Fastify that it pins, which can lack security fixes. `overrides` has no effect in an installed package.
+  const server = Fastify(buildServerOptions(settings))
   // The service has no Nest middleware.
-  const adapter = new FastifyAdapter({ ...buildServerOptions(settings), skipMiddie: true })
+  const adapter = new FastifyAdapter(Object.assign(server, { skipMiddie: true }))
   const app = await NestFactory.create<NestFastifyApplication>(module, adapter, {
     logger: new NestLoggerAdapter(logger),
     // Nest's body parser is disabled, because `registerStrictJson` installs our own.

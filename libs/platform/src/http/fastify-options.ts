@@ -16,7 +16,7 @@ const requestTimeoutMs = 10_000
 const idleTimeoutMs = 120_000
 
 /**
- * Options for `new FastifyAdapter({ ...fastifyOptions })`. Fastify and Node reject some requests before any Nest filter runs, such as
+ * The options of every Fastify server in the service. Fastify and Node reject some requests before any Nest filter runs, such as
  * those with an invalid URL, malformed HTTP, or a body that never ends. These options turn those responses into problem details too.
  */
 export const fastifyOptions = {
