@@ -6,10 +6,11 @@ COPY package.json package-lock.json .npmrc ./
 # The image has its own Node, so no install script is needed.
 FROM manifest AS build
 RUN npm ci --ignore-scripts
-COPY build.ts nest-cli.json tsconfig.json tsconfig.build.json tsconfig.sdk.json ./
+COPY nest-cli.json tsconfig.json ./
+COPY scripts/build scripts/build
 COPY libs libs
 COPY apps apps
-RUN node build.ts
+RUN node scripts/build/main.ts
 
 FROM manifest AS dependencies
 RUN npm ci --omit=dev --ignore-scripts

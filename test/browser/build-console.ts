@@ -3,5 +3,5 @@ import { promisify } from 'node:util'
 
 /** Builds `dist` the same way as `npm run build`. Runs once before the tests that need it. */
 export const setup = async (): Promise<void> => {
-  await promisify(execFile)(process.execPath, ['build.ts'], { env: { ...process.env, NODE_ENV: 'production' } })
+  await promisify(execFile)(process.execPath, ['scripts/build.js'], { env: { ...process.env, NODE_ENV: 'production' } })
 }

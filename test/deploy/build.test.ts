@@ -17,13 +17,11 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { root } from './support/compose-model.js'
 
 const configFiles = [
-  'build.ts',
+  'scripts/build',
   'nest-cli.json',
   'package.json',
   'package-lock.json',
   'tsconfig.json',
-  'tsconfig.build.json',
-  'tsconfig.sdk.json',
   'apps/console/tsconfig.json',
   'apps/console/vite.config.ts',
 ]
@@ -39,7 +37,7 @@ describe('the build', () => {
     mkdirSync(join(resolvePath(name), '..'), { recursive: true })
     writeFileSync(resolvePath(name), text)
   }
-  const build = (): void => void execFileSync(process.execPath, ['build.ts'], { cwd: directory, stdio: 'pipe' })
+  const build = (): void => void execFileSync(process.execPath, ['scripts/build/main.ts'], { cwd: directory, stdio: 'pipe' })
   /** Returns the contents of the script that the console's index.html loads. */
   const readConsoleScript = (): string => {
     const [, scriptPath] = /<script [^>]*src="([^"]+)"/.exec(readFileSync(resolvePath('dist/apps/console/index.html'), 'utf8'))!
@@ -56,7 +54,7 @@ describe('the build', () => {
   beforeAll(() => {
     directory = mkdtempSync(join(tmpdir(), 'room-ledger-build-'))
     for (const name of configFiles) {
-      cpSync(join(root, name), resolvePath(name))
+      cpSync(join(root, name), resolvePath(name), { recursive: true })
     }
     symlinkSync(join(root, 'node_modules'), resolvePath('node_modules'))
     write(`${mainModule}.ts`, 'export const main: number = 1\n')

@@ -63,7 +63,7 @@ describe('npm start', () => {
 describe('an install without development dependencies', () => {
   const createCheckout = (...extraFiles: string[]) => {
     const checkout = createDirectory()
-    for (const name of ['package.json', '.npmrc', 'build.ts', 'bin', 'scripts']) {
+    for (const name of ['package.json', '.npmrc', 'bin', 'scripts']) {
       cpSync(join(root, name), join(checkout, name), { recursive: true })
     }
     for (const name of ['node_modules/@nestjs/core/index.js', ...extraFiles]) {

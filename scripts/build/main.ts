@@ -1,6 +1,5 @@
-import { spawn } from 'node:child_process'
+import { spawnSync } from 'node:child_process'
 import { hash } from 'node:crypto'
-import { once } from 'node:events'
 import { cpSync, existsSync, globSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -8,6 +7,7 @@ import { fileURLToPath } from 'node:url'
 // Builds `dist`: the programs with TypeScript, the console with Vite, and the assets that `nest-cli.json` lists.
 // Unlike `nest build`, it does nothing if `dist` is intact and no source has changed, which keeps `npm start` fast.
 
+const buildDirectory = join('scripts', 'build')
 /** The record of the last build: a checksum of `dist`, a checksum of the sources, and the source file names. */
 const buildRecord = join('dist', '.built')
 
@@ -22,6 +22,16 @@ const checksumOf = (files: readonly string[]): string =>
   hash('sha256', JSON.stringify(files.toSorted().map((file) => [file, hash('sha256', readFileSync(file))])))
 
 const checksumOfOutput = (): string => checksumOf(listFiles('dist').filter((file) => file !== buildRecord))
+
+/** Runs a Node program, and exits if it fails. */
+const run = (...program: string[]): void => {
+  if (spawnSync(process.execPath, program, { stdio: 'inherit' }).status !== 0) {
+    process.exit(1)
+  }
+}
+
+const compile = (project: string): void =>
+  run(join('node_modules', 'typescript-7', 'bin', 'tsc'), '--project', join(buildDirectory, project))
 
 /** Bundles the published modules for programs that cannot load ES modules, such as Jest with its default settings. */
 const buildCommonJs = async (): Promise<void> => {
@@ -61,13 +71,11 @@ const { sourceRoot, compilerOptions: nest } = JSON.parse(readFileSync('nest-cli.
 }
 
 const sources = [
-  'build.ts',
   'nest-cli.json',
   'package.json',
   'package-lock.json',
   'tsconfig.json',
-  'tsconfig.build.json',
-  'tsconfig.sdk.json',
+  ...listFiles(buildDirectory),
   ...['apps', 'libs']
     .flatMap(listFiles)
     .filter((file) => ['src', 'verify.mjs', 'verify.html', 'index.html', 'tsconfig.json', 'vite.config.ts'].includes(file.split(sep)[2]!)),
@@ -81,20 +89,11 @@ if (!isIntact || lastSources !== checksumOfSources) {
   if (!isIntact || lastNames.some((name) => !sources.includes(name))) {
     rmSync('dist', { recursive: true, force: true })
   }
-  const run = async (...program: string[]): Promise<boolean> => {
-    const [code] = await once(spawn(process.execPath, program, { stdio: 'inherit' }), 'exit')
-    return code === 0
-  }
-  const compile = (project: string) => run(join('node_modules', 'typescript-7', 'bin', 'tsc'), '--project', project)
   process.stderr.write('Building Room Ledger. This takes a few seconds and is repeated only after a change.\n')
-  const built = await Promise.all([
-    compile('tsconfig.build.json'),
-    compile('tsconfig.sdk.json'),
-    run(join('node_modules', 'vite', 'bin', 'vite.js'), 'build', '--config', join('apps', 'console', 'vite.config.ts')),
-  ])
-  if (built.includes(false)) {
-    process.exit(1)
-  }
+  // These run one at a time, because together they would need nearly twice the memory.
+  compile('tsconfig.build.json')
+  compile('tsconfig.sdk.json')
+  run(join('node_modules', 'vite', 'bin', 'vite.js'), 'build', '--config', join('apps', 'console', 'vite.config.ts'))
   await buildCommonJs()
   // The service reads these files as text at run time.
   for (const file of globSync(nest.assets.map((asset) => join(sourceRoot, asset)))) {
