@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { ConcurrentStreamLimiter } from '../src/common/streaming/credential-quota.js'
+import { ConcurrentStreamLimiter } from '../src/common/streaming/concurrent-stream-limiter.js'
 
 it('rejects with 429 when a credential reaches its limit, and with 503 when all slots are in use', () => {
   const limiter = new ConcurrentStreamLimiter({ subject: 'open streams', maxTotal: 3, maxPerCredential: 2, retryAfterSeconds: 10 })

@@ -40,7 +40,7 @@ export { getRetentionCutoff } from './retention/expired-data.js'
 export { createLocalTaskRunner, type LogTaskRunner } from './log-tasks.js'
 export { previewRetention, type RetentionPreview } from './retention/retention-preview.js'
 export { HoldMeasurer, type HoldExtent } from './legal-holds/hold-measurer.js'
-export { holdScopes, type HoldScope, readLegalHolds, type LegalHold } from './legal-holds/hold-records.js'
+export { holdScopes, type HoldScope, type LegalHold } from './legal-holds/hold-records.js'
 export { LegalHoldService } from './legal-holds/legal-holds.js'
 export { createRetentionService, type RetentionService, type RetentionStatus } from './retention/retention.js'
 export {
@@ -71,7 +71,7 @@ export { isRefusal, type Refusal } from './common/refusal.js'
 export { createRoomLedger, type OperationConfirmedListener, type RoomLedger } from './rooms/room-ledger.js'
 export { createReconciler, type Reconciler } from './reconciliation/reconciler.js'
 export { reconcileRoom, type RoomReconciliationDeps } from './reconciliation/reconcile-room.js'
-export { pauseRetention, readRetentionPause, resumeRetention } from './retention/retention-pause.js'
+export { pauseRetention, resumeRetention } from './retention/retention-pause.js'
 export { retentionPauseReasons, SettledCheck, type RetentionPauseCause, type SettledProbes } from './retention/settled-check.js'
 export { RewriteRunner } from './rewrite/rewrite-runner.js'
 export { erasureJournalStream, finishedBatchesStream, listUnfinishedRewrites } from './rewrite/erasure-journal.js'
@@ -81,7 +81,6 @@ export {
   projectionStreamPrefixes,
   erasuresStream,
   merkleTreeStreams,
-  retentionPausesStream,
   sessionGrantStreamPrefix,
   signOutStreamPrefix,
 } from './common/streams.js'

@@ -6,7 +6,7 @@ import { LOGGER, registerCounter, registerGauge, type Logger, type Settings } fr
 import { Clock } from '../infrastructure/clock.js'
 import { countVendorCall } from '../infrastructure/live-engine.provider.js'
 import { SETTINGS } from '../infrastructure/tokens.js'
-import { LossDetector } from './loss-detector.js'
+import { UnreportedChangeFinder } from './unreported-change-finder.js'
 import { sendProbe } from './send-probe.js'
 
 const failedReadings = registerCounter(
@@ -37,7 +37,7 @@ export class ArrivalService {
     @Inject(LOGGER) logger: Logger,
     coverage: Coverage,
     tracker: RunTracker,
-    losses: LossDetector,
+    losses: UnreportedChangeFinder,
     clock: Clock,
   ) {
     this.logger = logger.child({ context: 'callbacks' })

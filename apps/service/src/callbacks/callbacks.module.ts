@@ -5,7 +5,7 @@ import { CallbacksHealthCheck } from './callbacks.health.js'
 import { callbackProviders } from './callbacks.providers.js'
 import { ImportCallbacksHandler } from './commands/import-callbacks.handler.js'
 import { ReplayCallbackHandler } from './commands/replay-callback.handler.js'
-import { LossDetector } from './loss-detector.js'
+import { UnreportedChangeFinder } from './unreported-change-finder.js'
 import { MissingCallbacksService } from './missing-callbacks.service.js'
 import { QuarantineController } from './quarantine.controller.js'
 import { ListQuarantineHandler } from './queries/list-quarantine.handler.js'
@@ -22,7 +22,7 @@ import { VendorCallbackController } from './vendor-callback.controller.js'
     ImportCallbacksHandler,
     ReplayCallbackHandler,
     ListQuarantineHandler,
-    LossDetector,
+    UnreportedChangeFinder,
     ArrivalService,
     MissingCallbacksService,
     CallbacksHealthCheck,

@@ -1,7 +1,7 @@
 import type { FastifyReply } from 'fastify'
 import { PeriodicTask } from '#async'
 import { registerCounter, Problem, type AuthenticatedRequest } from '#platform'
-import { ConcurrentStreamLimiter } from '../common/streaming/credential-quota.js'
+import { ConcurrentStreamLimiter } from '../common/streaming/concurrent-stream-limiter.js'
 import { respondToHeadRequest, streamResponse, type StreamOutcome } from '../common/streaming/stream-response.js'
 
 /** Produces the bytes of a server-sent event stream until the signal aborts. */

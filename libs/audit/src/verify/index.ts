@@ -12,7 +12,6 @@ export {
   isMissingEventList,
   isRangeRecordedAsMissing,
   parseRestoreRecord,
-  restoreEventType,
   restoresStream,
   type LostCheckpoint,
   type MissingEventRange,

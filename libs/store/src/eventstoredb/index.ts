@@ -2,4 +2,3 @@
 export { isHostUnresolved, isServerStarting } from './client-errors.js'
 export { InvalidConnectionStringError } from './connection.js'
 export { openEsdbStoreWithoutProjections, openEventStoreDb, type EsdbEventStoreOptions } from './open.js'
-export { ProjectionRequestRejectedError } from './projections/errors.js'

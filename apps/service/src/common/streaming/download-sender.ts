@@ -1,7 +1,7 @@
 import type { FastifyReply } from 'fastify'
 import { createFairScheduler, type AuthenticatedRequest } from '#platform'
 import { assertIndexComplete, expiredBeforeHeader } from '../completeness.js'
-import { ConcurrentStreamLimiter } from './credential-quota.js'
+import { ConcurrentStreamLimiter } from './concurrent-stream-limiter.js'
 import { respondToHeadRequest, streamResponse } from './stream-response.js'
 
 export interface DownloadSenderOptions {

@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { LossDetector } from '../src/callbacks/loss-detector.js'
+import { UnreportedChangeFinder } from '../src/callbacks/unreported-change-finder.js'
 
 const toTime = (minute) => new Date(minute * 60_000).toISOString()
 
@@ -13,7 +13,13 @@ const createDetector = (types, { caughtUp = true, gaps = [], since = toTime(0) }
   }
   const load = async (id) => ({ facts: [{ id, type: types[id - 1], metadata: { occurredAfter: toTime(id - 1) } }] })
   const coverage = { since, evidence: {}, findGaps: () => gaps }
-  return new LossDetector(roomIndex, { load }, coverage, { arrival: { noteLoss: () => undefined } }, { report: () => ({ minutes: [] }) })
+  return new UnreportedChangeFinder(
+    roomIndex,
+    { load },
+    coverage,
+    { arrival: { noteLoss: () => undefined } },
+    { report: () => ({ minutes: [] }) },
+  )
 }
 
 describe('the search for a loss during an outage', () => {

@@ -18,7 +18,7 @@ const toMs = (time: string | null): number => (time === null ? -Infinity : Date.
 
 /** Gives `CallbackArrival` the creates, destroys, and owner changes that reconciliation found, and that no callback reported. */
 @Injectable()
-export class LossDetector implements LossSource {
+export class UnreportedChangeFinder implements LossSource {
   /** When each change happened, by event ID. Null for an attribute, and for a change that may be older than the coverage. */
   private periods = new Map<string, TimeSpan | null>()
 
