@@ -39,16 +39,8 @@ export type ConsumerRegistrationRequest = Omit<ConsumerRegistration, 'id' | 'cre
 export const evolveConsumerRegistry = (registry: ConsumerRegistry, events: readonly RecordedEvent[]): ConsumerRegistry => {
   const next = new Map(registry)
   for (const { id, type, data, metadata, position: changedAtPosition } of events) {
-    const {
-      name,
-      from,
-      cursor,
-      standing,
-      types,
-      target,
-      push,
-      by = null,
-    } = data as unknown as ConsumerRegistrationRequest & { readonly by?: Json }
+    const request = data as unknown as ConsumerRegistrationRequest & { readonly by?: Json }
+    const { name, from, cursor, standing, types, target, push, by = null } = request
     if (type === 'ConsumerRegistered') {
       next.set(name, {
         id,
