@@ -99,6 +99,18 @@ describe('callback forwarding', () => {
     expect(await forwarding.skip(name, 'now')).toBeUndefined()
   })
 
+  it('does not save the last attempts again with a skip', async () => {
+    const { consumers, forwarding, record, name } = await createFixture(() => 500, { isStarted: false })
+    const { registration, progress, revision } = await consumers.find(name)
+    const attempts = [{ eventId: '0@room-a', answer: '500' }]
+    await record('a', 'bad', 1)
+    await consumers.saveProgress(registration, { ...progress, standing: { attempts } }, revision)
+
+    await forwarding.skip(name, '0@room-a')
+
+    expect((await consumers.readHistory(registration, 10)).map(({ standing }) => standing.attempts)).toEqual([undefined, attempts])
+  })
+
   it('pauses requests for all rooms when the target sends Retry-After', async () => {
     let requestCount = 0
     const { delivered, requestTimes, forwarding, record } = await createFixture(() => ((requestCount += 1) === 1 ? 503 : 200))
