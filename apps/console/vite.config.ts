@@ -37,6 +37,8 @@ export default defineConfig(({ command }) => ({
     target: 'es2022',
     assetsInlineLimit: 0,
     reportCompressedSize: false,
+    // In kB. The entry chunk has React, the router, and the texts in both languages, which every page needs.
+    chunkSizeWarningLimit: 600,
     // Ignore warnings about "use client" directives, which matter only for server-side rendering.
     rolldownOptions: { onLog: (level, log, report) => void (log.code === 'MODULE_LEVEL_DIRECTIVE' || report(level, log)) },
   },

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { Client, escapeIdentifier } from 'pg'
+import { Client, escapeIdentifier, types } from 'pg'
 import { createLedgerClient } from '#client'
 import { findLongestServingOwner, getKnownOwnerPeriods, onAirEventTypes, roomEventTypes } from '#room'
 import type { Postgres } from './postgres.js'
@@ -97,8 +97,7 @@ export const readPayStatement = async (
 /** Runs `sync` against one schema, and reads its tables. */
 export const openWarehouse = async ({ env }: Postgres, schema = `Ledger "${randomUUID()}"`) => {
   const client = new Client({ host: env.PGHOST, user: env.PGUSER, database: env.PGDATABASE, port: Number(env.PGPORT ?? 5432) })
-  const bigintTypeId = 20
-  client.setTypeParser(bigintTypeId, Number)
+  client.setTypeParser(types.builtins.INT8, Number)
   await client.connect()
   await client.query(`SET search_path = ${escapeIdentifier(schema)}`)
   const query = async (sql: string, ...values: unknown[]) => (await client.query(sql, values)).rows

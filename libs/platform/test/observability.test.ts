@@ -250,7 +250,7 @@ describe('the readiness endpoint', () => {
   it("preserves `this` when calling a health check's method", async () => {
     class Check {
       readonly name = 'object'
-      private readonly ok = true
+      readonly ok = true
       check = function (this: Check) {
         return Promise.resolve({ ok: this.ok, detail: {} })
       }

@@ -12,6 +12,7 @@ const createErrorResponse = (code: number, name: string, details: Message): Batc
   const packedDetails = new any.Any()
   packedDetails.pack(details.serializeBinary(), `event_store.client.${name}`)
   const error = new status.Status()
+  // oxlint-disable-next-line typescript/no-unsafe-enum-assignment -- Callers pass gRPC's status codes, which have the same values.
   error.setCode(code)
   error.setMessage(name)
   error.setDetails(packedDetails)

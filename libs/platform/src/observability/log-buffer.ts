@@ -56,7 +56,10 @@ export class LogBuffer {
   }
 
   private scheduleRetry(): void {
-    this.retryTimer ??= setTimeout(() => {
+    if (this.retryTimer) {
+      return
+    }
+    this.retryTimer = setTimeout(() => {
       this.retryTimer = undefined
       this.flush()
     }, retryIntervalMs).unref()

@@ -79,7 +79,9 @@ const buildReadRequest = ({ direction, from, limit, prefixes = [], pattern = '^[
   if (limit === 'live') {
     options.setSubscription(new Options.SubscriptionOptions())
   } else {
-    options.setReadDirection(direction === 'forwards' ? 0 : 1).setCount(String(limit))
+    options
+      .setReadDirection(direction === 'forwards' ? Options.ReadDirection.FORWARDS : Options.ReadDirection.BACKWARDS)
+      .setCount(String(limit))
   }
   return new streams.ReadReq().setOptions(options)
 }
