@@ -66,6 +66,8 @@ async function* measureBuild(bench: Bench, startService: () => Promise<Service>)
     Promise.all(Array.from({ length: seconds }, (_, second) => delay(second * 1000 + randomInt(1000)).then(timeList)))
   const timeFeedDelivery = async (): Promise<number> => {
     const { cursor } = await read('/v1/events?after=now')
+    // Without the offset, each callback would meet the feed's poll at the same point.
+    await delay(randomInt(100))
     return timeTask(() => Promise.all([read(`/v1/events?wait=5&after=${encodeURIComponent(cursor)}`), sendNext()]))
   }
 
@@ -86,7 +88,11 @@ async function* measureBuild(bench: Bench, startService: () => Promise<Service>)
 
   const cachedListMs = await repeat(40, timeList)
   const concurrentListsMs = await timeTask(() => Promise.all(Array.from({ length: readers }, () => repeat(listsPerReader, timeList))))
-  const feedMs = await repeat(20, timeFeedDelivery)
+  const feedMs: number[] = []
+  while (feedMs.length < (bench.isQuick ? 20 : 100)) {
+    yield
+    feedMs.push(...(await repeat(20, timeFeedDelivery)))
+  }
   const bursts: CallbackLoad[] = []
   while (bursts.length < (bench.isQuick ? 1 : 3)) {
     yield
