@@ -25,8 +25,9 @@ const sigstore = new Verifier(
   { timestampThreshold: 0 },
 )
 
+const signature = { content: 'AA==', publicKey: { content: btoa(publicKey.export({ type: 'spki', format: 'pem' })) } }
 const entry = Buffer.from(
-  JSON.stringify({ apiVersion: '0.0.1', kind: 'hashedrekord', spec: { data: { hash: { value: '00' } }, signature: { content: 'AA==' } } }),
+  JSON.stringify({ apiVersion: '0.0.1', kind: 'hashedrekord', spec: { data: { hash: { value: '00' } }, signature } }),
 )
 
 interface Claim {
