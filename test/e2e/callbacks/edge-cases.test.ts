@@ -44,7 +44,7 @@ describe('the callback endpoint, given an unusual request', () => {
     'application/json, text/plain',
     'application/json\tx',
   ])('accepts a callback with the Content-Type %j', async (contentType) => {
-    const roomId = `type ${contentType ?? 'none'}`.slice(0, 48)
+    const roomId = `type ${contentType ?? 'none'}`.replace('\t', ' ').slice(0, 48)
     expect(await post(contentType, buildUpdateCallback(roomId, 1_774_546_156_000))).toBe(200)
     expect((await world.api('get', `/v1/rooms/${encodeURIComponent(roomId)}`)).body.info.roomName).toBe('at 1774546156000')
   })
