@@ -49,6 +49,19 @@ it.each([
   expect(lag).toBe(expectedLag)
 })
 
+it('does not count the time in which its own thread was blocked', async () => {
+  const firstRead = Promise.withResolvers()
+  const lag = createService({ head: vi.fn<() => Promise<bigint>>(never).mockReturnValueOnce(firstRead.promise) })()
+  await vi.advanceTimersByTimeAsync(0)
+
+  // The synchronous form runs no promise callbacks in between.
+  vi.advanceTimersByTime(2000)
+  await vi.advanceTimersByTimeAsync(300)
+  firstRead.resolve(5n)
+
+  expect(await lag).toBeUndefined()
+})
+
 it('neither waits nor reports a lag during an outage if there is no other instance', async () => {
   expect(await createService({ head: never })({ isAloneInOutage: true })).toBeUndefined()
 })

@@ -51,6 +51,8 @@ export interface ReadShortfall {
 const headTimeoutMs = 250
 /** How long a list waits for the events of other instances, before it reports a lag instead. */
 const endOfLogWaitMs = 750
+/** That wait is counted in steps. With one timer, a busy moment of this thread would use it up, and mark complete lists as lagging. */
+const waitStepMs = 15
 
 /** Makes queries wait for the events that were recorded before them, and reports when the room index is still behind. */
 @Injectable()
@@ -116,8 +118,17 @@ export class ReadConsistencyService {
 
   /** Waits briefly until the index has the events of all instances. Returns false if that is not certain. */
   private async waitForEndOfLog(deadline: Deadline): Promise<boolean> {
-    const timeoutMs = Math.min(endOfLogWaitMs, deadline.remainingMs)
-    return !this.isIndexRebuilding && withTimeout(timeoutMs, () => this.joinNextCatchUp('roomIndex'), { fallback: false })
+    if (this.isIndexRebuilding) {
+      return false
+    }
+    const catchUp = this.joinNextCatchUp('roomIndex')
+    for (let waitedMs = 0; waitedMs < endOfLogWaitMs && !deadline.hasPassed; waitedMs += waitStepMs) {
+      const isCaughtUp = await withTimeout(waitStepMs, () => catchUp, { fallback: undefined })
+      if (isCaughtUp !== undefined) {
+        return isCaughtUp
+      }
+    }
+    return false
   }
 
   private async catchUp(): Promise<boolean> {
@@ -126,7 +137,7 @@ export class ReadConsistencyService {
     if (hasOwnWrites && (await this.store.head()) <= this.roomIndex.position()) {
       return true
     }
-    return this.roomIndex.readToEnd(endOfLogWaitMs)
+    return this.roomIndex.readToEnd(maxCatchUpWaitMs)
   }
 
   /** Waits until the callbacks in the inbox are recorded. Returns false if that fails or takes too long. */
