@@ -38,7 +38,7 @@ describe('the Nest CLI in a fresh clone', { timeout: 600_000 }, () => {
   beforeAll(async () => {
     clone = await mkdtemp(join(tmpdir(), 'room-ledger-nest-'))
     const configFiles = (await readdir(root)).filter((name) => name.endsWith('.json'))
-    for (const name of [...configFiles, 'apps', 'libs', 'docs']) {
+    for (const name of [...configFiles, 'apps', 'libs', 'docs', 'scripts']) {
       await cp(join(root, name), join(clone, name), { recursive: true })
     }
     await symlink(join(root, 'node_modules'), join(clone, 'node_modules'))
