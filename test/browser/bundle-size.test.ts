@@ -6,9 +6,14 @@ import { withRequiredPrograms } from '../support/required-programs.js'
 import { openConsole, setUpBrowserAndService } from './console.js'
 
 const toKilobytes = (bytes: number): number => bytes / 1000
+const directory = 'dist/apps/console'
+const getPath = (request: Request): string => new URL(request.url()).pathname
+
+/** Chromium reuses a font that it loaded during the sign-in, and then reports no bytes for it. */
+const measureDownload = async (request: Request): Promise<number> =>
+  request.resourceType() === 'font' ? statSync(join(directory, getPath(request))).size : (await request.sizes()).responseBodySize
 
 it('keeps the whole console bundle under 450 KB gzipped', () => {
-  const directory = 'dist/apps/console'
   const files = readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.gz'))
   const size = files.reduce((sum, name) => sum + statSync(join(directory, name)).size, 0)
   expect(files).toContain('index.html.gz')
@@ -32,8 +37,10 @@ withRequiredPrograms(['chromium'], "the console's initial download", () => {
       await page.goto(`${setup.world.url}${path}`)
       await page.getByText(text).waitFor()
       await page.evaluate('document.fonts.ready.then(() => undefined)')
-      const files = finishedRequests.filter((request) => /^\/(|rooms|assets\/.*)$/.test(new URL(request.url()).pathname))
-      const sizes = await Promise.all(files.map(async (request) => (await request.sizes()).responseBodySize))
+      // A late request of the sign-in must not count twice. The menu preloads the large audit pages, which this page does not wait for.
+      const requestsByPath = new Map(finishedRequests.map((request) => [getPath(request), request]))
+      const files = [...requestsByPath.values()].filter((request) => /^\/(|rooms|assets\/(?!audit-).*)$/.test(getPath(request)))
+      const sizes = await Promise.all(files.map(measureDownload))
       expect(files.map((request) => request.resourceType())).toEqual(expect.arrayContaining(['document', 'stylesheet', 'script', 'font']))
       expect(toKilobytes(sizes.reduce((sum, size) => sum + size))).toBeLessThan(300)
       await page.close()

@@ -46,7 +46,8 @@ withRequiredPrograms(['chromium'], "the feed in a browser's EventSource", () => 
       await writeEvents(5)
       const page = await browser.open()
       const requests: Request[] = []
-      page.on('request', (request) => void requests.push(request))
+      // An attempt can fail during the restart before its headers are sent.
+      page.on('response', (response) => void requests.push(response.request()))
       await openEventSource(page, buildStreamUrl('start'))
       const expectAllReceived = async () => {
         const storedIds = await readStoredEventIds()
