@@ -129,7 +129,7 @@ module.exports = {
       name: 'console-imports-only-browser-code',
       severity: 'error',
       from: { path: '^apps/console/src/' },
-      to: { path: '^libs/', pathNot: '^libs/((room|formats|client)/src/index|audit/src/(crypto|verify|export/verify)/index)\\.ts$' },
+      to: { path: '^libs/', pathNot: '^libs/((room|formats|client)/src/index|audit/src/(crypto|proofs|export/verify)/index)\\.ts$' },
     },
     { name: 'apps-import-no-other-app', severity: 'error', from: { path: '^apps/([^/]+)/' }, to: { path: '^apps/', pathNot: '^apps/$1/' } },
     {

@@ -3736,7 +3736,7 @@ var buildRestoreNotes = (restores, roomStream) => restores.flatMap((restore, ind
 	});
 	return notes;
 });
-// libs/audit/src/export/verify/compare-checkpoint.ts
+// libs/audit/src/export/verify/comparison/compare-checkpoint.ts
 /** The header is line 1. */
 var firstEventLine = 2;
 var noProof = -1;
@@ -3926,7 +3926,7 @@ var createErasedEventIndex = () => {
 	};
 };
 var toWords = (hash) => new Uint32Array(new Uint8Array(hash).buffer);
-// libs/audit/src/export/verify/row-marks.ts
+// libs/audit/src/export/verify/comparison/row-marks.ts
 var rowMarks = ["rewritten", "added"];
 var listBounds = (bounds) => bounds ? [bounds.after, bounds.by] : [];
 var toDistinctMarks = (marks) => rowMarks.filter((mark) => marks.includes(mark));

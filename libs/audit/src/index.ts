@@ -40,5 +40,5 @@ export {
   RevisionGapFinder,
   type MissingEvents,
 } from './restores/scan-log.js'
-export * from './verify/index.js'
+export * from './proofs/index.js'
 export { getBucketUrl } from './checkpoints/sinks/s3-client.js'

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { verifyCheckpoint, parseCheckpoint, parseNoteVerifier, type NoteVerifier } from '#audit'
-import { verifyConsistencyProof } from '#audit/verify'
+import { verifyConsistencyProof } from '#audit/proofs'
 import { verifyInclusion } from '../../../libs/audit/test/support/verify-proofs.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 

@@ -6,7 +6,7 @@ import {
   verifyCheckpoint,
   parseNoteVerifier,
   type Checkpoint,
-} from '#audit/verify'
+} from '#audit/proofs'
 import { apiClient, type Schemas } from '../api/client.js'
 import { Button, Notice } from '../components/page.js'
 import { useTimeFormat, useUiStrings } from '../preferences/preferences.js'

@@ -1,4 +1,4 @@
-import { restoresStream } from '#audit/verify'
+import { restoresStream } from '#audit/proofs'
 import { isOnAirEventType, toOnAirStreamName, toRoomStreamName, listAccountsOfFact } from '#room'
 import type { RecordedEvent } from '#store/event'
 

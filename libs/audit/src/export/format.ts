@@ -1,5 +1,5 @@
 import { sha256, toBase64, areBytesEqual } from '#audit/crypto'
-import type { Checkpoint, MerkleLeaf, MissingEventRange } from '#audit/verify'
+import type { Checkpoint, MerkleLeaf, MissingEventRange } from '#audit/proofs'
 import type { RecordedEvent } from '#store/event'
 import type { ExportFilter } from './filter.js'
 

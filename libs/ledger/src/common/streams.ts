@@ -1,4 +1,4 @@
-import { restoresStream } from '#audit/verify'
+import { restoresStream } from '#audit/proofs'
 import { onAirStreamPrefix, roomStreamPrefix } from '#room'
 
 /** The prefix of the streams that store unrecognized callbacks in full. Each callback command has its own stream. */

@@ -3,7 +3,7 @@
  * accept everything that any release has written, also after an erasure. Only the fields that readers depend on are checked.
  */
 import { checkpointStreamName } from '#audit'
-import { parseNoteVerifier, parseRestoreRecord, restoresStream } from '#audit/verify'
+import { parseNoteVerifier, parseRestoreRecord, restoresStream } from '#audit/proofs'
 import { emptiedEventType, fieldChecks, findMetadataDefect, perRoomStreamPrefixes } from '#room'
 import { getStreamPrefix, ledgerStreamName, minimumReleaseStream, type RecordedEvent } from '#store'
 import { gapShape, heartbeatShape, runShape } from '../coverage/instance-file.js'

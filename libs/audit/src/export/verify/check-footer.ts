@@ -1,5 +1,5 @@
 import { areBytesEqual } from '#audit/crypto'
-import { decodeStrictBase64, verifyNote, type Checkpoint, type NoteVerifier } from '#audit/verify'
+import { decodeStrictBase64, verifyNote, type Checkpoint, type NoteVerifier } from '#audit/proofs'
 import { formatLeafDigestLine, formatSealBody, findFirstLeafDifference, type ExportFooter } from '../format.js'
 import type { FindingCollector } from './findings.js'
 import type { ScannedExport } from './scan-export.js'

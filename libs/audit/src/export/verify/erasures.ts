@@ -1,4 +1,4 @@
-import { decodeStrictBase64, hashSize } from '#audit/verify'
+import { decodeStrictBase64, hashSize } from '#audit/proofs'
 import { parseErasureRecord } from '../filter.js'
 import type { ExportRow } from '../format.js'
 import type { VerifierMessage } from './messages.js'

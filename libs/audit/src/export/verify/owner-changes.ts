@@ -17,10 +17,10 @@ import {
 import type { ExportFilter } from '../filter.js'
 import type { ExportRow } from '../format.js'
 import type { LedgerStatement, RoomOwners, StatedOwnerChange, StatedOwnership } from '../statement.js'
-import type { ComparedLines } from './compare-checkpoint.js'
+import type { ComparedLines } from './comparison/compare-checkpoint.js'
 import type { VerifierMessage } from './messages.js'
 import { parseRoomEvent } from './parse-line.js'
-import { createRowMarker, type MarkedRow, type MarkerContext } from './row-marks.js'
+import { createRowMarker, type MarkedRow, type MarkerContext } from './comparison/row-marks.js'
 
 /** Bounds the verifier's memory. A larger export is still verified, but its owner changes are not listed. */
 const defaultMaxEvents = 100_000

@@ -1,5 +1,5 @@
 import { decodeUtf8 } from '#audit/crypto'
-import { isMissingEventList, toCanonicalJson, toMerkleLeaf, type MerkleLeaf } from '#audit/verify'
+import { isMissingEventList, toCanonicalJson, toMerkleLeaf, type MerkleLeaf } from '#audit/proofs'
 import { tryParseJson } from '#formats'
 import { findRoomEventDefect, parseRoomStreamName, roomStreamPrefix, type RoomEvent } from '#room'
 import type { ExportFilter } from '../filter.js'

@@ -1,6 +1,6 @@
 import { formatCredential } from '#room'
 import { toBase64 } from '#audit/crypto'
-import { isRangeRecordedAsMissing, type Checkpoint, type MissingEventRange, type RestoreRecord } from '#audit/verify'
+import { isRangeRecordedAsMissing, type Checkpoint, type MissingEventRange, type RestoreRecord } from '#audit/proofs'
 import type { VerifierMessage } from './messages.js'
 
 /** The maximum number of missing event ranges to list individually for each restore in the verification report. */

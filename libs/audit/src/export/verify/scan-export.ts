@@ -9,11 +9,11 @@ import {
   restoresStream,
   type MissingEventRange,
   type RestoreRecord,
-} from '#audit/verify'
+} from '#audit/proofs'
 import { toRoomStreamName } from '#room'
 import { hasExportFilter, isRoomOnlyFilter, createExportSelector } from '../filter.js'
 import { supportedExportVersions, createLeafHashPrefixCollector, type ExportFooter, type ExportHeader, type ExportRow } from '../format.js'
-import { CheckpointComparer } from './compare-checkpoint.js'
+import { CheckpointComparer } from './comparison/compare-checkpoint.js'
 import { createErasureTracker } from './erasures.js'
 import type { FindingCollector, ExportFindingKind } from './findings.js'
 import type { RawLine } from './lines.js'

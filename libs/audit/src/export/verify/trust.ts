@@ -1,5 +1,5 @@
 import { tryParseJson } from '#formats'
-import { collectTrustedKeys, verifyCheckpoint, parseUnverifiedCheckpoint, parseNoteVerifier, type NoteVerifier } from '#audit/verify'
+import { collectTrustedKeys, verifyCheckpoint, parseUnverifiedCheckpoint, parseNoteVerifier, type NoteVerifier } from '#audit/proofs'
 
 import { isObject } from './parse-line.js'
 import type { VerifierMessageCode, VerifierMessage } from './messages.js'

@@ -1,4 +1,4 @@
-import { parseUnverifiedCheckpoint, verifyNote } from '#audit/verify'
+import { parseUnverifiedCheckpoint, verifyNote } from '#audit/proofs'
 import { decodeText } from '#formats'
 import { evidenceFileNames, type EvidenceFiles } from './evidence-files.js'
 import { CannotVerifyError, readBytes, type InputFile } from './input-file.js'

@@ -1,5 +1,5 @@
 import { areBytesEqual, asBytes } from '#audit/crypto'
-import { decodeStrictBase64, getKeyFingerprint, verifyConsistencyProof, type Checkpoint } from '#audit/verify'
+import { decodeStrictBase64, getKeyFingerprint, verifyConsistencyProof, type Checkpoint } from '#audit/proofs'
 import { isRoomOnlyFilter } from '../filter.js'
 import type { ExportHeader } from '../format.js'
 import { parseStatement } from '../statement.js'

@@ -1,6 +1,6 @@
-import type { CheckpointComparison } from '../compare-checkpoint.js'
+import type { CheckpointComparison } from '../comparison/compare-checkpoint.js'
 import type { VerifierMessage } from '../messages.js'
-import type { MarkedRow } from '../row-marks.js'
+import type { MarkedRow } from '../comparison/row-marks.js'
 import type { ExportVerdict } from '../verify-export.js'
 import type { Wording } from './wording.js'
 

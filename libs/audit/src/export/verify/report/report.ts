@@ -1,6 +1,6 @@
 import { toBase64 } from '#audit/crypto'
 import { isBriefRestart } from '#room'
-import type { MarkedRow } from '../row-marks.js'
+import type { MarkedRow } from '../comparison/row-marks.js'
 import type { ExportVerdict } from '../verify-export.js'
 import { describeGap, isProofNote, listCaveats } from './caveats.js'
 import { describeComparison } from './comparison.js'

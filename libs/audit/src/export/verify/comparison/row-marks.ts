@@ -1,6 +1,6 @@
 // Decides which rows of a report rest on an event that an older checkpoint does not vouch for.
 import { getReportedOwners, type RecordedFact, type RoomEvent, type TimeBounds } from '#room'
-import type { StatedOwnerChange, StatedOwnership } from '../statement.js'
+import type { StatedOwnerChange, StatedOwnership } from '../../statement.js'
 import type { ComparedLines } from './compare-checkpoint.js'
 
 const rowMarks = ['rewritten', 'added'] as const

@@ -1,8 +1,8 @@
 // Finds out what an older checkpoint still vouches for. An erased event keeps its leaf, so only a later record binds its content. Anyone
 // who can write to the store can append such a record, so only its position counts, and never its date or its type.
 import { emptiedEventType, getRoomIdOfStream, isFact, withPlausibleTime } from '#room'
-import type { ExportRow } from '../format.js'
-import { parseRoomEvent } from './parse-line.js'
+import type { ExportRow } from '../../format.js'
+import { parseRoomEvent } from '../parse-line.js'
 
 /** The four counts add up to the events of the export. */
 export interface CheckpointComparison {
