@@ -50,7 +50,7 @@ export interface ReadShortfall {
 /** Lists are served from the index even if the store does not respond, so measuring the lag must not wait long for it. */
 const headTimeoutMs = 250
 /** How long a list waits for the events of other instances, before it reports a lag instead. */
-const endOfLogWaitMs = 750
+const minEndOfLogWaitMs = 750
 /** That wait is counted in steps. With one timer, a busy moment of this thread would use it up, and mark complete lists as lagging. */
 const waitStepMs = 15
 
@@ -58,6 +58,7 @@ const waitStepMs = 15
 @Injectable()
 export class ReadConsistencyService {
   private readonly waitForPosition: ReadConsistencyBarrier
+  private readonly endOfLogWaitMs: number
   /** Concurrent requests share the next catch-up. The one in flight may have read the log before a write that they must include. */
   private readonly joinNextCatchUp = createKeyedBatcher<void, boolean>(async (_key, requests) => {
     const isCaughtUp = await this.catchUp().catch(() => false)
@@ -73,6 +74,7 @@ export class ReadConsistencyService {
     @Inject(OWN_WRITES_WAIT_MS) ownWritesWaitMs?: number,
   ) {
     this.waitForPosition = createReadConsistencyBarrier({ store, ledger, roomIndex, ownWritesWaitMs })
+    this.endOfLogWaitMs = Math.max(minEndOfLogWaitMs, ownWritesWaitMs ?? 0)
   }
 
   /** True while the room index has not reached the end of the log since it was opened or reset. */
@@ -122,7 +124,7 @@ export class ReadConsistencyService {
       return false
     }
     const catchUp = this.joinNextCatchUp('roomIndex')
-    for (let waitedMs = 0; waitedMs < endOfLogWaitMs && !deadline.hasPassed; waitedMs += waitStepMs) {
+    for (let waitedMs = 0; waitedMs < this.endOfLogWaitMs && !deadline.hasPassed; waitedMs += waitStepMs) {
       const isCaughtUp = await withTimeout(waitStepMs, () => catchUp, { fallback: undefined })
       if (isCaughtUp !== undefined) {
         return isCaughtUp

@@ -26,7 +26,10 @@ export interface StartOptions {
   readonly hasBuiltInSandbox?: boolean
   /** Called when the port opens ahead of the store, with a function that closes it without losing a callback. */
   readonly onAcceptingCallbacks?: (close: () => Promise<void>) => void
-  /** How long a read without `minPosition` waits for this instance's writes to be indexed before it reports `indexLag`. Default: 500. */
+  /**
+   * How long a read without `minPosition` waits for this instance's writes to be indexed before it reports `indexLag`. Default: 500.
+   * It waits at least as long for the writes of other instances.
+   */
   readonly ownWritesWaitMs?: number
 }
 
