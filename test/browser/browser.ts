@@ -5,6 +5,7 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { chromium, type Page } from 'playwright-core'
+import { watchPage } from '../support/page-reports.js'
 
 export interface TestBrowser {
   /** Opens a blank page at `origin`. */
@@ -39,6 +40,7 @@ export const startBrowser = async (executablePath: string): Promise<TestBrowser>
     timeout: timeoutMs,
   })
   context.setDefaultTimeout(timeoutMs)
+  context.on('page', watchPage)
   return {
     origin,
     open: async () => {

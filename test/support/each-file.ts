@@ -1,5 +1,6 @@
 import { configureGlobal } from 'fast-check'
 import { afterEach } from 'vitest'
+import { describePages, forgetClosedPages } from './page-reports.js'
 import { testSeed } from './random-cases.js'
 
 configureGlobal({ seed: testSeed })
@@ -12,6 +13,15 @@ processState.originalSetTimeout ??= setTimeout
 if (setTimeout !== processState.originalSetTimeout) {
   throw new Error('An earlier test file replaced setTimeout and did not restore it.')
 }
+
+afterEach(async ({ task }) => {
+  if (task.result?.state === 'fail') {
+    for (const description of await describePages()) {
+      process.stderr.write(`\nFailed: ${task.name}\n${description}\n`)
+    }
+  }
+  forgetClosedPages()
+})
 
 afterEach(() => {
   const attemptedAddresses = processState.foreignAddresses!.splice(0)
