@@ -88,7 +88,7 @@ withRequiredPrograms(['chromium'], 'the statements of the console', () => {
 
       await page.getByRole('button', { name: 'Show' }).click()
 
-      await page.getByRole('row', { name: `${name} Opened a printable report Failed (404)` }).waitFor({ timeout: 60_000 })
+      await page.getByRole('row', { name: `${name} Opened a printable report Failed (404)` }).waitFor()
     })
 
     it('tells an auditor who acted and why, in the lookup and on the evidence page', async () => {
@@ -232,7 +232,7 @@ withRequiredPrograms(['chromium'], 'the statements of the console', () => {
 
       await page.unroute(isStream)
 
-      await expect.poll(() => page.getByRole('table').textContent(), { timeout: 60_000 }).toContain('carla')
+      await expect.poll(() => page.getByRole('table').textContent()).toContain('carla')
     })
 
     it('reviews only the selected anomalies of an event that has several', async () => {

@@ -10,10 +10,10 @@ withRequiredPrograms(['chromium'], 'an outage of callbacks in the console', () =
     world.sandbox.setCallback(`${world.url}/callbacks/live`, 'another-token')
 
     const page = await openConsole(browser, world, '/health')
-    await page.getByRole('link', { name: 'callbacks are missing', exact: true }).click({ timeout: 60_000 })
+    await page.getByRole('link', { name: 'callbacks are missing', exact: true }).click()
 
     await page.getByRole('alert').getByText('The vendor signs callbacks with another token.').waitFor()
-    await page.getByText('Callbacks may be missing right now').waitFor({ timeout: 60_000 })
+    await page.getByText('Callbacks may be missing right now').waitFor()
     await expectAccessible(page)
     await page.close()
   })

@@ -20,7 +20,7 @@ const identifyAs = async (page: Page, { sub }: Employee) => {
 const getStatus = (page: Page, path: string) => page.evaluate(async (url) => (await fetch(url)).status, path)
 
 withRequiredPrograms(['chromium'], 'company sign-in', () => {
-  describe('signing in at oidc-provider', { timeout: 300_000 }, () => {
+  describe('signing in at oidc-provider', () => {
     const setup = setUpBrowserAndService()
     let provider: Awaited<ReturnType<typeof startIdentityProvider>>
     const restart = (env: Record<string, string>) => setup.world.restart({ PORT: new URL(setup.world.url).port, ...provider.env, ...env })

@@ -13,6 +13,7 @@ export default mergeConfig(
       env: { TEST_ENGINE: 'eventstoredb', CHAOS_SIZE: 'full' },
       testTimeout: 900_000,
       hookTimeout: 120_000,
+      expect: { poll: { timeout: 120_000 } },
       maxWorkers: 1,
       disableConsoleIntercept: true,
       reporters: ['default', './test/support/summary-reporter.ts'],

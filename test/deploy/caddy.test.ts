@@ -41,7 +41,7 @@ withRequiredPrograms(['caddy'], 'the shipped proxy configurations', () => {
       expect(await caddy.send(ownerChangePath, { body: { change: 1 }, timeoutMs: 200 })).toBe('no response')
       const bodies = await startUnreadyInstance(ports.at(-1)!)
 
-      await expect.poll(() => bodies, { timeout: 30_000 }).toEqual(['{"change":1}'])
+      await expect.poll(() => bodies).toEqual(['{"change":1}'])
     })
 
     it('passes callbacks, before-hooks, and the inbox report while the store is down', async () => {

@@ -176,7 +176,7 @@ withRequiredPrograms(['helm', 'openssl'], 'the Helm chart', () => {
           await expect.poll(async () => (await fetch(url + httpGet.path)).status).toBe(200)
         }
         const ledger = createLedgerClient({ url, apiKey })
-        await expect.poll(() => ledger.getRoom({ roomId: 'live-42' }), { timeout: 60_000 }).toMatchObject({ owner: 'anna' })
+        await expect.poll(() => ledger.getRoom({ roomId: 'live-42' })).toMatchObject({ owner: 'anna' })
         await expect(ledger.getMetrics()).rejects.toMatchObject({ status: 403 })
         program.kill('SIGTERM')
         expect(await program.ended).toMatchObject({ code: 0 })

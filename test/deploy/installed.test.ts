@@ -34,7 +34,7 @@ const sources = [
 
 const minuteMs = 60_000
 
-describe.each(sources)('the package, installed from $name into an empty directory', { timeout: 5 * minuteMs }, ({ specifier }) => {
+describe.each(sources)('the package, installed from $name into an empty directory', ({ specifier }) => {
   let directory: string
   const run = async (PATH: string, cwd: string, command: string, ...args: string[]): Promise<string> => {
     const { stdout } = await promisify(execFile)(command, args, {

@@ -33,7 +33,7 @@ withRequiredPrograms(['nginx'], 'an outage behind nginx, in which no room change
       return (await world.anonymous.get('/metrics')).text
     }
     const waitForMetric = async (line: RegExp) => {
-      await expect.poll(readMetricsASecondLater, { timeout: 60_000, interval: 100 }).toMatch(line)
+      await expect.poll(readMetricsASecondLater, { interval: 100 }).toMatch(line)
     }
     const healthyProxy = await startProxy()
     await waitForMetric(/^live_callbacks_total\{result="test"\} [2-9]/m)

@@ -17,7 +17,7 @@ import { buildTestSettings, createApiCaller, writeKey } from '../support/test-se
 import { buildLoadCallback, runAtRate } from '../support/vendor-load.js'
 
 const pathSecret = randomUUID()
-const polling = { timeout: 60_000, interval: 200 }
+const polling = { interval: 200 }
 const serveCommand = [
   process.execPath,
   `--import=${programBuildDirectory}/dist/test/support/network-guard.js`,
@@ -84,36 +84,32 @@ const proxies = { nginx: startNginx, caddy: (port: number) => startCaddy('deploy
 
 for (const [name, startProxy] of Object.entries(proxies)) {
   withRequiredPrograms([name, 'python3'], `socket activation behind ${name}`, () => {
-    it(
-      `records every callback across SIGTERM and SIGKILL behind ${name}, and forwards no abandoned gift`,
-      { timeout: 240_000 },
-      async () => {
-        const service = await deploy(startProxy)
-        await service.start()
+    it(`records every callback across SIGTERM and SIGKILL behind ${name}, and forwards no abandoned gift`, async () => {
+      const service = await deploy(startProxy)
+      await service.start()
 
-        for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
-          const stopping = service.stop(signal)
-          // A callback that is inside a killed process can be lost, so the traffic overlaps only the graceful shutdown.
-          await (signal === 'SIGKILL' ? stopping : undefined)
-          await Promise.all([stopping, runAtRate(40, 2, service.createRoom)])
-          const abandoned = await Promise.all([service.sendGift('blocked', 500), service.createRoom({ Padding: 'x'.repeat(40_000) })])
-          expect(abandoned).toEqual(['no response', 'no response'])
-          await Promise.all([service.start(), runAtRate(20, 2, service.createRoom)])
+      for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
+        const stopping = service.stop(signal)
+        // A callback that is inside a killed process can be lost, so the traffic overlaps only the graceful shutdown.
+        await (signal === 'SIGKILL' ? stopping : undefined)
+        await Promise.all([stopping, runAtRate(40, 2, service.createRoom)])
+        const abandoned = await Promise.all([service.sendGift('blocked', 500), service.createRoom({ Padding: 'x'.repeat(40_000) })])
+        expect(abandoned).toEqual(['no response', 'no response'])
+        await Promise.all([service.start(), runAtRate(20, 2, service.createRoom)])
 
-          await expect.poll(service.countMissedRooms, polling).toBe(0)
-        }
+        await expect.poll(service.countMissedRooms, polling).toBe(0)
+      }
 
-        await service.sendGift('paid', 30_000)
-        expect(service.listChargedGifts()).toEqual(['paid'])
-        expect(await service.proxy.send('/metrics')).toBe(403)
-        expect(service.readLogs()).not.toMatch(new RegExp(`${pathSecret}|Sign=`))
-      },
-    )
+      await service.sendGift('paid', 30_000)
+      expect(service.listChargedGifts()).toEqual(['paid'])
+      expect(await service.proxy.send('/metrics')).toBe(403)
+      expect(service.readLogs()).not.toMatch(new RegExp(`${pathSecret}|Sign=`))
+    })
   })
 }
 
 withRequiredPrograms(['nginx', 'python3'], 'nginx', () => {
-  it('leaves callbacks of any size with the kernel until the store is open, if there is no inbox', { timeout: 240_000 }, async () => {
+  it('leaves callbacks of any size with the kernel until the store is open, if there is no inbox', async () => {
     const service = await deploy(startNginx, { LIVE_CALLBACK_INBOX_MB: '0' })
     await service.start()
     await service.stop('SIGKILL')

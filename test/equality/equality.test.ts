@@ -29,7 +29,7 @@ describe.each(esdbTestServers)('$name compared with the embedded engine', (engin
   const workbench = useProjectionWorkbench(engine.use())
   afterAll(() => logTestedServers('equality of the projections'))
 
-  it.each(cases)('emits the same events and ends in the same state for %s', { timeout: 300_000 }, async (name, definition) => {
+  it.each(cases)('emits the same events and ends in the same state for %s', async (name, definition) => {
     const roomScenario = createRoomScenario(definition, rooms)
     const expected = await runOnEmbeddedEngine(roomScenario.scenario)
     const startedAt = performance.now()
@@ -50,7 +50,6 @@ describe.each(esdbTestServers)('$name compared with the embedded engine', (engin
 
 it.for(cases)(
   "%s produces the same results on Kurrent's official projection engine, if it is installed",
-  { timeout: 120_000 },
   async ([, definition], context) => {
     const intactRooms = rooms.filter(({ removed }) => !removed)
     const roomScenario = createRoomScenario(definition, intactRooms)

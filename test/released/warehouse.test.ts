@@ -11,27 +11,23 @@ import { openWarehouse, readExpectedTables } from '../support/warehouse.js'
 import { buildReleaseSettings } from './release-settings.js'
 
 withRequiredPrograms(['initdb', 'postgres', 'psql'], 'the released warehouse tables', () => {
-  it.each(['1297896', 'a850c27', 'ca70b80', '9466e9a'])(
-    'sync continues in the tables of release %s',
-    { timeout: 120_000 },
-    async (release) => {
-      const home = mkdtempSync(join(tmpdir(), 'room-ledger-released-'))
-      onTestFinished(() => rmSync(home, { recursive: true }))
-      execFileSync('tar', ['-xzf', join(import.meta.dirname, `${release}.tgz`), '-C', home])
-      const postgres = await startPostgres()
-      onTestFinished(() => postgres.close())
-      execFileSync('psql', ['-Xq', '-v', 'ON_ERROR_STOP=1', '-f', join(home, 'warehouse.sql')], {
-        env: { ...process.env, ...postgres.env },
-      })
-      const service = await startService(buildReleaseSettings(join(home, 'kept'), `http://${closedAddress}`))
-      onTestFinished(() => service.stop())
-      const access = { url: service.url, secret: readFileSync(join(home, 'kept/sandbox-api-key'), 'utf8').trim() }
-      await using warehouse = await openWarehouse(postgres, 'room_ledger')
-      expect(await warehouse.query('SELECT 1 FROM rooms')).not.toEqual([])
+  it.each(['1297896', 'a850c27', 'ca70b80', '9466e9a'])('sync continues in the tables of release %s', async (release) => {
+    const home = mkdtempSync(join(tmpdir(), 'room-ledger-released-'))
+    onTestFinished(() => rmSync(home, { recursive: true }))
+    execFileSync('tar', ['-xzf', join(import.meta.dirname, `${release}.tgz`), '-C', home])
+    const postgres = await startPostgres()
+    onTestFinished(() => postgres.close())
+    execFileSync('psql', ['-Xq', '-v', 'ON_ERROR_STOP=1', '-f', join(home, 'warehouse.sql')], {
+      env: { ...process.env, ...postgres.env },
+    })
+    const service = await startService(buildReleaseSettings(join(home, 'kept'), `http://${closedAddress}`))
+    onTestFinished(() => service.stop())
+    const access = { url: service.url, secret: readFileSync(join(home, 'kept/sandbox-api-key'), 'utf8').trim() }
+    await using warehouse = await openWarehouse(postgres, 'room_ledger')
+    expect(await warehouse.query('SELECT 1 FROM rooms')).not.toEqual([])
 
-      await warehouse.sync(access)
+    await warehouse.sync(access)
 
-      expect(await warehouse.readTables()).toEqual(await readExpectedTables(access))
-    },
-  )
+    expect(await warehouse.readTables()).toEqual(await readExpectedTables(access))
+  })
 })

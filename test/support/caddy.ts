@@ -28,7 +28,7 @@ export const startCaddy = async (caddyfile: string, instancePorts: readonly numb
     certificate.remove()
     await rm(directory, { recursive: true })
   })
-  await expect.poll(() => caddy.output(), { timeout: 60_000 }).toContain('serving initial configuration')
+  await expect.poll(() => caddy.output()).toContain('serving initial configuration')
 
   return { log: () => caddy.output(), send: createProxyClient(url, certificate.cert) }
 }

@@ -19,7 +19,7 @@ export const now = (): string => new Date().toISOString()
 const stamp = { sdkAppId: 1, now }
 export const erasureRequester = { kind: 'apiKey', id: 'dpo' } as const
 export const quickRetries = { initialMs: 5, maxMs: 20 }
-export const pollOptions = { interval: 10, timeout: 30_000 }
+export const pollOptions = { interval: 10 }
 
 /** Opens a store. The fixture reads only events written after this call, because test runs on a real server share the store. */
 export const openErasureFixture = async () => {

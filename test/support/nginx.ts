@@ -27,7 +27,7 @@ export const runNginx = async (site: string, files: Readonly<Record<string, stri
     await nginx.kill()
     await rm(directory, { recursive: true })
   })
-  await expect.poll(() => nginx.output(), { timeout: 60_000 }).toMatch(/start worker process \d+/)
+  await expect.poll(() => nginx.output()).toMatch(/start worker process \d+/)
   return { stop: () => nginx.kill(), log: () => nginx.output() + readFileSync(join(directory, 'access.log'), 'utf8') }
 }
 

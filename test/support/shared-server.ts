@@ -100,10 +100,10 @@ export const startSharedServer = async (
       return event as { type: string; data: Record<string, unknown>; metadata: Record<string, unknown> }
     },
     expectOwner: async (roomId: string, owner: string | undefined): Promise<void> => {
-      await expect.poll(async () => (await findListedRoom(roomId))?.owner, { timeout: 20_000 }).toBe(owner)
+      await expect.poll(async () => (await findListedRoom(roomId))?.owner).toBe(owner)
     },
     expectProblems: async (roomId: string, kinds: readonly string[]): Promise<void> => {
-      await expect.poll(() => listProblemKinds(roomId), { timeout: 20_000 }).toEqual(kinds)
+      await expect.poll(() => listProblemKinds(roomId)).toEqual(kinds)
     },
     /** Restarts the service without its read models, like a new instance. */
     restartWithoutReadModels: async (): Promise<void> => {

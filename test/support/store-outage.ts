@@ -12,5 +12,5 @@ export const whileStoreIsLocked = async <Result>(world: World, work: () => Promi
 export const readBacklog = async (world: World) => (await world.api('get', '/v1/callbacks').expect(200)).body.inbox
 
 export const expectInboxToDrain = async (world: World): Promise<void> => {
-  await expect.poll(() => readBacklog(world), { timeout: 30_000 }).toEqual({ waiting: 0, oldestReceivedAt: null })
+  await expect.poll(() => readBacklog(world)).toEqual({ waiting: 0, oldestReceivedAt: null })
 }

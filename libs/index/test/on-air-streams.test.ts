@@ -66,6 +66,6 @@ describe('indexing on-air streams', () => {
 
     await roomIndex.rewrite({ streams: ['onAir-show'], ids: [] })
 
-    await expect.poll(() => roomIndex.listStreamProblems(9), { timeout: 5_000 }).toMatchObject([{ stream: 'onAir-show', kind: 'limited' }])
+    await expect.poll(() => roomIndex.listStreamProblems(9)).toMatchObject([{ stream: 'onAir-show', kind: 'limited' }])
   })
 })

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { startCluster, type Cluster } from '../../double/index.js'
 import { createWorld, type World } from '../../support/world.js'
 
-const pollOptions = { timeout: 60_000, interval: 50 }
+const pollOptions = { interval: 50 }
 
 describe('the service on an EventStoreDB cluster that loses its leader', () => {
   let cluster: Cluster

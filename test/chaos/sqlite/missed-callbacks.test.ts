@@ -46,7 +46,7 @@ withRequiredPrograms(['caddy'], 'missed callbacks on SQLite', () => {
         db.exec('ROLLBACK')
         await service.start()
         const readErasure = async () => (await service.request(`/v1/erasures/${erasure.erasureId}`, 'GET')).body
-        await expect.poll(readErasure, { timeout: 120_000 }).toMatchObject({ status: 'done' })
+        await expect.poll(readErasure).toMatchObject({ status: 'done' })
       })
     })
 

@@ -155,7 +155,6 @@ const checkErasure = async (world: World, account: string, rooms: readonly Room[
 
 it.each(['1', '10086', 'live', 'siti.rahma@example.org', '+6281234567890', '张三', '张三丰', 'user_1001'])(
   'erasing %s does not change responses about other people, and leaves behind only the mentions that the dry run listed',
-  { timeout: 300_000 },
   async (account) => {
     const property = fc.asyncProperty(arbitraryRooms(account), async (rooms) => {
       const world = await createWorld({ LIVE_CALLBACK_KEEP: giftCommand })

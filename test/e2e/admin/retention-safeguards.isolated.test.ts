@@ -27,7 +27,7 @@ afterEach(async () => {
 
 const get = async (path: string) => (await world.api('get', path).expect(200)).body
 const expectRetention = async (expected: object): Promise<void> => {
-  await expect.poll(async () => (await get('/v1/status')).retention, { timeout: 30_000, interval: 200 }).toMatchObject(expected)
+  await expect.poll(async () => (await get('/v1/status')).retention, { interval: 200 }).toMatchObject(expected)
 }
 const broadcast = (roomId: string, owner: string, ageMs = 40 * dayMs) =>
   sendCallbacks(world, buildCreateCallback(roomId, owner, Date.now() - ageMs - hourMs), buildDestroyCallback(roomId, Date.now() - ageMs))

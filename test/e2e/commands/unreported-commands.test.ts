@@ -57,7 +57,5 @@ it.each([
   expect((await world.api('get', `/v1/rooms/${roomId}`)).body).toMatchObject({ status: 'active', life: 2 })
   const readFirstBroadcast = async () =>
     (await world.api('get', `/v1/broadcasts?roomId=${roomId}`)).body.items.find(({ life }) => life === 1)
-  await expect
-    .poll(readFirstBroadcast, { timeout: 30_000 })
-    .toMatchObject({ statistics: destroy.vendor.statistics, statisticsSource: 'command' })
+  await expect.poll(readFirstBroadcast).toMatchObject({ statistics: destroy.vendor.statistics, statisticsSource: 'command' })
 })

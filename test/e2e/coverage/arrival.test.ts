@@ -28,7 +28,7 @@ const signAt = (offsetSeconds: number, key = token): CallbackOptions => {
   return { query: { RequestTime, Sign: signCallback(key, RequestTime) } }
 }
 const poll = <Value>(read: () => Promise<Value>) => {
-  return expect.poll(read, { timeout: 40_000 })
+  return expect.poll(read)
 }
 const runDoctor = (settings = {}) =>
   callProgram(['doctor'], { ...buildTestSettings(world.directory, world.sandbox.url), ...world.store.env, ...settings }, world.directory)

@@ -211,7 +211,7 @@ it('checks the active rooms after a gap, and adopts the public rooms that were c
     advance(45)
   })
 
-  await expect.poll(async () => (await get('/v1/rooms?q=new-')).items.length, { timeout: 20_000 }).toBe(21)
+  await expect.poll(async () => (await get('/v1/rooms?q=new-')).items.length).toBe(21)
   await expect.poll(() => steps.getRoom('reused')).toMatchObject({ status: 'active', life: 2 })
   expect(await steps.getRoom('active')).toMatchObject({ owner: 'ben' })
 })

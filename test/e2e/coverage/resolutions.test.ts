@@ -104,7 +104,7 @@ describe('resolving a gap', () => {
 
   it('leaves a gap that continues', async () => {
     world.sandbox.setCallback('http://backend.test/hook')
-    await expect.poll(async () => (advance(15), await listGaps()), { timeout: 40_000 }).toHaveLength(2)
+    await expect.poll(async () => (advance(15), await listGaps())).toHaveLength(2)
 
     expect((await resolve().expect(201)).body.items).toMatchObject([gap])
   })

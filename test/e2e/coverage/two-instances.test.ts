@@ -53,7 +53,7 @@ it('names an instance that is cut off, in an erasure and as a gap, until it has 
   await first.api('get', '/v1/owner-changes').expect('Ledger-Coverage-Gaps', '1')
 
   proxy.setBlocked(false)
-  await expect.poll(listGaps, { timeout: 60_000 }).toEqual([])
+  await expect.poll(listGaps).toEqual([])
   await expectInboxToDrain(second)
   await first.api('get', '/v1/rooms/garden').expect(200)
   expect((await first.api('get', '/v1/erasures')).text).toContain('did not confirm')
@@ -80,6 +80,6 @@ it('reports a silent instance until an administrator declares it gone, and count
   expect([await listGaps(), await listSilent()]).toEqual([[{ from: lastReportAt, to, cause: 'instance-silent' }], []])
   expect((await first.api('get', '/v1/audit/access-log')).text).toContain('Replaced')
   proxy.setBlocked(false)
-  await expect.poll(listGaps, { timeout: 60_000 }).toEqual([])
+  await expect.poll(listGaps).toEqual([])
   await declareGone().expect(409)
 })

@@ -10,7 +10,6 @@ import { withRequiredPrograms } from '../../support/required-programs.js'
 import { createApiCaller } from '../../support/test-settings.js'
 
 const guide = 'docs/how-to/go-to-production.md'
-const polling = { timeout: 60_000 }
 
 /** Runs commands as they are printed, except for the ports, in a directory where `npx` finds the program under test. */
 const openShell = async () => {
@@ -32,7 +31,7 @@ const openShell = async () => {
 }
 
 withRequiredPrograms(['curl'], 'the rehearsal in the production guide', () => {
-  it('records a signed callback after the five commands of the rehearsal', { timeout: 180_000 }, async () => {
+  it('records a signed callback after the five commands of the rehearsal', async () => {
     const { run, url } = await openShell()
     const commands = (await readCodeBlock(guide, 'init --sandbox')).trim().split('\n')
     expect(commands).toHaveLength(5)
@@ -41,13 +40,13 @@ withRequiredPrograms(['curl'], 'the rehearsal in the production guide', () => {
 
     const init = run(initCommand)
     expect(await init.ended).toEqual([0, null])
-    await expect.poll(run(sandboxCommand).output, polling).toContain('listening at')
-    await expect.poll(run(serveCommand).output, polling).toContain('listening on')
-    await expect.poll(run(connectCommand).output, polling).toContain('Updated the vendor configuration')
+    await expect.poll(run(sandboxCommand).output).toContain('listening at')
+    await expect.poll(run(serveCommand).output).toContain('listening on')
+    await expect.poll(run(connectCommand).output).toContain('Updated the vendor configuration')
     await run(await readCodeBlock(guide, '_sandbox/act')).ended
 
     const callApi = createApiCaller(/^[\da-f]{64}$/m.exec(init.output())![0])
-    await expect.poll(() => callApi(`${url}/v1/rooms/live-1`, 'GET'), polling).toMatchObject({ body: { owner: 'anna' } })
+    await expect.poll(() => callApi(`${url}/v1/rooms/live-1`, 'GET')).toMatchObject({ body: { owner: 'anna' } })
     const doctor = run('npx room-ledger doctor --callback')
     expect([await doctor.ended, doctor.output()]).toEqual([[0, null], expect.stringContaining('signatures are required')])
   })

@@ -32,9 +32,7 @@ withRequiredPrograms(['curl', 'openssl', 'sha256sum'], 'the guides for erasure, 
 
     expect(await run('erase-a-person', 'dryRun')).toMatch(/"events":[1-9]/)
     const [, erasureId] = /"erasureId":"(.+?)"/.exec(await run('erase-a-person', '/v1/erasures"'))!
-    await expect
-      .poll(() => run('erase-a-person', '$ERASURE_ID', { ERASURE_ID: erasureId }), { timeout: 60_000 })
-      .toContain('"status":"done"')
+    await expect.poll(() => run('erase-a-person', '$ERASURE_ID', { ERASURE_ID: erasureId })).toContain('"status":"done"')
     expect(await run('erase-a-person', 'dryRun')).toContain('"events":0')
   })
 

@@ -135,7 +135,7 @@ withRequiredPrograms(['nginx', 'curl'], 'the trial guide', () => {
     await expect.poll(async () => (await runDoctor()).stdout).toContain('as through a mirror')
     expect((await runDoctor()).stdout).not.toMatch(/^fix/m)
     expect((await vendor.getCallbackConfig()).config).toEqual(config)
-  }, 180_000)
+  })
 
   it('switches over under traffic without a gap, and the ledger and the backend get each callback once', async () => {
     const { mirror, directory, env, url, call, startLedger } = await startTrial({ isSigned: false })
@@ -162,7 +162,7 @@ withRequiredPrograms(['nginx', 'curl'], 'the trial guide', () => {
     }
     const listBackendRoomIds = () => mirror.backend.deliveries.map(({ body }) => JSON.parse(body).RoomInfo.RoomId).toSorted()
     const expectEverythingOnce = async () => {
-      await expect.poll(listBackendRoomIds, { timeout: 30_000 }).toEqual(sentRoomIds.toSorted())
+      await expect.poll(listBackendRoomIds).toEqual(sentRoomIds.toSorted())
       for (const roomId of sentRoomIds) {
         await expect.poll(async () => (await call(`/v1/rooms/${roomId}`)).body.revision).toBe(0)
       }
@@ -226,7 +226,7 @@ withRequiredPrograms(['nginx', 'curl'], 'the trial guide', () => {
 
     expect([mirror.countConnections(), mirror.backend.deliveries.length]).toEqual([1, 520])
     expect(mirror.nginx.log()).not.toContain(pathSecret)
-  }, 180_000)
+  })
 
   it('copies a large callback to another host over TLS, but no before-hook and no forwarded copy', async () => {
     const ledger = await startReceiver()

@@ -112,7 +112,7 @@ it(
 
       const listReportedRooms = async (): Promise<Set<string>> =>
         new Set((await server.get('/v1/status')).streamProblems.map(({ stream }: { stream: string }) => stream.slice('room-'.length)))
-      await expect.poll(listReportedRooms, { timeout: 20_000 }).toEqual(affectedRooms)
+      await expect.poll(listReportedRooms).toEqual(affectedRooms)
       await server.world.anonymous.get('/health/ready').expect(200)
     }
   },

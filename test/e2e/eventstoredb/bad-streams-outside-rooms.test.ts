@@ -14,8 +14,6 @@ import { startReceiver } from '../../support/receiver.js'
 import { startSharedServer, type SharedServer } from '../../support/shared-server.js'
 import { downloadAndVerifyExport } from '../../support/export-verification.js'
 
-const longTimeout = { timeout: 20_000 }
-
 /** Builds events that use the ledger's event types, but not its formats. */
 const createForeignEvents = (types: readonly string[]): EventData[] => {
   const ledgerMetadata = createApiClientEventMetadata('other', () => new Date().toISOString())
@@ -51,7 +49,7 @@ describe("the service, when non-room streams contain other programs' events", ()
       .filter(({ kind }: { kind: string }) => kind === 'foreign-events')
       .map(({ stream }: { stream: string }) => stream)
   const expectReported = async (streams: readonly string[]): Promise<void> => {
-    await expect.poll(listReportedStreams, longTimeout).toEqual(expect.arrayContaining([...streams]))
+    await expect.poll(listReportedStreams).toEqual(expect.arrayContaining([...streams]))
   }
   /** Appends foreign events to the streams, runs the check, and then expects the streams to be reported. */
   const withForeignEvents = async (typesByStream: Record<string, readonly string[]>, check: () => Promise<void>): Promise<void> => {
@@ -61,14 +59,14 @@ describe("the service, when non-room streams contain other programs' events", ()
   }
   const eraseAccount = async (account: string): Promise<void> => {
     const { body } = await server.world.api('post', '/v1/erasures').send({ account, reason: 'Request 12' }).expect(202)
-    await expect.poll(async () => (await server.get(`/v1/erasures/${body.erasureId}`)).status, longTimeout).toBe('done')
+    await expect.poll(async () => (await server.get(`/v1/erasures/${body.erasureId}`)).status).toBe('done')
   }
   const recordEndedLife = (roomId: string, owner: string): Promise<void> =>
     sendCallbacks(server.world, buildCreateCallback(roomId, owner, Date.now() - 9_000), buildDestroyCallback(roomId, Date.now() - 8_000))
 
   it('starts a new ledger, and reports the affected streams in the status endpoint and the doctor command', async () => {
     expect((await server.get('/v1/audit/public-keys')).items).toHaveLength(1)
-    await expect.poll(listReportedStreams, longTimeout).toEqual(Object.keys(startupStreams).toSorted())
+    await expect.poll(listReportedStreams).toEqual(Object.keys(startupStreams).toSorted())
     expect((await server.runCommand('doctor')).stdout).toMatch(/^note .* auditKeys .* did not write/m)
   })
 
@@ -93,7 +91,7 @@ describe("the service, when non-room streams contain other programs' events", ()
     const listSubjects = (): string[] => receiver.deliveries.map(({ body }) => JSON.parse(body).subject)
     await server.world.api('put', '/v1/webhooks/hook').send({ url: receiver.url, from: 'now' }).expect(201)
     await server.create('before')
-    await expect.poll(listSubjects, longTimeout).toEqual(['before'])
+    await expect.poll(listSubjects).toEqual(['before'])
 
     const streams = {
       webhooks: ['ConsumerRegistered', 'ConsumerChanged'],
@@ -103,7 +101,7 @@ describe("the service, when non-room streams contain other programs' events", ()
     await server.world.restart({}, () => appendForeignEvents(server.admin, streams))
     await server.create('after')
 
-    await expect.poll(listSubjects, longTimeout).toEqual(['before', 'after'])
+    await expect.poll(listSubjects).toEqual(['before', 'after'])
     expect((await server.get('/v1/webhooks')).items).toMatchObject([{ name: 'hook' }])
     await expectReported(Object.keys(streams))
     await server.world.api('delete', '/v1/webhooks/hook').expect(204)
@@ -231,7 +229,7 @@ describe("the service, when non-room streams contain other programs' events", ()
     await hideEvents(stream)
     await server.restartWithoutReadModels()
     await expect
-      .poll(() => server.get('/v1/status'), longTimeout)
+      .poll(() => server.get('/v1/status'))
       .toMatchObject({
         streamProblems: expect.arrayContaining([expect.objectContaining({ stream, kind: roomId })]) as object,
       })

@@ -15,8 +15,6 @@ import { withRawView } from '../../support/raw-view.js'
 const buildFaultingSource = (name: string): string =>
   `// room-ledger projection ${name}, version 2\nfromCategory('room').when({ RoomCreated: (state, event) => { event.body.info.roomName } })`
 
-const longTimeout = { timeout: 20_000 }
-
 describe('the service, when one stream on a shared EventStoreDB is damaged or restricted', () => {
   let server: SharedServer
   beforeAll(async () => {
@@ -43,7 +41,7 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
   }
   const expectProjectionsToCatchUp = async (): Promise<void> => {
     await expect
-      .poll(async () => (await server.get('/v1/projections')).items, longTimeout)
+      .poll(async () => (await server.get('/v1/projections')).items)
       .toMatchObject([0, 1].map(() => ({ status: 'Running', lag: 0, caughtUp: true })))
   }
   const getOwners = async (roomId: string): Promise<string[]> =>
@@ -108,7 +106,7 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
       .api('post', '/v1/erasures')
       .send({ account: 'eve', reason: 'Request 12' })
       .expect(({ status }) => expect(status).toBeLessThan(300))
-    await expect.poll(async () => (await server.get('/v1/erasures')).items, longTimeout).toMatchObject([{ status: 'done' }])
+    await expect.poll(async () => (await server.get('/v1/erasures')).items).toMatchObject([{ status: 'done' }])
     expect(await countAffectedEvents()).toBe(0)
     await server.expectOwner('foreign10', 'ben')
     expect(await getOwners('foreign10')).toEqual(['anna', 'ben'])
@@ -263,11 +261,11 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
 
     expect((await server.get('/v1/rooms/output/history')).items).toMatchObject([{ type: 'RoomCreated' }])
     const getStateReason = async () => (await server.get('/v1/projections')).items[0].stateReason
-    await expect.poll(getStateReason, longTimeout).toContain('roomHistory-output')
+    await expect.poll(getStateReason).toContain('roomHistory-output')
     expect(await findDoctorLines('roomHistory-output')).toEqual([expect.stringMatching(/^fix .* rebuild/)])
     expect(await server.runCommand('projections', 'rebuild', 'room-history')).toMatchObject({ code: 0 })
-    await expect.poll(getStateReason, longTimeout).toBeNull()
-    await expect.poll(() => findDoctorLines('roomHistory-output'), longTimeout).toEqual([])
+    await expect.poll(getStateReason).toBeNull()
+    await expect.poll(() => findDoctorLines('roomHistory-output')).toEqual([])
   })
 
   it('keeps serving owner trails after another program faults the projection by writing to its output stream', async () => {
@@ -277,7 +275,7 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
     await server.changeOwner('invaded', 'anna', 'ben')
 
     const getProjectionReadiness = async () => (await server.world.anonymous.get('/health/ready').expect(200)).body.details.projections
-    await expect.poll(getProjectionReadiness, { timeout: 40_000 }).toMatchObject({
+    await expect.poll(getProjectionReadiness).toMatchObject({
       state: 'stuck',
       'owner-trail': { status: 'Faulted', stateReason: expect.stringContaining('ownerTrail-invaded') as string },
     })
@@ -316,10 +314,10 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
 
     const readTree = async () => (await server.world.anonymous.get('/health/ready').expect(200)).body.details.tree
     const stuckAt = { stream: 'room-unaudited', position: expect.stringMatching(/^\d+$/) as string }
-    await expect.poll(readTree, longTimeout).toMatchObject({ state: 'stuck', stuckAt })
+    await expect.poll(readTree).toMatchObject({ state: 'stuck', stuckAt })
     expect(await findDoctorLines('is stuck')).toEqual([expect.stringMatching(/^fix .* Merkle tree .* room-unaudited/)])
 
     db.exec('DROP TRIGGER fail')
-    await expect.poll(readTree, { timeout: 30_000 }).toEqual({ status: 'up' })
+    await expect.poll(readTree).toEqual({ status: 'up' })
   })
 })

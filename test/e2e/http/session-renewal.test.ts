@@ -127,7 +127,7 @@ describe.each(['sqlite', 'eventstoredb'] as const)('session renewal on %s', (eng
     expect((await get(cookie)).status).toBe(200)
   })
 
-  it('ends an event stream instead of using up the refresh token', { timeout: 120_000 }, async () => {
+  it('ends an event stream instead of using up the refresh token', async () => {
     const { user, cookie } = await signIn(40, { scope: 'events:read' })
     user.claims = { scope: 'events:read' }
     const stream = await openSse(`${world.url}/v1/events/stream?after=now`, { headers: { Cookie: cookie } })

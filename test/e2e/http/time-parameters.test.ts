@@ -68,7 +68,7 @@ describe("the API's time parameters", () => {
     const readSeconds = async (query: string) =>
       (await world.api('get', `/v1/broadcasts/summary?roomId=overnight&${query}`).expect(200)).body.items[0]?.seconds
 
-    await expect.poll(() => readSeconds('from=2025-03-01&to=2025-03-02'), { timeout: 30_000 }).toBe(4 * 3600)
+    await expect.poll(() => readSeconds('from=2025-03-01&to=2025-03-02')).toBe(4 * 3600)
     expect(await readSeconds('from=2025-03-01&to=2025-03-02&zone=Asia/Shanghai')).toBe(3600)
     expect(await readSeconds('from=2025-03-02&zone=+08:00')).toBe(3 * 3600)
   })

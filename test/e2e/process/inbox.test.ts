@@ -109,7 +109,7 @@ it('accepts callbacks before EventStoreDB responds, keeps them through a crash, 
       EVENT_STORE_URL: store.url.replace(serverPort, String((relay.address() as AddressInfo).port)),
     })
     const url = `http://127.0.0.1:${PORT}`
-    await expect.poll(async () => (await fetch(`${url}/health/callbacks`)).status, { timeout: 60_000 }).toBe(200)
+    await expect.poll(async () => (await fetch(`${url}/health/callbacks`)).status).toBe(200)
     expect(await send(url, buildCreateCallback(`${time}-${roomId}`, 'anna', time))).toBe(200)
     return { program, url }
   }
@@ -124,7 +124,7 @@ it('accepts callbacks before EventStoreDB responds, keeps them through a crash, 
   isReachable = true
   await waitForUrl(program)
 
-  await expect.poll(async () => (await call(`${url}/v1/callbacks`, 'GET')).body.inbox.waiting, { timeout: 20_000 }).toBe(0)
+  await expect.poll(async () => (await call(`${url}/v1/callbacks`, 'GET')).body.inbox.waiting).toBe(0)
   expect((await store.events(`room-${time}-`)).map(({ stream }) => stream.split('-')[2])).toEqual(['SIGKILL', 'SIGTERM', 'last'])
 })
 
@@ -146,10 +146,10 @@ it("keeps accepting callbacks at startup while the store's host name does not re
   const PORT = String(await findFreePort())
   const program = launch(['serve'], { PORT, EVENT_STORE_URL: `esdb://${unknownHost}:2113?tls=false` })
 
-  await expect.poll(program.stderr, { timeout: 60_000 }).toContain('could not be resolved')
+  await expect.poll(program.stderr).toContain('could not be resolved')
 
   expect(program.stderr()).toContain('Waiting for the store')
-  await expect.poll(() => send(`http://127.0.0.1:${PORT}`, buildCreateCallback('a', 'anna', time)), { timeout: 60_000 }).toBe(200)
+  await expect.poll(() => send(`http://127.0.0.1:${PORT}`, buildCreateCallback('a', 'anna', time))).toBe(200)
 })
 
 it('keeps accepting callbacks at startup while another program holds the write lock', async () => {
@@ -161,7 +161,7 @@ it('keeps accepting callbacks at startup while another program holds the write l
   // Registering a new backend is a write.
   const program = launch(['serve'], { PORT, LIVE_CALLBACK_FORWARD_URL: newBackend.url })
 
-  await expect.poll(program.stderr, { timeout: 60_000 }).toContain('locked')
+  await expect.poll(program.stderr).toContain('locked')
   expect(program.stderr()).toContain('Waiting for the store')
   expect(await send(`http://127.0.0.1:${PORT}`, buildCreateCallback('a', 'anna', time))).toBe(200)
   db.exec('ROLLBACK')

@@ -44,7 +44,7 @@ const startService = async (output: number | 'pipe'): Promise<Service> => {
   })
   // The demo data is imported just before the banner is printed.
   const readMetrics = async (): Promise<string> => (await request(`${url}/metrics`)).text()
-  await expect.poll(readMetrics, { timeout: 60_000, interval: 250 }).toContain('route="/v1/callbacks/import"')
+  await expect.poll(readMetrics, { interval: 250 }).toContain('route="/v1/callbacks/import"')
 
   const stop = async (): Promise<void> => {
     child.kill('SIGTERM')

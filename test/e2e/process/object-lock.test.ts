@@ -47,7 +47,7 @@ const startMinio = async () => {
     return fetch(s3.endpoint + path, { method, body, headers: signed.headers })
   }
   const createBucket = async () => (await send('PUT', '/audit', undefined, { 'x-amz-bucket-object-lock-enabled': 'true' })).status
-  await expect.poll(createBucket, { timeout: 60_000 }).toBe(200)
+  await expect.poll(createBucket).toBe(200)
   expect((await send('PUT', '/audit?object-lock', retention)).status).toBe(200)
   return { directory, s3, send }
 }

@@ -77,7 +77,7 @@ it('starts and accepts callbacks while the store is locked, and checks no room u
   })
 
   await expectInboxToDrain(world)
-  await expect.poll(readMetrics, { timeout: 10_000 }).toMatch(/get_room_info.* [1-9]/)
+  await expect.poll(readMetrics).toMatch(/get_room_info.* [1-9]/)
 })
 
 it('records a callback that arrives during shutdown, while an API request is still in flight', async () => {

@@ -95,7 +95,7 @@ describe('callbacks while another program locks the store', () => {
     await expectInboxToDrain(world)
     backendStatus = 200
 
-    await expect.poll(() => listForwarded('late'), { timeout: 15_000 }).toEqual(callbacks)
+    await expect.poll(() => listForwarded('late')).toEqual(callbacks)
   })
 
   it('are never missing from a CSV', async () => {
@@ -116,7 +116,7 @@ describe('callbacks while another program locks the store', () => {
       }
       const { body } = await send(4).expect(503)
       expect(body.detail).toContain('the inbox is full (LIVE_CALLBACK_INBOX_MB is 1)')
-      await expect.poll(async () => (await world.anonymous.get('/health/callbacks')).status, { timeout: 10_000 }).toBe(503)
+      await expect.poll(async () => (await world.anonymous.get('/health/callbacks')).status).toBe(503)
     })
     await expectInboxToDrain(world)
 

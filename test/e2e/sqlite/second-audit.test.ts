@@ -68,7 +68,7 @@ it('marks only the rows of an erasure and an import, until a checkpoint covers t
 it('reports retention in one line, and marks no row for it or for a restore', async () => {
   await world.restart({ RETENTION_DAYS: '30', RETENTION_SCOPE: 'all' })
   const listChanges = async () => (await audit.verify('', checkpoint)).stdout.match(/^.*since your checkpoint/gm)
-  await expect.poll(listChanges, { timeout: 60_000 }).toEqual(['- 2 events were emptied since your checkpoint'])
+  await expect.poll(listChanges).toEqual(['- 2 events were emptied since your checkpoint'])
 
   const backup = await mkdtemp(join(tmpdir(), 'room-ledger-backup-'))
   onTestFinished(() => rm(backup, { recursive: true }))

@@ -15,7 +15,7 @@ import { readStoreEvents } from '../test-store.js'
 /** The vendor sends 20 callbacks a second, waits 2 s for each response, and never retries. */
 const sendIntervalMs = 50
 const vendorTimeoutMs = 2_000
-const pollOptions = { timeout: 90_000, interval: 250 }
+const pollOptions = { interval: 250 }
 
 /** A service instance that keeps its port and its data directory across restarts. */
 export interface RestartableInstance {

@@ -77,7 +77,7 @@ describe.each([
   ['the whole record', {}, roomIds],
   ["one room's evidence", { roomId: 'show' }, ['show']],
 ])('%s, after its past was edited', (_, filter, rooms) => {
-  it('fails verification or shows a change, if the owners differ', { timeout: 300_000 }, async () => {
+  it('fails verification or shows a change, if the owners differ', async () => {
     const property = fc.asyncProperty(anyAuditedLedger, anyEdits(fc.oneof(anyRewrite, anyRewrite, anyOldFact)), async (audited, edits) => {
       const events = applyEdits(audited, edits)
       fc.pre(rooms.some((roomId) => describeOwners(audited, roomId) !== describeOwners(events, roomId)))
@@ -92,7 +92,7 @@ describe.each([
     await fc.assert(property, options)
   })
 
-  it('has a remark on every row that names a forged owner, and none in an untouched room', { timeout: 300_000 }, async () => {
+  it('has a remark on every row that names a forged owner, and none in an untouched room', async () => {
     const zora = fc.constant('zora')
     const anyForgery = fc.oneof(
       fc.record({ index: fc.nat(5), changes: fc.record({ data: oneField({ owner: zora, from: zora, to: zora }) }) }),

@@ -24,7 +24,7 @@ it('retries a failing room in order, without blocking other rooms', async () => 
   await expect.poll(() => new Set(listAttempts())).toEqual(new Set(['a1', 'b1']))
   isFailing = false
 
-  await expect.poll(() => listAttempts().slice(-2), { timeout: 15_000 }).toEqual(['a1', 'a2'])
+  await expect.poll(() => listAttempts().slice(-2)).toEqual(['a1', 'a2'])
 })
 
 it('does not repeat a delivery from the store whose progress was not saved', async () => {

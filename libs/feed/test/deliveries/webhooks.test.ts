@@ -164,7 +164,7 @@ describe('webhook delivery loops', () => {
     expect(loopStarts).not.toHaveBeenCalled()
   })
 
-  it('can be paused while the list of webhooks cannot be read', { timeout: 10_000 }, async () => {
+  it('can be paused while the list of webhooks cannot be read', async () => {
     const { webhooks, consumers } = await setUp()
     await webhooks.syncNow()
     vi.spyOn(consumers, 'list').mockRejectedValue(new StoreUnavailableError('down'))
@@ -173,7 +173,7 @@ describe('webhook delivery loops', () => {
     expect(task).toHaveBeenCalledOnce()
   })
 
-  it('shut down promptly and avoid overlapping reloads when reloading the webhook list hangs', { timeout: 10_000 }, async () => {
+  it('shut down promptly and avoid overlapping reloads when reloading the webhook list hangs', async () => {
     const { webhooks, consumers } = await setUp()
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
     onTestFinished(() => void vi.useRealTimers())

@@ -9,7 +9,7 @@ import {
   useProjectionWorkbench,
 } from './workbench.js'
 
-const pollOptions = { timeout: 60_000, interval: 20 }
+const pollOptions = { interval: 20 }
 
 describe.each(esdbTestServers)('deploying projections to $name', (server) => {
   const workbench = useProjectionWorkbench(server.use())

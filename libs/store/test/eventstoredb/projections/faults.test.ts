@@ -8,7 +8,7 @@ import {
   useProjectionWorkbench,
 } from './workbench.js'
 
-const pollOptions = { timeout: 60_000, interval: 20 }
+const pollOptions = { interval: 20 }
 
 describe.each(esdbTestServers)('the projection manager, when a projection faults on $name', (server) => {
   const workbench = useProjectionWorkbench(server.use())

@@ -8,7 +8,7 @@ import { esdbTestServers, logTestedServers } from '../test-servers.js'
 import { isolateProjection } from './isolate-projection.js'
 import { readEmittedEntries, useProjectionWorkbench } from './workbench.js'
 
-const pollOptions = { timeout: 60_000, interval: 50 }
+const pollOptions = { interval: 50 }
 
 interface Room {
   readonly id: string
