@@ -59,7 +59,7 @@ jobs:
       - name: Build the last release
         if: matrix.part == 'chaos'
         run: |
-          git worktree add --detach /opt/last-release 9466e9a5 # 0.7.0
+          git worktree add --detach /opt/last-release fd01c048 # 0.8.0
           (cd /opt/last-release && npm ci)
           echo TEST_LAST_RELEASE=/opt/last-release >> "$GITHUB_ENV"
       - run: npm ci

@@ -11,7 +11,7 @@ import { openWarehouse, readExpectedTables } from '../support/warehouse.js'
 import { buildReleaseSettings } from './release-settings.js'
 
 withRequiredPrograms(['initdb', 'postgres', 'psql'], 'the released warehouse tables', () => {
-  it.each(['1297896', 'a850c27', 'ca70b80', '9466e9a'])('sync continues in the tables of release %s', async (release) => {
+  it.each(['1297896', 'a850c27', 'ca70b80', '9466e9a', 'fd01c04'])('sync continues in the tables of release %s', async (release) => {
     const home = mkdtempSync(join(tmpdir(), 'room-ledger-released-'))
     onTestFinished(() => rmSync(home, { recursive: true }))
     execFileSync('tar', ['-xzf', join(import.meta.dirname, `${release}.tgz`), '-C', home])
