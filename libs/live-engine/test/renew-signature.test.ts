@@ -9,11 +9,11 @@ it.each([
   ['the current token once the original one is gone', true, ['newest', 'new'], 'newest'],
   ['the matching token if an older release stored the callback', undefined, ['new', 'old'], 'old'],
 ])('signs with %s, and keeps the other bytes', (_, isVerified, tokens, token) => {
-  expect(renewExpiredSignature({ query, isVerified }, tokens, 1_060_001)).toBe(buildQuery(token, 1_060))
+  expect(renewExpiredSignature({ query, isVerified }, tokens, 1_030_001)).toBe(buildQuery(token, 1_030))
 })
 
 it.each([
-  ['is exactly a minute old', { query, isVerified: true }, ['old'], 1_060_000],
+  ['is exactly 30 s old', { query, isVerified: true }, ['old'], 1_030_000],
   ['was accepted without a check', { query, isVerified: false }, ['old'], 2_000_000],
   ['is from an older release and matches no token', { query }, ['new'], 2_000_000],
   ['has a time but no signature', { query: 'RequestTime=1000' }, ['old'], 2_000_000],

@@ -55,6 +55,22 @@ it('renews signatures with --inbox-only, and does not repeat those callbacks to 
   await expectTransfers(facts, { hall: ['ann', 'ben'] })
 })
 
+it("delivers a backlog after the steps that the start's warning advises", async () => {
+  const { world, port } = await setUp('/a')
+  const restartWith = (...paths) =>
+    world.restart({ LIVE_CALLBACK_FORWARD_URL: paths.map((path) => `http://127.0.0.1:${port}${path}`).join() })
+  await restartWith('/a', '/b')
+  await reportTransfer(world, 'hall', 'ann')
+  await reportTransfer(world, 'hall', 'ben')
+  await expectBlockedRooms(world, 1)
+
+  await restartWith('/callbacks', '/d')
+  await restartWith('/a', '/d')
+  await restartWith('/callbacks', '/d')
+
+  await expectTransfers(await startDocumentedReceiver(port, token), { hall: ['ann', 'ben'] })
+})
+
 it('erases a room ID from a backlog that was handed over, and delivers the rest', async () => {
   const { world, port, forwardTo, erase } = await setUp('/callback')
   await reportTransfer(world, 'live_annabelle', 'annabelle')

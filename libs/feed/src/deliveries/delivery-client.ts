@@ -1,6 +1,6 @@
 import { lookup as dnsLookup } from 'node:dns'
 import type { IncomingHttpHeaders } from 'node:http'
-import { buildConnector, request, type Dispatcher } from 'undici'
+import { buildConnector, request } from 'undici'
 import { createDispatcher, type ProxySettings } from '#outbound'
 import { type DeliveryAllowlist, assertHostAllowed, assertProxiedHostAllowed, createRestrictedLookup } from './target-allowlist.js'
 
@@ -26,14 +26,8 @@ const parseRetryAfter = (status: number, headers: IncomingHttpHeaders): number |
 const parseHttpDate = (text: string): number =>
   /^(Mon|Tue|Wed|Thu|Fri|Sat|Sun)/.test(text) ? Date.parse(text.endsWith('GMT') ? text : `${text} GMT`) : NaN
 
-export interface ResponseBody {
-  readonly bytes: Uint8Array
-  /** The value of the `Content-Encoding` header. */
-  readonly encoding: string | undefined
-}
-
 /** The response status, or the reason why there was no response. `retryAfter` is the delay that the target asked for, in milliseconds. */
-export type HttpPostResult = ({ readonly status: number; readonly body?: ResponseBody | undefined } | { readonly failure: string }) & {
+export type HttpPostResult = ({ readonly status: number } | { readonly failure: string }) & {
   readonly retryAfter?: number | undefined
 }
 
@@ -45,27 +39,11 @@ const defaultTimeoutMs = 10_000
 /** How long a hanging target may delay shutdown. */
 const shutdownGraceMs = 2_000
 /** The maximum number of response bytes to read. Draining the body allows the connection to be reused. */
-export const maxResponseBytes = 64 * 1024
-
-/** Returns undefined if the body is too long. */
-const readBody = async ({ body, headers }: Dispatcher.ResponseData): Promise<ResponseBody | undefined> => {
-  const chunks: Buffer[] = []
-  let length = 0
-  for await (const chunk of body as AsyncIterable<Buffer>) {
-    length += chunk.length
-    if (length > maxResponseBytes) {
-      return undefined
-    }
-    chunks.push(chunk)
-  }
-  return { bytes: Buffer.concat(chunks), encoding: headers['content-encoding']?.toString() }
-}
+const maxResponseBytes = 64 * 1024
 
 interface PostOptions {
   /** The timeout for the whole attempt. Defaults to 10 s. */
   readonly timeoutMs?: number | undefined
-  /** Adds the response body to the result, unless it is too long or incomplete. */
-  readonly readsBody?: boolean
 }
 
 export interface DeliveryNetworkOptions {
@@ -126,9 +104,6 @@ export const createDeliveryClient = (
         const pendingResponse = request(url, { dispatcher: agent, method: 'POST', headers, body, signal })
         const response = await Promise.race([pendingResponse, timeout.promise])
         const result = { status: response.statusCode, retryAfter: parseRetryAfter(response.statusCode, response.headers) }
-        if (options.readsBody) {
-          return { ...result, body: await readBody(response).catch(() => undefined) }
-        }
         await response.body.dump({ limit: maxResponseBytes, signal }).catch(() => undefined)
         return result
       } catch (error) {

@@ -58,11 +58,15 @@ export const registerTargets = async (deps: RegistrationDeps, names: readonly st
   const isSwap = removedTargets.length === 1 && addedNames.length === 1 && excessNames.length === 0
   const replacedTarget = isSwap ? removedTargets[0] : undefined
 
-  // 2. Choose the starting points. A target that returns without replacing another resumes, unless its backlog was handed over.
+  // 2. Choose the starting points. A target that returns resumes, unless its backlog was handed over.
   const registrations: ConsumerRegistrationRequest[] = []
   for (const name of addedNames.filter((addedName) => !excessNames.includes(addedName))) {
     const target = findTarget(name)
     const request = { name, from: 'now', types: undefined, createdBy: null }
+    if (target && replacedTarget && getState(target) !== 'replaced') {
+      registrations.push({ ...request, ...(await mergeProgress(deps, target, replacedTarget)) })
+      continue
+    }
     // After a rollback, an older release has served the returning target without recording the change.
     if (target && replacedTarget && getLastActivity(target) > getLastActivity(replacedTarget)) {
       continue
@@ -111,8 +115,10 @@ const selectPreviousTargets = async (
   )
 }
 
+type StartingPoint = Pick<ConsumerRegistration, 'cursor' | 'standing' | 'push'>
+
 /** The backlog is handed over, but not the backoff or the `Retry-After` that the old URL caused. */
-const inheritProgress = (target: ConsumerRecord): Pick<ConsumerRegistration, 'cursor' | 'standing' | 'push'> => {
+const inheritProgress = (target: ConsumerRecord): StartingPoint => {
   const now = new Date().toISOString()
   const { place, lanes } = getDeliveryState(target)
   const dueLanes = Object.entries(lanes).map(([name, lane]) => [name, { ...lane, failures: Math.min(lane.failures, 1), retryAt: now }])
@@ -122,6 +128,25 @@ const inheritProgress = (target: ConsumerRecord): Pick<ConsumerRegistration, 'cu
     standing: { lanes: Object.fromEntries(dueLanes) as JsonObject },
     push: { state: 'active', predecessors: [...predecessors, { name: getName(target), replacedAt: now }] },
   }
+}
+
+/** A target that returns in place of another has two backlogs. It begins with the older one, so that neither is lost. */
+const mergeProgress = async (deps: CallbackSourceDeps, returning: ConsumerRecord, replaced: ConsumerRecord): Promise<StartingPoint> => {
+  const ownStart = await findBacklogStart(deps, returning)
+  const inheritedStart = await findBacklogStart(deps, replaced)
+  const progress = inheritedStart.position < ownStart.position ? { cursor: inheritedStart.cursor } : inheritProgress(returning)
+  return { ...progress, push: { ...returning.registration.push, state: 'active' } }
+}
+
+/** Returns the point up to which the target has accepted every callback. */
+const findBacklogStart = async (deps: CallbackSourceDeps, target: ConsumerRecord): Promise<{ cursor: string; position: bigint }> => {
+  const state = getDeliveryState(target)
+  const cursors = [state.place, ...Object.values(getStreamsWithBacklog(state)).map(({ after }) => after)]
+  const points = await Array.fromAsync(cursors, async (cursor) => ({
+    cursor,
+    position: (await resolveCallbackCursor(deps, cursor)) ?? -1n,
+  }))
+  return points.reduce((oldest, point) => (point.position < oldest.position ? point : oldest))
 }
 
 const warnOfWaitingCallbacks = async (deps: RegistrationDeps, target: ConsumerRecord): Promise<void> => {

@@ -60,6 +60,12 @@ it.each([
   [['ab', 'c'], { c: '1' }, 'ab'],
   [['a', '', 'a'], { a: '012' }, 'a'],
   [['a', '', 'b', 'c'], { c: '23' }, 'a'],
+  [['ab', 'cd', 'ad'], { a: '012', d: '12' }, 'ab'],
+  [['ab', 'cd', 'ad', 'cd', 'cb', 'cd'], { c: '012345', d: '012345' }, 'ab'],
+  [['ab', 'cd', 'ab', 'cb', 'cd'], { c: '01234', d: '01234' }, 'abcd'],
+  [['a', '', 'b', 'a', 'b'], { b: '01234' }, 'a'],
+  [['a', 'bc', 'abc', 'bcd'], { d: '0123' }, 'a'],
+  [['b', 'ab', 'b', 'a'], { a: '0123' }, 'a'],
 ])('after the starts %j, has %j pending, and has warned of %j', async (starts, pending, warned) => {
   const { start, record, readPending, warnings } = setUp()
   for (const [index, names] of starts.entries()) {

@@ -2,11 +2,12 @@ import { unescape } from 'node:querystring'
 import type { CallbackRequest } from '#room'
 import { signCallback, verifyCallbackSignature } from '../wire/index.js'
 
-const signatureLifetimeMs = 60_000
+/** Half of the minute that a backend allows. The rest is a margin for its clock and for the delivery. */
+const signatureLifetimeMs = 30_000
 
 /**
  * Returns a callback's query string with a current `RequestTime` and `Sign`, and every other byte unchanged. Returns undefined if the
- * signature has not expired, or was never verified.
+ * signature is at most 30 s old, or was never verified.
  * @param tokens The callback authentication tokens, beginning with the current one.
  * @param now The current time in Unix milliseconds.
  */
