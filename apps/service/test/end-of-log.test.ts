@@ -63,5 +63,5 @@ it('does not count the time in which its own thread was blocked', async () => {
 })
 
 it('neither waits nor reports a lag during an outage if there is no other instance', async () => {
-  expect(await createService({ head: never })({ isAloneInOutage: true })).toBeUndefined()
+  expect(await createService({ head: never })({ ignoresOtherInstances: true })).toBeUndefined()
 })

@@ -16,6 +16,10 @@ const insertProxy = async (world: World) => {
       proxy.setBlocked(true)
       proxy.resetConnections()
     },
+    freeze: () => {
+      proxy.setBlocked(true)
+      proxy.discardTraffic()
+    },
     reconnect: () => proxy.setBlocked(false),
   }
 }
@@ -33,6 +37,7 @@ it('does not serve an account that another instance has erased meanwhile, and st
   expect(responses.map(({ status }) => status)).toEqual([503, 503, 503])
   expect(responses[0].body.type).toBe('/problems/store-unavailable')
   expect(JSON.stringify(await get('/v1/callbacks'))).not.toContain('annabelle')
+  expect(await get('/v1/callbacks')).not.toHaveProperty('indexLag')
   reconnect()
   await expect.poll(listRoomIds).toEqual(['live_erased:1'])
 })
@@ -47,6 +52,29 @@ it('keeps serving lists if it is the only instance', async () => {
 
   await world.api('get', '/v1/rooms/unknown').expect(503)
   expect(await listRoomIds()).toEqual(['hall'])
+})
+
+it.each(['cutOff', 'freeze'])('rejects all waiting reads of a room together after %s, and recovers', async (fault) => {
+  const { world, recordOldBroadcast, listRoomIds } = await startRestorableWorld('eventstoredb', { EVENT_STORE_PREFIX: createPrefix() })
+  const connection = await insertProxy(world)
+  await recordOldBroadcast('hall', 'annabelle')
+  await expect.poll(listRoomIds).toEqual(['hall'])
+  // One after another, these reads would take longer than the test may.
+  const paths = ['', '/owners', '/history', `?at=${Date.now()}`].flatMap((suffix) => Array(8).fill(`/v1/rooms/hall${suffix}`))
+  const readAll = async () => {
+    const responses = await Promise.all(paths.map((path) => world.api('get', path)))
+    return new Set(responses.map(({ status, body, headers }) => `${status} ${body.type} ${'retry-after' in headers}`))
+  }
+
+  connection[fault]()
+
+  const beforeOutageIsKnown = await readAll()
+  const afterOutageIsKnown = await readAll()
+  expect([...beforeOutageIsKnown, ...afterOutageIsKnown]).toEqual(Array(2).fill('503 /problems/store-unavailable true'))
+  expect(await listRoomIds()).toEqual(['hall'])
+  connection.cutOff()
+  connection.reconnect()
+  await expect.poll(async () => (await world.api('get', '/v1/rooms/hall')).status).toBe(200)
 })
 
 it('stays gone after the restore of a backup in which it was running', async () => {

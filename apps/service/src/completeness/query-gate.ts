@@ -26,19 +26,20 @@ export class QueryGate {
   /**
    * Waits for the data that a query needs, and returns what is still missing.
    * @throws Problem 400 for an invalid `minPosition`, or 503
-   * @throws StoreUnavailableError if this instance may have missed an erasure
+   * @throws StoreUnavailableError if this instance is cut off from the store
    */
   async waitForData(request: FastifyRequest, rules: CompletenessRules): Promise<ReadShortfall> {
     const deadline = getQueryDeadline(request)
     const query = request.query as RawQuery
-    await this.erasureSync.assertRecentPoll(rules.worksWithoutStore, deadline)
+    await this.erasureSync.assertRecentPoll(deadline, rules)
     const options = {
       readsIndex: rules.readsIndex,
       looksUpInIndex: rules.looksUpInIndex,
       content: findResponseContent(rules, query),
       minPosition: query['minPosition']?.toString(),
       isPoll: readQueryTime(query, 'recordedSince') !== null,
-      isAloneInOutage: this.erasureSync.isAloneInOutage,
+      // The callback report describes this instance, and would otherwise present a store outage as a lagging index.
+      ignoresOtherInstances: rules.worksWithoutStore || this.erasureSync.isAloneInOutage,
     }
     return unwrapOrThrow(await this.readConsistency.beginRead(options, deadline))
   }

@@ -141,22 +141,27 @@ export class ErasureSync {
   }
 
   /**
-   * Keeps an instance that is cut off from the store from serving data that another instance has erased meanwhile.
-   * @param worksWithoutStore True for the callback report, which then omits its room IDs instead of failing.
+   * Rejects a query while this instance is cut off from the store. The query would otherwise wait for the store, or serve data that another
+   * instance has erased meanwhile.
+   * @param route.readsIndex True for a list, which a sole instance can still serve.
+   * @param route.worksWithoutStore True for the callback report, which then omits its room IDs instead of failing.
    * @throws StoreUnavailableError
    */
-  async assertRecentPoll(worksWithoutStore: boolean, deadline: Deadline): Promise<void> {
+  async assertRecentPoll(deadline: Deadline, { readsIndex = false, worksWithoutStore = false } = {}): Promise<void> {
     const oldestValidPoll = performance.now() - maxPollAgeMs
-    if (!this.isEnabled || this.lastPolledAt >= oldestValidPoll || this.isOnlyInstance) {
+    if (!this.isEnabled || this.lastPolledAt >= oldestValidPoll || (readsIndex && this.isOnlyInstance)) {
       return
     }
     if (worksWithoutStore) {
       this.receivedCallbacks.forgetRooms()
       return
     }
-    await withTimeout(deadline.remainingMs, this.runOverduePoll, { fallback: undefined })
+    // The poll in flight may have begun during an outage that is just ending, and then another one is needed.
+    do {
+      await withTimeout(deadline.remainingMs, this.runOverduePoll, { fallback: undefined })
+    } while (this.lastPolledAt < oldestValidPoll && !deadline.hasPassed)
     if (this.lastPolledAt < oldestValidPoll || !(await this.waitUntilCurrent(deadline))) {
-      throw new StoreUnavailableError('This instance cannot check for erasures by other instances')
+      throw new StoreUnavailableError('This instance cannot read the latest events from EventStoreDB')
     }
   }
 

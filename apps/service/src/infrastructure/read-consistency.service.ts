@@ -36,8 +36,8 @@ export interface ReadOptions {
   readonly minPosition: string | undefined
   /** A poll with `recordedSince` waits for every event in the log, so it has no lag to report. */
   readonly isPoll?: boolean
-  /** The store is unavailable, and no other instance can have recorded anything. */
-  readonly isAloneInOutage?: boolean
+  /** The response does not need the events of other instances, or no other instance can have recorded any. */
+  readonly ignoresOtherInstances?: boolean
 }
 
 /** What one request's data lacks. */
@@ -87,14 +87,14 @@ export class ReadConsistencyService {
    * that catches up during the query does not make the result complete.
    */
   async beginRead(options: ReadOptions, deadline = new Deadline(maxCatchUpWaitMs)): Promise<ReadShortfall | Refusal> {
-    const { readsIndex, looksUpInIndex, content, minPosition, isPoll = false, isAloneInOutage = false } = options
+    const { readsIndex, looksUpInIndex, content, minPosition, isPoll = false, ignoresOtherInstances = false } = options
     const isFile = content === 'file'
     if (isFile && !(await this.waitForInbox(deadline))) {
       return { refused: 'inbox-backlog' }
     }
     const inboxBacklog = isFile ? undefined : this.inbox.backlog.waiting || undefined
     const lastWrittenPosition = this.ledger.lastWrittenPosition()
-    const waitsForOtherInstances = readsIndex && !isFile && !isPoll && !isAloneInOutage && isSharedStore(this.store)
+    const waitsForOtherInstances = readsIndex && !isFile && !isPoll && !ignoresOtherInstances && isSharedStore(this.store)
     const mayLackOtherWrites = waitsForOtherInstances && !(await this.waitForEndOfLog(deadline))
     const refusal = await this.waitForPosition(
       readsIndex || looksUpInIndex ? 'roomIndex' : 'ledger',

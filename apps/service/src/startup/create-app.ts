@@ -25,6 +25,7 @@ import { CallbackAuth } from '../callbacks/callback-auth.js'
 import { consoleDirectory, readApiDocument } from '../common/package-files.js'
 import { enforceCompleteness } from '../completeness/enforce-completeness.js'
 import { QueryGate } from '../completeness/query-gate.js'
+import { rejectStalledReads } from '../completeness/reject-stalled-reads.js'
 import { createConsolePlugin, createConsoleNotFoundHook } from '../console/console.plugin.js'
 import { ErasureSync } from '../erasure/erasure-sync.service.js'
 import { RETENTION } from '../erasure/tokens.js'
@@ -65,6 +66,7 @@ export const createApp = async (options: Omit<InfrastructureOptions, 'clock'>, p
     useAbsoluteLocationHeaders(fastify, settings.publicUrl!)
   }
   const gate = new QueryGate(app.get(ErasureSync), app.get(ReadConsistencyService))
+  rejectStalledReads(fastify, app.get(ErasureSync))
   installAuthentication(app, settings, gate)
   enforceCompleteness(fastify, {
     readConsistency: app.get(ReadConsistencyService),

@@ -309,8 +309,8 @@ export const openProjector = async (
     status: () => status,
     waitFor: (position, timeoutMs) => tracker.waitFor(position, isClosed ? 0 : timeoutMs),
     readToEnd: async (timeoutMs) => {
-      const followedEnd = await store.readFollowedEnd?.()
-      return tracker.waitFor(followedEnd ?? (await store.head()), isClosed ? 0 : timeoutMs, { isReading: followedEnd !== undefined })
+      const followedEnd = await store.readFollowedEnd!()
+      return tracker.waitFor(followedEnd, isClosed ? 0 : timeoutMs, { isReading: true })
     },
     rebuild: () =>
       withFollowingPaused((wasFollowing) => {

@@ -22,6 +22,7 @@ export interface Projector {
   waitFor(position: bigint, timeoutMs?: number): Promise<boolean>
   /**
    * Processes the events that any instance has recorded so far. Returns false if that takes `timeoutMs` after the store has responded.
+   * Only a store that instances share supports it.
    * @throws StoreUnavailableError
    */
   readToEnd(timeoutMs: number): Promise<boolean>

@@ -1,0 +1,36 @@
+import type { FastifyInstance } from 'fastify'
+import { Deadline } from '#async'
+import { maxCatchUpWaitMs } from '#ledger'
+import type { ErasureSync } from '../erasure/erasure-sync.service.js'
+
+const checkIntervalMs = 4_000
+
+/**
+ * Responds with 503 to a read that is still waiting while EventStoreDB is unreachable. Each call to the store has a deadline, but a read can
+ * make several, and can be queued behind other reads. A read that is only slow continues.
+ */
+export const rejectStalledReads = (fastify: FastifyInstance, erasureSync: Pick<ErasureSync, 'isEnabled' | 'assertRecentPoll'>): void => {
+  if (!erasureSync.isEnabled) {
+    return
+  }
+  fastify.addHook('onRequest', (request, reply, done) => {
+    const isRead = (request.method === 'GET' || request.method === 'HEAD') && request.routeOptions.url?.startsWith('/v1/')
+    if (!isRead) {
+      return done()
+    }
+    const isWaiting = (): boolean => !reply.sent && !reply.raw.headersSent
+    const checkStore = (): void => {
+      if (!isWaiting()) {
+        return clearInterval(timer)
+      }
+      erasureSync.assertRecentPoll(new Deadline(maxCatchUpWaitMs)).catch((error: unknown) => {
+        if (isWaiting()) {
+          void reply.send(error)
+        }
+      })
+    }
+    const timer = setInterval(checkStore, checkIntervalMs).unref()
+    reply.raw.once('close', () => clearInterval(timer))
+    done()
+  })
+}
