@@ -10,11 +10,11 @@ import { findProgramPath } from './required-programs.js'
 const port = 6432
 
 /** Starts PgBouncer in transaction mode. Its clients share one server connection, so each sees whatever another has left on it. */
-export const startPgBouncer = async ({ env: { PGHOST: directory, PGUSER } }: Postgres) => {
+export const startPgBouncer = async ({ env: { PGHOST: directory, PGUSER, PGPORT = '5432' } }: Postgres) => {
   writeFileSync(
     join(directory, 'pgbouncer.ini'),
     `[databases]
-postgres = host=${directory} user=${PGUSER}
+postgres = host=${directory} port=${PGPORT} user=${PGUSER}
 [pgbouncer]
 unix_socket_dir = ${directory}
 listen_port = ${port}

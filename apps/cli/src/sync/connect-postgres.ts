@@ -1,9 +1,11 @@
 import { userInfo } from 'node:os'
 import { getCACertificates } from 'node:tls'
 import { Client } from 'pg'
+import { withTimeout } from '#async'
 import { UserError } from '../run-command.js'
 
 const defaultConnectTimeoutSeconds = 10
+const disconnectTimeoutMs = 2_000
 /** The driver reads the other `PG*` variables itself. */
 const tlsParameters = ['sslmode', 'sslrootcert', 'sslcert', 'sslkey']
 const sslModes = ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full']
@@ -19,16 +21,17 @@ export const assertPostgresUrl = (url: string): void => {
   }
 }
 
-/** PgBouncer would pass the name on to its next client that has none. A pooler reports another process ID than the server does. */
-const nameDirectConnection = async (client: Client): Promise<void> => {
-  await client.query(
-    `SELECT set_config('application_name', 'room-ledger sync', false) WHERE pg_backend_pid() = $1 AND current_setting('application_name') = ''`,
-    [Reflect.get(client, 'processID')],
-  )
+/** The driver would wait forever for a silent server to close its side. */
+export const disconnectFromPostgres = async (client: Client): Promise<void> => {
+  await withTimeout(disconnectTimeoutMs, () => client.end(), { fallback: undefined })
+  client.connection.stream.destroy()
 }
 
-/** Connects as `psql` does. By default, the connection uses TLS if the server offers it. */
-export const connectToPostgres = async (url: string): Promise<Client> => {
+/**
+ * Connects as `psql` does. By default, the connection uses TLS if the server offers it.
+ * @param timeoutMs Replaces the user's `connect_timeout`.
+ */
+export const connectToPostgres = async (url: string, timeoutMs?: number): Promise<Client> => {
   const [base, query] = url.split(/\?(.*)/s) as [string, string?]
   const parameters = new URLSearchParams(query)
   for (const name of tlsParameters) {
@@ -52,7 +55,7 @@ export const connectToPostgres = async (url: string): Promise<Client> => {
     parameters.set('sslmode', sslMode)
     const client = new Client({
       connectionString: `${base}?${parameters}`,
-      connectionTimeoutMillis: 1000 * timeoutSeconds,
+      connectionTimeoutMillis: timeoutMs ?? 1000 * timeoutSeconds,
       enableChannelBinding: parameters.get('channel_binding') === 'require',
       keepAlive: true,
       keepAliveInitialDelayMillis: 30_000,
@@ -65,10 +68,9 @@ export const connectToPostgres = async (url: string): Promise<Client> => {
     client.on('error', () => undefined)
     try {
       await client.connect()
-      await nameDirectConnection(client)
       return client
     } catch (error) {
-      void client.end()
+      void disconnectFromPostgres(client)
       throw error
     }
   }

@@ -1,7 +1,8 @@
 import { DatabaseError, escapeIdentifier, escapeLiteral, type Client } from 'pg'
 import { getErrorCode } from '../run-command.js'
-import { connectToPostgres } from './connect-postgres.js'
+import { connectToPostgres, disconnectFromPostgres } from './connect-postgres.js'
 import { createAlreadyRunningError, SyncError } from './sync-error.js'
+import { selectTransaction, watchStatement, type ServerTransaction, type WatchOptions } from './watch-statement.js'
 
 /** The SQLSTATE classes for connections, deadlocks, resources, and shutdowns, and the codes for locks and a read-only standby. */
 const temporaryStatePattern = /^(08|40|53|57|55006|55P03|25006)/
@@ -24,24 +25,33 @@ const toSyncError = (error: unknown, { isLogin = false } = {}): SyncError => {
 export class Database implements AsyncDisposable {
   readonly schema: string
   readonly #client: Client
+  readonly #url: string
+  readonly #watchOptions: WatchOptions
+  #transaction: ServerTransaction | undefined
 
-  private constructor(client: Client, schema: string) {
+  private constructor(client: Client, url: string, schema: string, watchOptions: WatchOptions) {
     this.#client = client
+    this.#url = url
     this.schema = schema
+    this.#watchOptions = watchOptions
   }
 
-  static async connect(url: string, schema: string): Promise<Database> {
+  static async connect(url: string, schema: string, watchOptions: WatchOptions = {}): Promise<Database> {
+    let database: Database | undefined
     try {
-      return new Database(await connectToPostgres(url), schema)
+      database = new Database(await connectToPostgres(url), url, schema, watchOptions)
+      await database.#nameDirectConnection()
+      return database
     } catch (error) {
+      await database?.[Symbol.asyncDispose]()
       throw toSyncError(error, { isLogin: true })
     }
   }
 
-  /** Call it only inside `inTransaction`. Elsewhere, a table name refers to another schema. */
+  /** Returns the rows of the last statement. Call it only inside `inTransaction`. Elsewhere, a table name refers to another schema. */
   async query<Row>(sql: string, ...values: unknown[]): Promise<Row[]> {
     try {
-      return (await this.#client.query(sql, values)).rows as Row[]
+      return (await this.#send(sql, values)) as Row[]
     } catch (error) {
       throw toSyncError(error)
     }
@@ -57,11 +67,31 @@ export class Database implements AsyncDisposable {
       // If the connection is lost, the server rolls back by itself.
       await this.query('ROLLBACK').catch(() => undefined)
       throw error
+    } finally {
+      this.#transaction = undefined
     }
   }
 
   [Symbol.asyncDispose](): Promise<void> {
-    return this.#client.end()
+    return disconnectFromPostgres(this.#client)
+  }
+
+  async #send(sql: string, values: unknown[]): Promise<unknown[]> {
+    const finished = new AbortController()
+    // Destroying the socket fails this statement with the watch's error, and every later one at once.
+    watchStatement(this.#url, this.#transaction, finished.signal, this.#watchOptions).catch((error: Error) =>
+      this.#client.connection.stream.destroy(error),
+    )
+    const results = await this.#client.query(sql, values).finally(() => finished.abort())
+    return [results].flat().at(-1)!.rows
+  }
+
+  /** PgBouncer would pass the name on to its next client that has none. A pooler reports another process ID than the server does. */
+  async #nameDirectConnection(): Promise<void> {
+    await this.#send(
+      `SELECT set_config('application_name', 'room-ledger sync', false) WHERE pg_backend_pid() = $1 AND current_setting('application_name') = ''`,
+      [Reflect.get(this.#client, 'processID')],
+    )
   }
 
   /**
@@ -69,11 +99,15 @@ export class Database implements AsyncDisposable {
    * `pg_temp` comes last, so that another client's temporary table cannot hide one of ours.
    */
   async #begin(): Promise<void> {
+    const [transaction] = await this.query<ServerTransaction>(`
+      BEGIN ISOLATION LEVEL READ COMMITTED;
+      SET LOCAL search_path = ${escapeIdentifier(this.schema)}, pg_temp;
+      SET LOCAL idle_in_transaction_session_timeout = '2min';
+      ${selectTransaction}`)
+    // The transaction is identified before it takes the lock, so that it can be ended if a response is lost.
+    this.#transaction = transaction
     try {
       await this.query(`
-        BEGIN ISOLATION LEVEL READ COMMITTED;
-        SET LOCAL search_path = ${escapeIdentifier(this.schema)}, pg_temp;
-        SET LOCAL idle_in_transaction_session_timeout = '2min';
         SET LOCAL lock_timeout = '3s';
         SELECT pg_advisory_xact_lock(hashtextextended(${escapeLiteral(`room-ledger sync ${this.schema}`)}, 0));
         SET LOCAL lock_timeout TO DEFAULT`)

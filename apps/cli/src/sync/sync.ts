@@ -85,7 +85,7 @@ class SyncRun {
   async #connectAndCopy(): Promise<void> {
     const { to, schema, follow } = this.#options
     const ledgerId = await this.#source.checkAccess()
-    await using database = await Database.connect(to, schema)
+    await using database = await Database.connect(to, schema, { stopSignal: this.#stopping.signal })
     await prepareSchema(database, ledgerId)
     await using lease = await Lease.acquire(database)
     this.#hasConnected = true

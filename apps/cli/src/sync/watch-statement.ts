@@ -1,0 +1,89 @@
+import { DatabaseError } from 'pg'
+import { withTimeout } from '#async'
+import { pauseFor } from '#store'
+import { printError } from '../run-command.js'
+import { connectToPostgres, disconnectFromPostgres } from './connect-postgres.js'
+
+const defaultCheckIntervalMs = 20_000
+/** One check is not enough, because the statement or its response may be in transit. */
+const maxChecksWithoutWork = 3
+/** About an hour. */
+const maxInconclusiveChecks = 144
+const connectTimeoutMs = 10_000
+const queryTimeoutMs = 5_000
+
+/** Identifies a transaction on the server. A process ID alone may belong to another client of a pooler, or to a new server. */
+export interface ServerTransaction {
+  readonly pid: number
+  readonly start: string
+}
+
+export const selectTransaction = 'SELECT pg_backend_pid() AS pid, extract(epoch FROM now())::text AS start'
+const fromTransaction = 'FROM pg_stat_activity WHERE pid = $1 AND pid <> pg_backend_pid()'
+const hasSameStart = 'extract(epoch FROM xact_start)::text = $2'
+/** Without `track_activities`, the server reports no start. */
+const selectIfWorking = `SELECT ${fromTransaction} AND coalesce(${hasSameStart}, true) AND wait_event_type IS DISTINCT FROM 'Client'`
+const terminateTransaction = `SELECT pg_terminate_backend(pid) ${fromTransaction} AND ${hasSameStart}`
+
+export interface WatchOptions {
+  /** After this signal, a statement is abandoned at its next check. */
+  readonly stopSignal?: AbortSignal
+  readonly checkIntervalMs?: number
+}
+
+/**
+ * Watches a statement until `finished` aborts. A slow statement is as silent as a lost connection, so a second connection checks whether the
+ * server is still working on it.
+ * @param transaction Undefined for a statement that is never slow.
+ * @throws Error if the statement's connection should be given up
+ */
+export const watchStatement = async (
+  url: string,
+  transaction: ServerTransaction | undefined,
+  finished: AbortSignal,
+  { stopSignal, checkIntervalMs = defaultCheckIntervalMs }: WatchOptions,
+): Promise<void> => {
+  const startedAt = performance.now()
+  const describeSilence = (): string => `no response for ${Math.round((performance.now() - startedAt) / 1000)} s`
+  let previousResult: CheckResult | undefined
+  let streak = 0
+  for (;;) {
+    await pauseFor(checkIntervalMs, finished)
+    const result = transaction && !finished.aborted ? await findOnServer(url, selectIfWorking, transaction) : 'absent'
+    if (finished.aborted) {
+      return
+    }
+    streak = result === previousResult ? streak + 1 : 1
+    previousResult = result
+    const maxStreak = { found: Infinity, absent: maxChecksWithoutWork, inconclusive: maxInconclusiveChecks }[result]
+    if (streak >= maxStreak || stopSignal?.aborted) {
+      break
+    }
+    if (streak === 1 && result !== 'absent') {
+      const reason = result === 'found' ? 'a statement is slow or waits for a lock' : 'no second connection is available to check why'
+      printError(`--to: PostgreSQL: ${describeSilence()}, and ${reason}. Still waiting.`)
+    }
+  }
+  if (transaction) {
+    // The server may not notice that the connection is gone, and the transaction's locks would keep the next attempt out.
+    await findOnServer(url, terminateTransaction, transaction)
+  }
+  throw new Error(describeSilence())
+}
+
+/** `absent` includes an unreachable server. A check is `inconclusive` if it is rejected, or if a full pooler lets it log in and then wait. */
+type CheckResult = 'found' | 'absent' | 'inconclusive'
+
+const findOnServer = async (url: string, sql: string, { pid, start }: ServerTransaction): Promise<CheckResult> => {
+  await using cleanup = new AsyncDisposableStack()
+  try {
+    const client = cleanup.adopt(await connectToPostgres(url, connectTimeoutMs), disconnectFromPostgres)
+    const result = await withTimeout(queryTimeoutMs, () => client.query(sql, [pid, start]), { fallback: undefined })
+    if (!result) {
+      return 'inconclusive'
+    }
+    return result.rows.length > 0 ? 'found' : 'absent'
+  } catch (error) {
+    return error instanceof DatabaseError ? 'inconclusive' : 'absent'
+  }
+}
