@@ -19,7 +19,7 @@ export const showProjectionStatus = async ({ json = false }: { readonly json?: b
   return states.every(({ status }) => status === 'Running') ? 0 : 1
 }
 
-/** Rebuilds a projection and waits, without a timeout, until it has processed the whole log. */
+/** Rebuilds a projection and waits until it has processed the whole log, or has stalled. */
 export const rebuildProjection = async (name: string): Promise<void> => {
   if (!projectionNames.includes(name)) {
     throw new UserError(`Unknown projection "${name}". Available projections: ${projectionNames.join(', ')}`)

@@ -109,13 +109,33 @@ export const connectToService = async ({ service, keyFile }: ServiceOptions): Pr
   return client
 }
 
-/** Sends a JSON request. Redirects are not followed, so that the credential never reaches another URL. */
+const maxSilenceMs = 90_000
+
+/** Aborts a request once the service has sent nothing for too long. A download that keeps arriving can take any time. */
+const fetchUntilSilent = async (url: string | URL, request: RequestInit): Promise<Response> => {
+  const controller = new AbortController()
+  const timer = setTimeout(() => controller.abort(new DOMException('The service did not respond.', 'TimeoutError')), maxSilenceMs).unref()
+  const response = await fetch(url, { ...request, signal: controller.signal })
+  const progress = new TransformStream({
+    transform: (chunk, output) => {
+      timer.refresh()
+      output.enqueue(chunk)
+    },
+    flush: () => clearTimeout(timer),
+  })
+  return new Response(response.body?.pipeThrough(progress), response)
+}
+
+/**
+ * Sends a JSON request. Redirects are not followed, so that the credential never reaches another URL. A `signal` replaces the default
+ * timeout.
+ */
 export const sendJsonRequest = (
   url: string | URL,
   secret: string | undefined,
   { headers, ...request }: RequestInit = {},
 ): Promise<Response> =>
-  fetch(url, {
+  (request.signal ? fetch : fetchUntilSilent)(url, {
     redirect: 'error',
     ...request,
     headers: {

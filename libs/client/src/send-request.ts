@@ -3,6 +3,7 @@ import { isNetworkFailure, LedgerConnectionError, LedgerError } from './errors.j
 import { assertOwnJson } from './foreign-responses.js'
 import type { paths } from './generated/schema.js'
 import type { Route } from './route.js'
+import { SilenceLimit } from './silence-limit.js'
 
 export type HttpClient = Client<paths, 'application/json'>
 
@@ -32,8 +33,9 @@ export const exchange = async (
 ): Promise<{ readonly body: unknown; readonly headers: Headers }> => {
   const { signal, headers = {} } = options
   const { path, query, body } = splitParams(route, params)
+  const limit = new SilenceLimit(route)
   // Validate the headers before sending, so that an invalid header is not reported as a network failure.
-  const init = { params: { path, query }, body, headers: toHeaders(headers), signal, parseAs: 'stream' }
+  const init = { params: { path, query }, body, headers: toHeaders(headers), signal: signal ?? limit.signal, parseAs: 'stream' }
   const throwConnectionError = (cause: unknown): never => {
     signal?.throwIfAborted()
     throw new LedgerConnectionError(cause)
@@ -44,26 +46,32 @@ export const exchange = async (
     throw isNetworkFailure(cause) ? new LedgerConnectionError(cause) : cause
   }
 
-  const { response, error } = await (http.request as UntypedRequest)(route.method, route.path, init).catch(throwFetchError)
+  const { response, error } = await limit.wait((http.request as UntypedRequest)(route.method, route.path, init)).catch(throwFetchError)
   if (!response.ok) {
     throw new LedgerError(response, error)
   }
-  return { body: await readBody(route, response, throwConnectionError), headers: response.headers }
+  return { body: await readBody(route, response, limit, throwConnectionError), headers: response.headers }
 }
 
-const readBody = async (route: Route, response: Response, throwConnectionError: (cause: unknown) => never): Promise<unknown> => {
+const readBody = async (
+  route: Route,
+  response: Response,
+  limit: SilenceLimit,
+  throwConnectionError: (cause: unknown) => never,
+): Promise<unknown> => {
   if (response.status === 204) {
     return undefined
   }
   if (route.isStream) {
-    return response.body
+    return limit.watchBody(response.body)
   }
   const isJson = /[/+]json\b/.test(response.headers.get('Content-Type') ?? '')
   if (!isJson) {
+    const content = response.body ? new Response(limit.watchBody(response.body)) : response
     // `response.text()` would drop the byte order mark that `bom: true` asks for.
-    return new TextDecoder('utf-8', { ignoreBOM: true }).decode(await response.arrayBuffer().catch(throwConnectionError))
+    return new TextDecoder('utf-8', { ignoreBOM: true }).decode(await content.arrayBuffer().catch(throwConnectionError))
   }
-  const result: unknown = await response.json().catch(throwConnectionError)
+  const result: unknown = await limit.wait(response.json()).catch(throwConnectionError)
   assertOwnJson(route, response, result)
   return result
 }

@@ -129,7 +129,10 @@ const eraseFromSandbox = async (settings: Settings, account: string, mentions: s
     return
   }
   try {
-    await fetch(`${settings.live.baseUrl}/_sandbox/accounts/${encodeURIComponent(account)}?mentions=${mentions}`, { method: 'DELETE' })
+    await fetch(`${settings.live.baseUrl}/_sandbox/accounts/${encodeURIComponent(account)}?mentions=${mentions}`, {
+      method: 'DELETE',
+      signal: AbortSignal.timeout(settings.live.timeoutMs),
+    })
   } catch (err) {
     logger.warn({ context: 'erasure', err: markErrorAsSensitive(err) }, 'Could not remove the erased account from the sandbox')
   }

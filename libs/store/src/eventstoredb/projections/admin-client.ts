@@ -1,9 +1,11 @@
 import { START, type BaseOptions, type EventStoreDBClient, type ResolvedEvent } from '@eventstore/db-client'
+import { Deadline } from '#async'
+import { StoreUnavailableError } from '#store'
 import type { EsdbConnection } from '../connection.js'
 import { iterateStreamingCall } from '../iterate-call.js'
-import { withRetry } from '../retry.js'
+import { createJitteredBackoff, withRetry } from '../retry.js'
 import type { ProjectionRecord } from './plan.js'
-import { rethrowProjectionError } from './errors.js'
+import { ProjectionRequestRejectedError, rethrowProjectionError } from './errors.js'
 
 const readTimeoutMs = 3_000
 /** The server drops status requests that arrive while it is starting its projections, so time out quickly and retry. */
@@ -13,6 +15,7 @@ const statusTimeoutMs = 1_500
  * reads the projection's stored definition to find out whether the change was applied.
  */
 const changeTimeoutMs = 2_000
+const stopTimeoutMs = 5_000
 
 /**
  * Wraps the server's projection management API. Reads are retried only while the server is unavailable. Changes are not retried.
@@ -55,24 +58,46 @@ export const createProjectionAdminClient = (connection: EsdbConnection, retryFor
     }
   }
 
+  /** @throws ProjectionRequestRejectedError with the reason `Broken`, if the deployed source does not compile */
+  const fetchStatus = (name: string) =>
+    sendQuery(async (client) => {
+      await connectToLeader(client, readTimeoutMs)
+      return client.getProjectionStatus(toServerName(name), { deadline: statusTimeoutMs })
+    })
+
+  const isStopping = async (name: string): Promise<boolean> => {
+    try {
+      return /^(Stopping|Aborting)/.test((await fetchStatus(name)).status)
+    } catch (error) {
+      if (error instanceof ProjectionRequestRejectedError) {
+        return false
+      }
+      throw error
+    }
+  }
+
+  /** A projection that is enabled while it is stopping can stay in the state `Prepared`, which looks like a start that never ends. */
+  const enable = async (name: string): Promise<void> => {
+    const deadline = new Deadline(stopTimeoutMs)
+    const backoff = createJitteredBackoff(closing)
+    while (await isStopping(name)) {
+      if (deadline.hasPassed) {
+        throw new StoreUnavailableError(`The projection ${name} is still stopping, so it cannot be enabled yet`)
+      }
+      await backoff.wait()
+    }
+    await sendChange((client, options) => client.enableProjection(toServerName(name), options))
+  }
+
   return {
     create: (name: string, query: string, emitEnabled: boolean) =>
       sendChange((client, options) => client.createProjection(toServerName(name), query, { ...options, emitEnabled })),
     update: (name: string, query: string, emitEnabled: boolean) =>
       sendChange((client, options) => client.updateProjection(toServerName(name), query, { ...options, emitEnabled })),
     reset: (name: string) => sendChange((client, options) => client.resetProjection(toServerName(name), options)),
-    enable: (name: string) => sendChange((client, options) => client.enableProjection(toServerName(name), options)),
+    enable,
     disable: (name: string) => sendChange((client, options) => client.disableProjection(toServerName(name), options)),
-    /**
-     * Fetches a projection's status.
-     *
-     * @throws ProjectionRequestRejectedError with the reason `Broken`, if the deployed source does not compile
-     */
-    status: (name: string) =>
-      sendQuery(async (client) => {
-        await connectToLeader(client, readTimeoutMs)
-        return client.getProjectionStatus(toServerName(name), { deadline: statusTimeoutMs })
-      }),
+    status: fetchStatus,
     /** Returns the history of a projection's definition on the server, oldest first. The list is empty for an unknown projection. */
     records: async (name: string): Promise<ProjectionRecord[]> => {
       const events = await readSystemStream(`$projections-${toServerName(name)}`)

@@ -1,4 +1,3 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import type { Logger } from 'pino'
 import { StoreUnavailableError, missingProjectionReason, type RawEventStore } from '#store'
 import type { ProjectionDefinition, ServerProjections, ProjectionStatus } from '#store/projections'
@@ -13,7 +12,7 @@ import { addPrefixToSource } from './prefixed-source.js'
 import { readEmitted, readEmittedFor } from './read-emitted.js'
 import { isProjectionRejection } from './errors.js'
 import { createProjectionAdminClient } from './admin-client.js'
-import { fetchProjectionState } from './status.js'
+import { fetchProjectionState, waitForRebuild } from './status.js'
 import { ensureCategoryProjectionRunning, diagnoseCategoryProjection } from './system-projections.js'
 
 export interface EsdbProjectionsOptions {
@@ -31,7 +30,6 @@ export interface EsdbProjectionsOptions {
 /** Status requests have a shorter retry timeout than deployments, because a delayed status is not useful. */
 const retryStatusForMs = 1_500
 const retryDeploymentForMs = 8_000
-const rebuildPollIntervalMs = 100
 
 /** Manages projections that run on the server. `start` deploys them, and `stop` leaves them running for other instances. */
 export const createEsdbProjections = (
@@ -188,16 +186,7 @@ export const createEsdbProjections = (
     rebuild: async (name) => {
       await reset(name)
       await sendCommand('enable', name)
-      for (;;) {
-        const { status, stateReason, caughtUp } = await getStatus(name)
-        if (status !== 'Running') {
-          throw new Error(`Projection ${name} was not rebuilt: ${stateReason}`)
-        }
-        if (caughtUp) {
-          return
-        }
-        await delay(rebuildPollIntervalMs, undefined, { signal: connection.closing })
-      }
+      await waitForRebuild(() => getStatus(name), connection.closing)
     },
   }
 }

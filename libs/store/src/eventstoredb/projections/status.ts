@@ -93,3 +93,31 @@ const statesByRejection: Partial<Record<ProjectionErrorReason, Pick<ProjectionSt
     stateReason: 'the source code on the server does not compile. Restart the service to redeploy the projection',
   },
 }
+
+const rebuildPollIntervalMs = 100
+const maxStallMinutes = 5
+
+/**
+ * Waits for as long as a rebuild makes progress.
+ * @throws Error if the projection stops or stalls
+ */
+export const waitForRebuild = async (fetchStatus: () => Promise<ProjectionStatus>, signal: AbortSignal): Promise<void> => {
+  let lastPosition: bigint | undefined
+  let lastProgressAt = 0
+  for (;;) {
+    const { name, status, stateReason, caughtUp, position } = await fetchStatus()
+    if (status !== 'Running') {
+      throw new Error(`Projection ${name} was not rebuilt: ${stateReason}`)
+    }
+    if (caughtUp) {
+      return
+    }
+    if (position !== lastPosition) {
+      lastPosition = position
+      lastProgressAt = performance.now()
+    } else if (performance.now() - lastProgressAt > maxStallMinutes * 60_000) {
+      throw new Error(`Projection ${name} has made no progress for ${maxStallMinutes} minutes. It is still enabled. Check the server's log`)
+    }
+    await delay(rebuildPollIntervalMs, undefined, { signal })
+  }
+}
