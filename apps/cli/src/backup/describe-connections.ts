@@ -28,5 +28,6 @@ export const describeConnections = async (settings: Settings, ledger: EventLog):
   return [
     'Once it starts, the restored ledger reaches these systems, so never run it beside the original:',
     ...connections.filter((line) => line !== undefined).map((line) => `  ${toSingleLine(line)}`),
+    'To start a copy safely, see "Rehearse a restore" in docs/how-to/back-up-and-restore.md.',
   ].join('\n')
 }

@@ -25,6 +25,11 @@ import { createErrorFinding, createNoteFinding, createOkFinding, type DoctorFind
 
 type SigningSettings = Pick<Settings, 'audit' | 'ledgerOrigin'>
 
+const sinkSource = 'the sink'
+/** A sink that a copy of the ledger has written to looks the same as the sink of a restored ledger. */
+const startedCopyHint =
+  'If this ledger was not restored, a started copy of it, as in a restore drill, may have written to the sink. Then acknowledge nothing: stop the copy, set AUDIT_CHECKPOINT_SINK to a new, empty sink, and restart (docs/how-to/back-up-and-restore.md)'
+
 /** Checks that the signing key belongs to this ledger, and that the log matches its checkpoints. Does not write anything. */
 export const checkSigning = async (settings: SigningSettings, store: EventLog): Promise<readonly DoctorFinding[]> => {
   const currentKey = (await readRegisteredSigningKeys(store)).at(-1)?.verifier
@@ -39,15 +44,13 @@ export const checkCheckpoints = async ({ audit, ledgerOrigin }: SigningSettings,
   const sink = audit.checkpointSink === undefined ? undefined : await checkSink(audit.checkpointSink, audit.s3, ledgerOrigin, store)
   const findings = sink ? await addSinkInspection(sink.finding, audit) : []
   const { problem, head } = await runWithTerminalProgress('Checking audit log', undefined, (advance) =>
-    inspectAuditLog(store, merkleTreeStreams, { 'the sink': sink?.checkpoint }, advance),
+    inspectAuditLog(store, merkleTreeStreams, { [sinkSource]: sink?.checkpoint }, advance),
   )
   if (problem !== undefined) {
+    const remedy = problem.startsWith(sinkSource) ? `${startedCopyHint}. ${acknowledgeRestoreHint}` : acknowledgeRestoreHint
     return [
       ...findings,
-      createErrorFinding(
-        'audit log',
-        `${problem}. The service will not sign checkpoints until this is resolved. ${acknowledgeRestoreHint}`,
-      ),
+      createErrorFinding('audit log', `${problem}. The service will not sign checkpoints until this is resolved. ${remedy}`),
     ]
   }
   return head.size === 0 ? findings : [...findings, createOkFinding('audit log', `its ${head.size} events match the signed checkpoints`)]
@@ -149,12 +152,13 @@ const checkSink = async (
     const signedSize = (await readLastCheckpoint(store))?.size
     if (checkpoint.size > (signedSize ?? -1)) {
       return failure(
-        `${description}, more than any checkpoint in the store. The store appears to be a restored backup, so the service does not sign checkpoints. ${acknowledgeRestoreHint}`,
+        `${description}, more than any checkpoint in the store. The store appears to be a restored backup, so the service does not sign checkpoints. ${startedCopyHint}. ${acknowledgeRestoreHint}`,
       )
     }
     return { finding: createOkFinding('sink', `${description}, and the latest checkpoint in the store covers ${signedSize}`), checkpoint }
   } catch (error) {
-    const remedy = error instanceof CheckpointRefusedError ? `. ${toSigningRefusal(error).remedy}` : ''
-    return failure(`${(error as Error).message}${remedy}`)
+    const refusal = error instanceof CheckpointRefusedError ? toSigningRefusal(error) : undefined
+    const sentences = [(error as Error).message, refusal?.canAcknowledge && startedCopyHint, refusal?.remedy]
+    return failure(sentences.filter(Boolean).join('. '))
   }
 }
