@@ -42,6 +42,21 @@ withRequiredPrograms(['chromium'], 'the notice about incomplete results', () => 
       }
     })
 
+    it('names a store outage on the overview, although its lists first reported a lag', async () => {
+      const page = await openConsoleAs('analyst', setup, '/overview')
+      let response = { json: { items: [], nextCursor: null, indexLag: 1 } }
+      await page.route(/\/v1\/(broadcasts|operations)\?/, (route) => route.fulfill(response))
+      await page.getByText('The index is catching up').waitFor()
+
+      response = { status: 503, json: { type: '/problems/store-unavailable', status: 503, title: 'Store unavailable', detail: '' } }
+
+      const notice = page.locator('.notice', { hasText: 'The event store is unavailable' })
+      await notice.waitFor()
+      await expect.poll(() => page.getByText(/the index/i).count()).toBe(0)
+      await page.unrouteAll()
+      await notice.waitFor({ state: 'detached' })
+    })
+
     it('marks only the rooms and rows that a gap can affect', async () => {
       const destroy = {
         CallbackCommand: 'Live.CallbackAfterDestroyRoom',

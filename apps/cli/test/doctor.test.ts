@@ -5,6 +5,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from
 import { createSandbox, type Sandbox } from '../../../test/support/sandbox.js'
 import { callProgram } from '../../../test/support/call-program.js'
 import { adminAccount, sdkAppId, secretKey, writeKey } from '../../../test/support/test-settings.js'
+import { closedAddress } from '../../../test/support/unreachable.js'
 
 const secrets = [secretKey, 'a-secret-callback-token', 'a-secret-callback-path', 'a-password']
 let directory: string
@@ -48,6 +49,21 @@ const createValidEnv = async () => ({
 })
 
 describe('room-ledger doctor', () => {
+  it('reports an unreachable EventStoreDB first, and still checks what does not need it', async () => {
+    const { code, lines } = await run({
+      ...(await createValidEnv()),
+      EVENT_STORE_URL: `esdb://${closedAddress}?tls=false`,
+      AUDIT_SIGNING_KEY_FILE: join(directory, 'audit-key.pem'),
+      LIVE_CALLBACK_FORWARD_URL: `http://${closedAddress}`,
+      RETENTION_DAYS: '365',
+    })
+
+    expect(code).toBe(1)
+    expect(lines[1]).toMatch(/^fix +store +EVENT_STORE_URL/)
+    expect(lines).toContainEqual(expect.stringMatching(/^ok +vendor/))
+    expect(lines.at(-1)).toMatch(/^skip .*forwarding, and retention/)
+  })
+
   it('passes in sandbox mode without any settings, and creates no files', async () => {
     const { code, lines, conclusion } = await run()
     expect([code, conclusion]).toEqual([0, expect.stringMatching(/^The service can run, with \d+ steps remaining/)])

@@ -10,12 +10,12 @@ import { createErrorFinding, createNoteFinding, createOkFinding, createSkippedFi
  * Checks that the vendor is configured to send callbacks to this ledger and that they arrive, and optionally sends a test callback.
  * @param testTarget the service URL to test (without a trailing slash), true to test the configured URL, or undefined to skip the test
  */
-export async function* checkConnection(settings: Settings, testTarget?: string | true): AsyncGenerator<DoctorFinding> {
+export async function* checkConnection(settings: Settings, testTarget?: string | true, canReadStore = true): AsyncGenerator<DoctorFinding> {
   const { live, publicUrl, host, port } = settings
   const vendor = createLiveEngine(live)
   const config = await vendor.inspectCallbackConfig().finally(vendor.close)
   const faults = findConfigFaults(config, { ...live, publicUrl })
-  const report = await tryReadArrivalReport(settings)
+  const report = canReadStore ? await tryReadArrivalReport(settings) : undefined
   const isReadable = !config.unreadable.includes('url')
   if (isReadable) {
     yield* checkCallbackConfig({ config, faults, proofs: report?.proofs ?? [], settings, expectsCallbacks: testTarget !== undefined })

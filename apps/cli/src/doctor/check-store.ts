@@ -17,6 +17,22 @@ type StoreCheckSettings = Pick<
   'apiKeysFile' | 'dataDir' | 'eventStore' | 'host' | 'port' | 'audit' | 'ledgerOrigin' | 'live' | 'sandbox'
 >
 
+const skippedProjections = createSkippedFinding('projections', 'not checked until the store can be opened')
+
+/** Returns findings only if EventStoreDB cannot be opened. Each later check of the store would wait for the server again. */
+export const checkStoreConnection = async ({ eventStore }: StoreCheckSettings): Promise<readonly DoctorFinding[]> => {
+  if (eventStore.kind === 'sqlite') {
+    return []
+  }
+  try {
+    const { store } = await openStore(eventStore)
+    await store.close()
+    return []
+  } catch (error) {
+    return [createErrorFinding('store', `EVENT_STORE_URL: ${(error as Error).message}`), skippedProjections]
+  }
+}
+
 /** Opens the store the way the service would, without writing any events. */
 export const checkEventStore = async (settings: StoreCheckSettings): Promise<readonly DoctorFinding[]> => {
   const { eventStore } = settings
@@ -78,7 +94,7 @@ export const checkEventStore = async (settings: StoreCheckSettings): Promise<rea
     const remedy = reason && remedies[reason]
     return [
       createErrorFinding('store', `EVENT_STORE_URL: ${(error as Error).message}${remedy === undefined ? '' : `: ${remedy}`}`),
-      ...(path === undefined ? [createSkippedFinding('projections', 'not checked until the store can be opened')] : []),
+      ...(path === undefined ? [skippedProjections] : []),
     ]
   }
 }

@@ -14,7 +14,7 @@ import { checkRetentionPause } from './check-retention-pause.js'
 import { checkRetention } from './check-retention.js'
 import { checkProxy } from './check-proxy.js'
 import { checkRunningService } from './check-running-service.js'
-import { checkEventStore } from './check-store.js'
+import { checkEventStore, checkStoreConnection } from './check-store.js'
 import { checkClock, checkVendor } from './check-vendor.js'
 import {
   type DoctorFinding,
@@ -95,6 +95,9 @@ async function* runChecks(testTarget: string | true | undefined): AsyncGenerator
   const settings = loadServeSettings(env)
   const sandboxNote = '; LIVE_BASE_URL is not set, so the service will start a vendor sandbox'
   yield createOkFinding('settings', `valid${inSandbox ? sandboxNote : ''}`)
+  const connectionProblems = await checkStoreConnection(settings)
+  const canReadStore = connectionProblems.length === 0
+  yield* connectionProblems
   yield* await checkProxy(settings)
   yield* await checkCertificates(settings)
   yield checkDataDir(settings)
@@ -108,7 +111,12 @@ async function* runChecks(testTarget: string | true | undefined): AsyncGenerator
   yield* checkInbox(settings)
   // The service's warning about a lost file must come before the store's check, which then advises a restore or cannot continue.
   yield* await checkRunningService(settings, inSandbox)
-  yield* checkVendorAndCallbacks(settings, inSandbox, testTarget)
+  yield* checkVendorAndCallbacks(settings, inSandbox, testTarget, canReadStore)
+  if (!canReadStore) {
+    yield* (await runChecklist(settings, undefined)).flatMap(toChecklistFindings)
+    yield createSkippedFinding('the rest', 'signing, forwarding, and retention are not checked until the store can be opened')
+    return
+  }
   yield* await checkForwarding(settings)
   yield* await checkRetentionPause(settings, inSandbox)
   yield* await checkProductionChecklist(settings)
@@ -121,6 +129,7 @@ async function* checkVendorAndCallbacks(
   settings: Settings,
   inSandbox: boolean,
   testTarget: string | true | undefined,
+  canReadStore: boolean,
 ): AsyncGenerator<DoctorFinding> {
   if (inSandbox) {
     yield createSkippedFinding('vendor', 'not checked: the service uses its sandbox')
@@ -135,7 +144,7 @@ async function* checkVendorAndCallbacks(
   yield checkCallbackAuthentication(settings)
   yield await checkVendor(settings)
   yield await checkClock(settings)
-  yield* checkConnection(settings, testTarget)
+  yield* checkConnection(settings, testTarget, canReadStore)
 }
 
 const checkCallbackAuthentication = ({ live: { callbackTokens, callbackPathSecret } }: Settings): DoctorFinding => {

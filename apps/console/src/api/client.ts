@@ -60,6 +60,8 @@ export const toProblem = (error: unknown): Problem => {
 /** Returns whether the service withheld a result until its index has caught up. */
 export const isNotCaughtUp = (error: unknown): boolean => toProblem(error).type.endsWith('/not-caught-up')
 
+export const isStoreUnavailable = (error: unknown): boolean => toProblem(error).type.endsWith('/store-unavailable')
+
 const onError = (error: unknown): void => {
   if (toProblem(error).status === 401) {
     void queryClient.invalidateQueries({ queryKey: ['get', '/session'] })

@@ -1,7 +1,7 @@
 import { Link } from '@tanstack/react-router'
 import { Check, CircleAlert, CircleCheck, Compass, Copy, Download, Info, TriangleAlert, type LucideIcon } from 'lucide-react'
 import { use, useEffect, useRef, useState, type ComponentProps, type ReactNode } from 'react'
-import { canRetry, isNotCaughtUp, ForeignResponseError, toProblem } from '../api/client.js'
+import { canRetry, isNotCaughtUp, isStoreUnavailable, ForeignResponseError, toProblem } from '../api/client.js'
 import { hasIndexLag } from '../api/completeness.js'
 import { usePreferences, useUiStrings, useTimeFormat } from '../preferences/preferences.js'
 import { getFieldLabel, omitManualPaths } from '../texts/format.js'
@@ -210,7 +210,7 @@ export const QueryResult = <Data,>({ query, showsIncomplete, children }: QueryRe
   const { states: texts, completeness } = useUiStrings()
   const formatTime = useTimeFormat()
   if ((hasIndexLag(data) && !showsIncomplete) || isNotCaughtUp(query.failureReason)) {
-    return <EmptyState title={completeness.waiting} />
+    return <EmptyState title={isStoreUnavailable(query.failureReason ?? error) ? completeness.storeDown : completeness.waiting} />
   }
   return (
     <>

@@ -1,6 +1,6 @@
 import { notifyManager, type Query } from '@tanstack/react-query'
 import { useEffect, useSyncExternalStore } from 'react'
-import { isNotCaughtUp, queryClient, toProblem } from '../api/client.js'
+import { isNotCaughtUp, isStoreUnavailable, queryClient, toProblem } from '../api/client.js'
 import { countInboxBacklog, findExpiredBefore, hasIndexLag } from '../api/completeness.js'
 import { Button, Notice, TextLines } from '../components/page.js'
 import { OutageBanner } from '../coverage/outage-banner.js'
@@ -16,10 +16,13 @@ const listPageQueries = (): readonly Query[] =>
 
 const getResponse = ({ state }: Query): unknown => state.data ?? toProblem(state.error)
 const isIndexBehind = ({ state }: Query): boolean => hasIndexLag(state.data) || isNotCaughtUp(state.fetchFailureReason)
+const lacksStore = ({ state }: Query): boolean => isStoreUnavailable(state.fetchFailureReason ?? state.error)
 /** Unlike expiry, these reasons pass, so the query is worth repeating. */
-const isIncomplete = (query: Query): boolean => isIndexBehind(query) || countInboxBacklog(getResponse(query)) > 0
+const isIncomplete = (query: Query): boolean => isIndexBehind(query) || lacksStore(query) || countInboxBacklog(getResponse(query)) > 0
 
-const isPageBehind = (): boolean => listPageQueries().some(isIndexBehind)
+const isPageWithoutStore = (): boolean => listPageQueries().some(lacksStore)
+/** A list also reports a lag in the first seconds of a store outage, and that response stays in the cache. */
+const isPageBehind = (): boolean => !isPageWithoutStore() && listPageQueries().some(isIndexBehind)
 const findBacklog = (): number => Math.max(0, ...listPageQueries().map(getResponse).map(countInboxBacklog))
 const findCutoff = (): string | undefined => listPageQueries().map(getResponse).map(findExpiredBefore).find(Boolean)
 
@@ -33,6 +36,7 @@ const refetch = (predicate: (query: Query) => boolean): void =>
 export const CompletenessNotices = () => {
   const { completeness: texts, states } = useUiStrings()
   const formatTime = useTimeFormat()
+  const isStoreDown = useSyncExternalStore(subscribe, isPageWithoutStore)
   const isBehind = useSyncExternalStore(subscribe, isPageBehind)
   const backlog = useSyncExternalStore(subscribe, findBacklog)
   const cutoff = useSyncExternalStore(subscribe, findCutoff)
@@ -48,6 +52,11 @@ export const CompletenessNotices = () => {
   return (
     <>
       <OutageBanner />
+      {isStoreDown && (
+        <Notice tone="bad" title={texts.storeDown}>
+          <TextLines lines={[texts.storeDownDetail]} />
+        </Notice>
+      )}
       {reasons.length > 0 && (
         <Notice {...(isBehind && { role: 'alert' })} tone="info" title={isBehind ? texts.indexBehind : texts.title}>
           <TextLines lines={reasons} />

@@ -42,6 +42,11 @@ export const commonTexts = {
       'No events are lost. Lists and totals appear when the index is up to date.',
       '事件没有丢失。索引更新完成后即可查看列表和合计。',
     ],
+    storeDown: ['The event store is unavailable', '事件存储不可用'],
+    storeDownDetail: [
+      'Results are missing or out of date until the service can reach it again.',
+      '在服务重新连上事件存储之前，结果可能缺失或已过时。',
+    ],
     waiting: ['Waiting for the index…', '正在等待索引…'],
     expired: (before: string) => [
       `Records from before ${before} have expired under the retention policy, so results for that time may be incomplete.`,

@@ -9,16 +9,9 @@ import type { Tracing } from '../infrastructure/tracing/tracing.js'
 import { BeforeHookService } from './before-hooks/before-hook.service.js'
 import type { IncomingCallback } from './callback-auth.js'
 import { CallbackMonitor } from './callback-monitor.js'
-import { acknowledgment, callbacksUnavailableProblem, invalidCallbackProblem } from './callback-responses.js'
+import { acknowledgment, callbacksUnavailableProblem, invalidCallbackProblem, type CallbackResponse } from './callback-responses.js'
 import { decompressBody } from './decompress-body.js'
 import { ForwardingIntake } from './forwarding/forwarding-intake.js'
-
-/** The HTTP response to send to the vendor. */
-export interface CallbackResponse {
-  readonly status: number
-  readonly headers: Readonly<Record<string, string>>
-  readonly body: string | Buffer
-}
 
 export class RecordCallbackCommand extends Command<CallbackResponse> {
   constructor(readonly callback: IncomingCallback) {
@@ -45,9 +38,9 @@ export class RecordCallbackHandler implements ICommandHandler<RecordCallbackComm
     }
     const body = contentEncoding === undefined ? rawBody : await decompressBody(rawBody, contentEncoding)
     if (isBeforeHook(sender.command, body.toString())) {
-      const { result, response } = await this.beforeHooks.handle(callback, body)
+      const { result, response, failureReason } = await this.beforeHooks.handle(callback, body)
       this.monitor.recordReceived({ kind: result }, sender.command, callback.clientIp)
-      return response
+      return { ...response, failureReason }
     }
     return this.record(callback, body)
   }

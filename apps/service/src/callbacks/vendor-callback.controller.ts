@@ -5,6 +5,7 @@ import type { FastifyReply } from 'fastify'
 import { callbackPath } from '#live-engine'
 import { CallbackRoute, VerifiedCallback, type IncomingCallback } from './callback-auth.js'
 import { CallbackErrorFilter } from './callback-error.filter.js'
+import { sendCallbackResponse } from './callback-responses.js'
 import { RecordCallbackCommand } from './record-callback.handler.js'
 
 /**
@@ -22,7 +23,7 @@ export class VendorCallbackController {
   async receive(@VerifiedCallback() callback: IncomingCallback, @Res() reply: FastifyReply): Promise<void> {
     const recording = this.commandBus.execute(new RecordCallbackCommand(callback))
     // The callback counts toward the in-flight limit until it is recorded, even if the vendor disconnects first.
-    const { status, headers, body } = await callback.slot.holdDuring(recording)
-    void reply.status(status).headers(headers).send(body)
+    const response = await callback.slot.holdDuring(recording)
+    void sendCallbackResponse(reply, response)
   }
 }

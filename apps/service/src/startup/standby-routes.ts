@@ -20,7 +20,7 @@ import {
 import { buildCredentialResolver } from '../auth/auth.providers.js'
 import { callbackRouteSettings, readVerifiedCallback } from '../callbacks/callback-auth.js'
 import type { CallbackGateway } from '../callbacks/callback-gateway.js'
-import { callbacksUnavailableProblem } from '../callbacks/callback-responses.js'
+import { callbacksUnavailableProblem, sendCallbackResponse } from '../callbacks/callback-responses.js'
 import type { UnreportedChanges } from '../callbacks/missing-callbacks.service.js'
 import { RecordCallbackCommand, RecordCallbackHandler } from '../callbacks/record-callback.handler.js'
 import type { ClosingNotice } from './closing-notice.js'
@@ -72,8 +72,8 @@ export const registerStandbyRoutes = async (
   const handler = new RecordCallbackHandler(gateway.forwardingIntake, undefined, gateway.beforeHooks, gateway.monitor)
   const receiveCallback = async (request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> => {
     const callback = readVerifiedCallback(request)
-    const { status, headers, body } = await callback.slot.holdDuring(handler.execute(new RecordCallbackCommand(callback)))
-    return reply.status(status).headers(headers).send(body)
+    const response = await callback.slot.holdDuring(handler.execute(new RecordCallbackCommand(callback)))
+    return sendCallbackResponse(reply, response)
   }
   fastify.post(callbackPath, { config: callbackRouteSettings }, receiveCallback)
   fastify.post(`${callbackPath}/:pathSecret`, { config: callbackRouteSettings }, receiveCallback)

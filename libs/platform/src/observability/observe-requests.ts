@@ -18,6 +18,11 @@ const debugLevelResponses = new WeakSet<object>()
 /** Logs this response at `debug` level even if it is a 5xx. Use it for high-volume rejections whose total is logged separately. */
 export const logAtDebugLevel = (response: ServerResponse): void => void debugLevelResponses.add(response)
 
+const failureReasons = new WeakMap<object, string>()
+
+/** Adds the cause of a failure to this response's log line. It must not contain a secret or personal data. */
+export const logFailureReason = (response: ServerResponse, reason: string): void => void failureReasons.set(response, reason)
+
 /**
  * Measures each request and logs it at `debug`, or at `error` for a 5xx response. The metric label is the route pattern, so that IDs and
  * secrets in a path never become labels.
@@ -30,7 +35,7 @@ export const observeRequests = (fastify: FastifyInstance, logger: Logger): void 
     const level = statusCode >= 500 && !debugLevelResponses.has(raw) ? 'error' : 'debug'
     if (logger.isLevelEnabled(level)) {
       logger[level](
-        { req: describeRequest(request), res: { statusCode }, responseTime: Math.round(elapsedTime) },
+        { req: describeRequest(request), res: { statusCode }, responseTime: Math.round(elapsedTime), reason: failureReasons.get(raw) },
         statusCode >= 500 ? 'request errored' : 'request completed',
       )
     }

@@ -34,6 +34,7 @@ export interface BeforeHookOutcome {
   readonly result: 'ignored' | 'kept' | 'quarantined'
   /** The response to send to the vendor. It must not be changed, because the stored event contains a copy of it. */
   readonly response: HookResponse
+  readonly failureReason: string | undefined
 }
 
 /** Handles before-hooks: callbacks in which the vendor asks whether to allow an action, such as a gift. It works without the store. */
@@ -87,13 +88,14 @@ export class BeforeHookService {
     // The vendor has blocked the action if it stopped waiting, so the backend must not charge for it.
     const relayed = (await hasSenderLeft(isDisconnected)) ? 'disconnected' : ((await forward()) ?? approval)
     const response = typeof relayed === 'string' ? toResponse(new Problem(relayProblems[relayed]), requestId) : relayed
+    const failureReason = describeFailure(relayed)
     if (hook.kind !== 'kept' && hook.kind !== 'unrecognised') {
-      return { result: 'ignored', response }
+      return { result: 'ignored', response, failureReason }
     }
     const senderGone = await hasSenderLeft(isDisconnected)
     const write = this.store({ ...callback, receivedAt }, response, senderGone).finally(() => this.writes.delete(write))
     this.writes.add(write)
-    return { result: hook.kind === 'kept' ? 'kept' : 'quarantined', response }
+    return { result: hook.kind === 'kept' ? 'kept' : 'quarantined', response, failureReason }
   }
 
   /** Stores the hook as a new event, even if an identical hook is already stored. */
@@ -111,6 +113,13 @@ export class BeforeHookService {
       )
     }
   }
+}
+
+const describeFailure = (relayed: HookResponse | keyof typeof relayProblems): string | undefined => {
+  if (typeof relayed === 'string') {
+    return relayProblems[relayed].detail
+  }
+  return relayed.status < 500 ? undefined : `The first target in LIVE_CALLBACK_FORWARD_URL responded to a hook with ${relayed.status}.`
 }
 
 /** A close that arrived together with other data is noticed only when the event loop polls again. */
