@@ -78,10 +78,8 @@ export class Database implements AsyncDisposable {
 
   async #send(sql: string, values: unknown[]): Promise<unknown[]> {
     const finished = new AbortController()
-    // Destroying the socket fails this statement with the watch's error, and every later one at once.
-    watchStatement(this.#url, this.#transaction, finished.signal, this.#watchOptions).catch((error: Error) =>
-      this.#client.connection.stream.destroy(error),
-    )
+    const statement = { transaction: this.#transaction, finished: finished.signal, socket: this.#client.connection.stream }
+    void watchStatement(this.#url, statement, this.#watchOptions)
     const results = await this.#client.query(sql, values).finally(() => finished.abort())
     return [results].flat().at(-1)!.rows
   }

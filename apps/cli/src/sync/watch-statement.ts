@@ -1,3 +1,4 @@
+import type { Duplex } from 'node:stream'
 import { DatabaseError } from 'pg'
 import { withTimeout } from '#async'
 import { pauseFor } from '#store'
@@ -31,16 +32,20 @@ export interface WatchOptions {
   readonly checkIntervalMs?: number
 }
 
+interface WatchedStatement {
+  /** Undefined for a statement that is never slow. */
+  readonly transaction: ServerTransaction | undefined
+  readonly finished: AbortSignal
+  readonly socket: Duplex
+}
+
 /**
- * Watches a statement until `finished` aborts. A slow statement is as silent as a lost connection, so a second connection checks whether the
- * server is still working on it.
- * @param transaction Undefined for a statement that is never slow.
- * @throws Error if the statement's connection should be given up
+ * Destroys a statement's socket if no response will come, which fails the statement and every later one. A slow statement is as silent as a
+ * lost connection, so a second connection checks whether the server is still working on it. It never throws.
  */
 export const watchStatement = async (
   url: string,
-  transaction: ServerTransaction | undefined,
-  finished: AbortSignal,
+  { transaction, finished, socket }: WatchedStatement,
   { stopSignal, checkIntervalMs = defaultCheckIntervalMs }: WatchOptions,
 ): Promise<void> => {
   const startedAt = performance.now()
@@ -64,11 +69,11 @@ export const watchStatement = async (
       printError(`--to: PostgreSQL: ${describeSilence()}, and ${reason}. Still waiting.`)
     }
   }
+  socket.destroy(new Error(describeSilence()))
   if (transaction) {
     // The server may not notice that the connection is gone, and the transaction's locks would keep the next attempt out.
     await findOnServer(url, terminateTransaction, transaction)
   }
-  throw new Error(describeSilence())
 }
 
 /** `absent` includes an unreachable server. A check is `inconclusive` if it is rejected, or if a full pooler lets it log in and then wait. */
