@@ -224,6 +224,18 @@ export const createSqliteEventStore = (
     }
   }
 
+  /** Blocks this thread while it runs, so it is only for Windows, which cannot rename a copy over an open file. */
+  const compactInPlace = async (): Promise<void> => {
+    await waitUntilReplaceable()
+    assertOpen()
+    connection.assertSameFile()
+    // VACUUM writes the content twice: to a temporary file, and from there to the write-ahead log.
+    assertFreeSpace(path, 2 * measureUsedBytes(file.db))
+    file.db.exec('VACUUM')
+    // The old pages stay in the file until this wait has emptied the write-ahead log.
+    await waitUntilReplaceable()
+  }
+
   return {
     ...log,
     alwaysDeduplicates: true,
@@ -260,6 +272,9 @@ export const createSqliteEventStore = (
     },
     compact: async () => {
       try {
+        if (process.platform === 'win32') {
+          return await compactInPlace()
+        }
         // Release the mutex while waiting, so that another program's open transaction does not block later erasures.
         while (!(await mutex.runExclusive(tryCompact))) {
           await waitUntilReplaceable()
