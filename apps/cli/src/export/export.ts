@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import { rename, rm, type FileHandle } from 'node:fs/promises'
+import { rename, rm } from 'node:fs/promises'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { normalizeNote, type ExportFilter } from '#audit/export'
 import { parseUnverifiedCheckpoint } from '#audit/proofs'
@@ -119,7 +119,7 @@ const fetchExport = async (options: ExportOptions, partPath: string, advance: Pr
   const consistentWith = options.consistentWith === undefined ? undefined : parseCheckpointOption(options.consistentWith)
 
   /** Downloads the rest of the export and appends it to the file. Returns the number of lines received. */
-  const downloadRest = async (file?: FileHandle, partial?: PartialExport): Promise<number> => {
+  const downloadRest = async (partial?: PartialExport): Promise<number> => {
     const query = new URLSearchParams({
       format,
       ...(bom && { bom: 'true' }),
@@ -132,7 +132,7 @@ const fetchExport = async (options: ExportOptions, partPath: string, advance: Pr
     let bytes = partial?.bytes ?? 0
     let lines = 0
     // A new file is created only after the service has accepted the request.
-    let target = partial && file
+    let target = partial && (await openPartialFile(partPath, 'append'))
     try {
       for await (const chunk of streamExport(service, query)) {
         bytes += chunk.length
@@ -159,8 +159,7 @@ const fetchExport = async (options: ExportOptions, partPath: string, advance: Pr
   let savedBytes = 0
   for (let attempt = 1; attempt <= maxAttempts; attempt += 1) {
     // A CSV export always starts over, because its rows do not record a position to resume from.
-    await using file = format === 'ndjson' ? await openPartialFile(partPath) : undefined
-    const partial = file && (await readPartialFile(file, partPath, filter, consistentWith))
+    const partial = format === 'ndjson' ? await readPartialFile(partPath, filter, consistentWith) : undefined
     if (partial && partial.after === undefined) {
       return partial.events
     }
@@ -172,7 +171,7 @@ const fetchExport = async (options: ExportOptions, partPath: string, advance: Pr
       savedBytes = partial.bytes
     }
     try {
-      const lines = await downloadRest(file, partial)
+      const lines = await downloadRest(partial)
       if (format === 'csv') {
         return lines
       }

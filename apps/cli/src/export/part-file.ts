@@ -13,12 +13,14 @@ const { O_APPEND, O_CREAT, O_EXCL, O_RDWR } = constants
 const { O_NOFOLLOW = 0, O_NONBLOCK = 0 } = constants
 
 /**
- * Opens the partial download left by an earlier run, for reading and appending.
+ * Opens the partial download left by an earlier run.
+ * @param purpose On Windows, a handle that appends cannot truncate.
  * @returns undefined if there is no such file
  * @throws UserError if it is not a regular file owned by the current user, because another user could have planted a file or link there
  */
-export const openPartialFile = async (path: string): Promise<FileHandle | undefined> => {
-  const file = await open(path, O_RDWR | O_APPEND | O_NOFOLLOW | O_NONBLOCK).catch((error: NodeJS.ErrnoException) => {
+export const openPartialFile = async (path: string, purpose: 'truncate' | 'append'): Promise<FileHandle | undefined> => {
+  const access = purpose === 'append' ? O_RDWR | O_APPEND : O_RDWR
+  const file = await open(path, access | O_NOFOLLOW | O_NONBLOCK).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') {
       return undefined
     }
@@ -66,15 +68,14 @@ export interface PartialExport {
  * Reads the partial file of an NDJSON export, and truncates an incomplete last line.
  * @param filter the filter that the file's header line must contain
  * @param consistentWith the size of an older checkpoint. A filtered export must contain a consistency proof for that size.
- * @returns the progress so far, or undefined if the file has too little content to resume from, or does not match its seal
+ * @returns the progress so far, or undefined if the file is missing, has too little content to resume from, or does not match its seal
  * @throws UserError if the file belongs to a different export
  */
-export const readPartialFile = async (
-  file: FileHandle,
-  path: string,
-  filter: object,
-  consistentWith?: number,
-): Promise<PartialExport | undefined> => {
+export const readPartialFile = async (path: string, filter: object, consistentWith?: number): Promise<PartialExport | undefined> => {
+  await using file = await openPartialFile(path, 'truncate')
+  if (!file) {
+    return undefined
+  }
   let header: Partial<ExportHeader> | undefined
   let lastLine: Buffer | undefined
   const hashBeforeLastLine = createHash('sha256')
