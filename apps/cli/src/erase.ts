@@ -12,7 +12,7 @@ import {
 } from '#ledger'
 import { removeReadModelFile } from '#index/derived'
 import { describeLocalInboxRemainder, drainLocalInbox } from './local-inbox.js'
-import { openLocalRewrites } from './local-rewrites.js'
+import { openLocalRewrites, type LocalRewrites } from './local-rewrites.js'
 import { createProgressReporter } from './progress.js'
 import { validateAccountId, readAccounts, type AccountFileEntry } from './read-accounts.js'
 import { print, printError, UserError } from './run-command.js'
@@ -34,7 +34,7 @@ const reasonProblem = '--reason must not contain the account name, because the r
 /**
  * Runs `room-ledger erase`, which does the same as `POST /v1/erasures` while the service is stopped.
  * @returns the exit code, which is 1 if an account in the file could not be erased
- * @throws UserError
+ * @throws UserError, also if an erasure did not finish
  */
 export const eraseAccounts = async (account: string | undefined, options: EraseOptions): Promise<number> => {
   const accounts = await listAccounts(account, options)
@@ -71,9 +71,23 @@ export const eraseAccounts = async (account: string | undefined, options: EraseO
     const results = await eraseEach(erasures, accounts, options)
     const steps = [...(await remaining()), ...describeLocalInboxRemainder(settings.dataDir)]
     const outputs = results.map((result) => ('error' in result ? result : withRemainingSteps(result, steps)))
-    return options.file === undefined ? printResult(outputs[0]!) : printResults(outputs, accounts)
+    const exitCode = options.file === undefined ? printResult(outputs[0]!) : printResults(outputs, accounts)
+    if (!options.dryRun) {
+      await assertFinished(rewrites)
+    }
+    return exitCode
   } finally {
     await store.close()
+  }
+}
+
+/** Checks earlier erasures too, because the command may be a repeat of one that failed. */
+const assertFinished = async ({ erasures, getCompactionError }: LocalRewrites): Promise<void> => {
+  const error = getCompactionError()
+  if (error && (await erasures.list()).some(({ status }) => status === 'running')) {
+    throw new UserError(
+      `The erasure did not finish, so the account may still be on disk: ${error.message}\nFix the cause, and then run the command again or start the service.`,
+    )
   }
 }
 

@@ -6,10 +6,11 @@ import type { LocalLedger } from './local-receiver.js'
 import { logger } from './logger.js'
 
 /** Disposing it stops all retries. A failed job resumes the next time a command is run or the service starts. */
-interface LocalRewrites extends Disposable {
+export interface LocalRewrites extends Disposable {
   readonly erasures: AccountErasureService
   /** It only finishes interrupted batches. */
   readonly retention: RetentionService
+  readonly getCompactionError: () => Error | undefined
 }
 
 /**
@@ -39,6 +40,7 @@ export const openLocalRewrites = (
   return {
     erasures,
     retention,
+    getCompactionError: () => runner.lastCompactionError,
     [Symbol.dispose]: () => {
       exiting.abort()
       void retention.stop()

@@ -54,10 +54,16 @@ export class RewriteRunner {
   readonly #jobs = new Map<string, RewriteJob>()
   #isWatching = false
   #retryTimer: NodeJS.Timeout | undefined
+  #lastCompactionError: Error | undefined
 
   constructor(deps: RewriteRunnerDeps) {
     this.#deps = deps
     this.#backoff = new Backoff(deps.retryPolicy ?? defaultRetryPolicy)
+  }
+
+  /** The most recent failure to compact, even if a retry has succeeded since. */
+  get lastCompactionError(): Error | undefined {
+    return this.#lastCompactionError
   }
 
   addPolicy(policy: RewritePolicy): void {
@@ -165,7 +171,14 @@ export class RewriteRunner {
         await store.compact?.()
       }
     }
-    return this.#compactionMutex.runExclusive(() => policy.compact(compactFiles))
+    return this.#compactionMutex.runExclusive(async () => {
+      try {
+        await policy.compact(compactFiles)
+      } catch (error) {
+        this.#lastCompactionError = markErrorAsSensitive(error)
+        throw error
+      }
+    })
   }
 
   async #retry(): Promise<void> {
