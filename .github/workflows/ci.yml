@@ -30,6 +30,21 @@ jobs:
       - run: umask 002 && ${{ matrix.install }} && npm test
       - run: umask 002 && .ci/try-demo
 
+  windows:
+    # Runs the demo, an erasure, and an export. The tests need symbolic links and Unix file modes.
+    runs-on: windows-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+      - run: npm ci
+      - run: .ci/try-demo
+        shell: bash
+
   test:
     strategy:
       fail-fast: false
