@@ -27,10 +27,10 @@ describe('room-ledger serve', () => {
         JSON.parse(await runInShell(lines[1]!)),
         JSON.parse(await runInShell(lines[2]!)),
       ]
-      expect(room).toMatchObject({ status: 'active', owner: 'ben' })
+      expect(room).toMatchObject({ status: 'active', owner: 'carla' })
       expect(ownerChange).toMatchObject({ kind: 'change-owner', status: 'confirmed', reason: 'trying it out' })
       expect(owners).toMatchObject({ continuous: true, gaps: [] })
-      expect(owners.items.map(({ to }: { to: string }) => to)).toEqual(['anna', 'ben', 'dora'])
+      expect(owners.items.map(({ to }: { to: string }) => to)).toEqual(['ben', 'carla', 'dora'])
 
       const [, url, apiKey] = /^Open (\S+)\/#key=(\S+)$/m.exec(program.stdout())!
       const session = await fetch(`${url}/session`, {

@@ -16,9 +16,10 @@ const send: typeof sendJsonRequest = (...request) =>
     maxAttempts,
   )
 
-const exampleRoomId = 'morning-show'
+/** The README transfers this room too. The audit tutorial expects the other rooms to be unchanged. */
+const exampleRoomId = 'karaoke-night'
 const rooms = [
-  { roomId: exampleRoomId, roomName: 'The morning show', owner: 'anna', seatTemplate: 'VideoDynamicGrid9Seats' },
+  { roomId: 'morning-show', roomName: 'The morning show', owner: 'anna', seatTemplate: 'VideoDynamicGrid9Seats' },
   { roomId: 'karaoke-night', roomName: 'Karaoke night', owner: 'ben', seatTemplate: 'Karaoke' },
   { roomId: 'cooking-class', roomName: 'Cooking class', owner: 'carla', seatTemplate: 'VideoLandscape4Seat' },
   { roomId: 'book-club', roomName: 'Book club', owner: 'anna', seatTemplate: 'AudioSalon' },
@@ -46,14 +47,14 @@ export const seedDemo = async (serviceUrl: string, sandboxUrl: string, apiKey: s
   const simulateClient = (action: object) => sendAndDrain(`${sandboxUrl}/_sandbox/act`, undefined, 'POST', action)
 
   await Promise.all(rooms.map((room) => sendCommand('POST', '', { ...room, reason: 'demo' })))
-  await sendCommand('PATCH', `/${exampleRoomId}`, { category: [1, 4], reason: 'demo' })
-  await sendCommand('PUT', `/${exampleRoomId}/owner`, { newOwner: 'ben', reason: 'anna is on holiday' })
+  await sendCommand('PATCH', '/morning-show', { category: [1, 4], reason: 'demo' })
+  await sendCommand('PUT', '/morning-show/owner', { newOwner: 'ben', reason: 'anna is on holiday' })
   await simulateClient({ roomId: 'karaoke-night', account: 'ben', action: 'rename', roomName: 'Karaoke all night' })
   await simulateClient({ roomId: 'karaoke-night', account: 'ben', action: 'transferOwner', newOwner: 'carla' })
   await simulateClient({ roomId: 'cooking-class', account: 'dora', action: 'enter' })
   for (const account of ['ben', 'dora']) {
-    await simulateClient({ roomId: exampleRoomId, account, action: 'enter' })
-    await simulateClient({ roomId: exampleRoomId, account, action: 'takeSeat' })
+    await simulateClient({ roomId: 'morning-show', account, action: 'enter' })
+    await simulateClient({ roomId: 'morning-show', account, action: 'takeSeat' })
   }
   await simulateClient({ roomId: 'book-club', account: 'anna', action: 'dissolve' })
   // Use the import endpoint instead of the callback endpoint, so that these past callbacks are not counted as late deliveries.
