@@ -51,6 +51,11 @@ withRequiredPrograms(['chromium'], 'the console on a phone', () => {
       expect((await tabs.last().boundingBox()).y).toBe((await tabs.first().boundingBox()).y)
     })
 
+    it("fades the edge of the audit's tabs, to show that there are more", async () => {
+      await open('/audit')
+      expect(await page.locator('.tabs').evaluate((tabs) => getComputedStyle(tabs).maskImage)).toContain('linear-gradient')
+    })
+
     it("keeps a room's commands and time fields visible", async () => {
       await open('/rooms/stage')
       for (const name of ['Change owner', 'Edit room', 'Destroy room', 'Check with the vendor', 'Show']) {

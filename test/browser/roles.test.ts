@@ -36,6 +36,18 @@ withRequiredPrograms(['chromium'], 'console roles', () => {
       expect(deniedUrls).toEqual([])
     })
 
+    it.each([
+      ['support', 'Healthy'],
+      ['auditor', 'Healthy'],
+      ['developer', 'Webhooks are failing'],
+      ['operator', 'Webhooks are failing'],
+    ] as const)('tells the %s role "%s" while a webhook fails', async (role, label) => {
+      const page = await openConsoleAs(role, setup)
+      await page.route('**/health/ready', (route) => route.fulfill({ json: { details: { deliveries: { reachable: false } } } }))
+      await page.reload()
+      await expect.poll(() => page.locator('.health-indicator').innerText()).toBe(label)
+    })
+
     it('describes the current room after each conflict, without waiting for the next poll', async () => {
       await create('contested')
       const page = await openConsoleAs('support', setup, '/rooms/contested')

@@ -103,6 +103,13 @@ withRequiredPrograms(['chromium'], 'console pages', () => {
           }
           await expectAccessible(page)
           expect([name, await page.evaluate('document.documentElement.scrollWidth')]).toEqual([name, width])
+          expect([
+            name,
+            await page
+              .getByText(/Times are in UTC|时区：UTC/)
+              .filter({ visible: true })
+              .count(),
+          ]).toEqual([name, 1])
           const relabeledButtons = page.locator('button[aria-label]').filter({ hasText: /\S/ })
           expect([name, await relabeledButtons.allTextContents()]).toEqual([name, []])
           // No menu link may be hidden behind a button, even on a phone.

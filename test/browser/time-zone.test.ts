@@ -30,7 +30,8 @@ withRequiredPrograms(['chromium'], "the console's time zone", () => {
       await expectAccessible(page)
       await page.reload()
 
-      await page.getByText('1 Nov 2025 – 30 Nov 2025 · Times are in Asia/Jakarta').waitFor()
+      await page.getByText('1 Nov 2025 – 30 Nov 2025').first().waitFor()
+      await page.getByText('Times are in Asia/Jakarta').waitFor()
       const owners = page.getByRole('table', { name: 'By owner' })
       await owners.getByRole('row', { name: 'anna 1 h 0 min' }).waitFor()
       await owners.getByRole('row', { name: 'ben 2 h 0 min' }).waitFor()

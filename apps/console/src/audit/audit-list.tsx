@@ -50,16 +50,14 @@ export const ListSummary = ({ path, filter, query, formatCount, children }: List
 /** On paper, this replaces the filter fields, and says which ledger the list is from. */
 const PrintedScope = ({ filter }: { readonly filter: SearchParams }) => {
   const { printedScope: texts, allTime, audit, fields, ownerChanges, trail, people } = useUiStrings()
-  const [formatTime, zone] = [useTimeFormat(), useTimeZoneName()]
+  const formatTime = useTimeFormat()
   const { data } = useIntegrityCheck()
   const checkpoint = data && 'last' in data ? data.last : undefined
   const { from, to } = filter
   const labels = { roomId: fields.roomId, account: ownerChanges.account, by: trail.changedBy, person: people.person }
   return (
     <div className="print-only printed-scope">
-      <p>
-        {from && to ? texts.period(formatTime(from), formatTime(to)) : allTime} · {audit.timeZoneHint(zone)}
-      </p>
+      <p>{from && to ? texts.period(formatTime(from), formatTime(to)) : allTime}</p>
       {Object.entries(labels).map(([name, label]) => filter[name] && <p key={name}>{`${label}: ${filter[name]}`}</p>)}
       {checkpoint && (
         <p>

@@ -28,7 +28,6 @@ interface OwnerQuery {
 export const OwnerLookup = () => {
   const { audit: texts, rooms } = useUiStrings()
   const { zone } = usePreferences()
-  const zoneName = useTimeZoneName()
   const [{ room: roomId = '', at: atText = '', ...otherFilters }, setFilters] = useFilters()
   const at = parseTime(atText, zone)
   const queryId = `${roomId} ${at}`
@@ -46,7 +45,7 @@ export const OwnerLookup = () => {
     }
   }
   return (
-    <Section title={texts.ownerLookup} description={texts.timeZoneHint(zoneName)} isCard>
+    <Section title={texts.ownerLookup} isCard>
       <Form className="fields" onSubmit={find} onInput={() => setHiddenQueryId(queryId)}>
         <IdField suggest="rooms" label={rooms.room} name="roomId" value={roomId} required />
         <TimeField label={texts.dateAndTime} name="at" value={at} required />

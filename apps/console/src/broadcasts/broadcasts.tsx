@@ -3,7 +3,7 @@ import { BarChart, type Bar } from '../components/bar-chart.js'
 import { FilterBar, TextFilter, useFilters } from '../components/filters.js'
 import { QueryResult, Page, Section } from '../components/page.js'
 import { CoverageLines } from '../coverage/coverage-lines.js'
-import { toLocale, usePreferences, useUiStrings, useTimeZoneName } from '../preferences/preferences.js'
+import { toLocale, usePreferences, useUiStrings } from '../preferences/preferences.js'
 import { BroadcastsTable } from './broadcasts-table.js'
 import {
   computeGrandTotal,
@@ -78,9 +78,8 @@ const emptyTotals = {
 
 /** Shows the period's key figures and how long rooms were open each day. The daily values appear as both a chart and a table. */
 const PeriodSummary = ({ period, selection }: { readonly period: Period; readonly selection: BroadcastFilter }) => {
-  const { broadcasts: texts, showAsTable, duration, room, onAir } = useUiStrings()
+  const { broadcasts: texts, showAsTable, duration, onAir } = useUiStrings()
   const locale = toLocale(usePreferences().language)
-  const zoneName = useTimeZoneName()
   const { name, range, asOf } = usePeriodName(period)
   const query = useBroadcastTotals('day', selection)
   useLoadEveryPage(query)
@@ -102,7 +101,7 @@ const PeriodSummary = ({ period, selection }: { readonly period: Period; readonl
         return (
           <Section
             title={name}
-            description={[range, asOf, room.timeZoneHint(zoneName)].filter(Boolean).join(' · ')}
+            description={[range, asOf].filter(Boolean).join(' · ')}
             actions={<TotalsDownload by="day" selection={selection} />}
             isCard
           >

@@ -3,7 +3,7 @@ import { formatCredential, parseRoomStreamName, roomStreamPrefix } from '#room'
 import type { Schemas } from '../api/client.js'
 import { AccountWithAvatar, DescriptionItem, Erased, OperationLink, RoomLink } from '../components/inline.js'
 import { CopyableText, Page, QueryResult, Section } from '../components/page.js'
-import { Time, useTimeZoneName, useUiStrings } from '../preferences/preferences.js'
+import { Time, useUiStrings } from '../preferences/preferences.js'
 import { SystemActor, TimeOrRange } from '../room/shared.js'
 import { useEventDescriptions, type DescribedEvent, type EventData } from './describe-event.js'
 import { EventSummary } from './event-summary.js'
@@ -28,8 +28,7 @@ export const EventPage = () => {
 }
 
 const EventDetails = ({ event }: { readonly event: Schemas['KeptEvent'] }) => {
-  const { event: texts, room, rooms, operations, history, fields, sources } = useUiStrings()
-  const zoneName = useTimeZoneName()
+  const { event: texts, rooms, operations, history, fields, sources } = useUiStrings()
   const { content, recordedAt, callback } = event
   const storedData = content.data as EventData
   const data = { ...storedData, requestedBy: event.requestedBy ?? storedData.requestedBy }
@@ -56,7 +55,6 @@ const EventDetails = ({ event }: { readonly event: Schemas['KeptEvent'] }) => {
           <DescriptionItem name={texts.recorded} value={<Time at={recordedAt} precise />} />
           <DescriptionItem name={texts.source} value={callback ? history.sender(callback) : source && sources[source]} />
         </dl>
-        <p className="quiet small">{room.timeZoneHint(zoneName)}</p>
       </div>
       <Section title={texts.stored}>
         <StoredEventJson event={event} />

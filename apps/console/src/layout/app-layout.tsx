@@ -4,7 +4,7 @@ import { useHasScope, useSession } from '../api/session.js'
 import { Notice } from '../components/page.js'
 import { Badge } from '../components/inline.js'
 import logoUrl from '../icon.svg'
-import { useUiStrings } from '../preferences/preferences.js'
+import { useTimeZoneName, useUiStrings } from '../preferences/preferences.js'
 import { CompletenessNotices } from './completeness-notices.js'
 import { GlobalSearch } from './global-search.js'
 import { HealthIndicator } from './health-indicator.js'
@@ -25,6 +25,7 @@ const SignedInLayout = () => {
   const texts = useUiStrings().layout
   const hasScope = useHasScope()
   const { pathname } = useLocation()
+  const zoneName = useTimeZoneName()
   return (
     <>
       <a className="skip" href="#main">
@@ -46,6 +47,7 @@ const SignedInLayout = () => {
       </header>
       <Navigation />
       <main id="main" tabIndex={-1}>
+        <p className="time-zone quiet">{texts.timeZoneHint(zoneName)}</p>
         <CompletenessNotices />
         <RequireScope>
           <Outlet key={pathname} />

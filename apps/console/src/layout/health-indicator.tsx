@@ -5,6 +5,7 @@ import { canRetry, apiClient } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
 import { useReadiness } from '../health/readiness.js'
 import { useShortTimeFormat, useUiStrings } from '../preferences/preferences.js'
+import { listPageScopes } from './page-scopes.js'
 
 const tones = {
   checking: 'quiet',
@@ -38,7 +39,10 @@ export const HealthIndicator = () => {
     retry: false,
     networkMode: 'always',
   })
-  const state = useReadiness()?.state ?? 'checking'
+  const serviceState = useReadiness()?.state ?? 'checking'
+  // Failing webhooks are the least severe state, so hiding them hides nothing else.
+  const canInspectWebhooks = ['/webhooks', '/health'].flatMap(listPageScopes).some(hasScope)
+  const state = serviceState === 'webhooksFailing' && !canInspectWebhooks ? 'ready' : serviceState
   const isUnreachable = liveness.isError
   useEffect(() => {
     // When the service is reachable again, refetch the queries that failed.

@@ -6,14 +6,13 @@ import { Form, type FieldReader } from '../components/form.js'
 import { Button, EmptyState, Notice } from '../components/page.js'
 import { TimeField } from '../components/pickers.js'
 import { parseTypedTime } from '../preferences/typed-time.js'
-import { usePreferences, useUiStrings, useShortTimeFormat, useTimeFormat, useTimeZoneName } from '../preferences/preferences.js'
+import { usePreferences, useUiStrings, useShortTimeFormat, useTimeFormat } from '../preferences/preferences.js'
 import { usePointInTimeParams, type PointInTimeParams } from './shared.js'
 
 /** A form for viewing the room at a past time. It stores `at` and `knownAt` in the URL, where they apply to the whole room page. */
 export const PointInTimeForm = ({ roomId }: { readonly roomId: string }) => {
   const { room: texts, timeInput } = useUiStrings()
   const { zone } = usePreferences()
-  const zoneName = useTimeZoneName()
   const asOf = usePointInTimeParams()
   const [{ at, knownAt }, setFilters] = useFilters()
   const show = (asOf: PointInTimeParams) => setFilters({ ...asOf }, true)
@@ -35,7 +34,7 @@ export const PointInTimeForm = ({ roomId }: { readonly roomId: string }) => {
         {!isFolded && (
           <div className="help">
             <Slider roomId={roomId} at={asOf.at} onChange={(at) => show({ ...asOf, at })} />
-            <p className="quiet hint">{texts.pointInTimeHint(zoneName)}</p>
+            <p className="quiet hint">{texts.pointInTimeHint}</p>
           </div>
         )}
       </Form>

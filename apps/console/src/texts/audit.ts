@@ -81,7 +81,6 @@ export const auditTexts = {
     accessLogHint: ['Select “Show” to load the log.', '点击“显示”以加载日志。'],
     dateAndTime: ['Date and time', '日期和时间'],
     find: ['Find', '查询'],
-    timeZoneHint: (zone: string) => [`Times are in ${zone}`, `时区：${zone}`],
     viewRoom: ['View room details', '查看房间详情'],
     printableReport: ['Printable report', '可打印的报告'],
     publicKey: ['Public key (default: this ledger’s key)', '公钥（不填则为本账本的公钥）'],

@@ -28,6 +28,7 @@ export const layoutTexts = {
   layout: {
     skipToContent: ['Skip to content', '跳到正文'],
     mainMenu: ['Main menu', '主菜单'],
+    timeZoneHint: (zone: string) => [`Times are in ${zone}`, `时区：${zone}`],
     search: ['Find anything', '全局查找'],
     searchPlaceholder: ['Room, person, or ID', '房间、人员或 ID'],
     accountSummary: (rooms: number) => [

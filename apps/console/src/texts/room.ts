@@ -41,9 +41,9 @@ export const roomTexts = {
     at: ['At', '时间点'],
     knownAt: ['Known at', '记录截至'],
     viewEarlier: ['View an earlier time…', '查看过去的状态…'],
-    pointInTimeHint: (zone: string) => [
-      `“At” shows the room at an earlier time. “Known at” hides events that were recorded later. Times are in ${zone}.`,
-      `“时间点”显示房间过去的状态，“记录截至”排除之后才记录的事件。时区：${zone}。`,
+    pointInTimeHint: [
+      '“At” shows the room at an earlier time. “Known at” hides events that were recorded later.',
+      '“时间点”显示房间过去的状态，“记录截至”排除之后才记录的事件。',
     ],
     pastView: ['You are viewing this room at an earlier time', '您正在查看此房间过去的状态'],
     pastViewDetail: [
@@ -52,7 +52,6 @@ export const roomTexts = {
     ],
     now: ['Now', '现在'],
     show: ['Show', '显示'],
-    timeZoneHint: (zone: string) => [`Times are in ${zone}`, `时区：${zone}`],
     slider: ['Point in time', '要查看的时间点'],
     atTime: (at: string) => [`On ${at}`, `在 ${at}`],
     asKnownAt: (at: string) => [`as known on ${at}`, `按 ${at} 所知`],
