@@ -58,7 +58,7 @@ export const createRoomSteps = (world: World) => {
     /** Creates the room if a command of the given kind needs it to exist. */
     async prepare(kind: CommandKind, roomId: string) {
       if (kind !== 'create-room') {
-        expect((await this.create(roomId).set('Prefer', 'wait=10')).status).toBe(200)
+        expect((await this.create(roomId).set('Prefer', 'wait=30')).status).toBe(200)
       }
     },
 

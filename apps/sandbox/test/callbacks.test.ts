@@ -153,9 +153,11 @@ describe('the sandbox, when sending callbacks', () => {
 
   it('signs callbacks if a token is set', async () => {
     sandbox.setCallback(receiver.url, 'xxxxyyyy')
+    const startSecond = Math.floor(Date.now() / 1000)
     await vendor.create('r')
     const { query } = await waitForCallback(1)
-    expect(Math.abs(Number(query['RequestTime']) - Date.now() / 1000)).toBeLessThan(10)
+    expect(Number(query['RequestTime'])).toBeGreaterThanOrEqual(startSecond)
+    expect(Number(query['RequestTime'])).toBeLessThanOrEqual(Date.now() / 1000)
     expect(query['Sign']).toBe(createHash('sha256').update(`xxxxyyyy${query['RequestTime']}`).digest('hex'))
   })
 

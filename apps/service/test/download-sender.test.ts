@@ -73,7 +73,7 @@ describe('DownloadSender', () => {
   it('applies backpressure and disconnects a client that reads nothing', async () => {
     const { port, linesGenerated, inFlight } = await serve(1_000_000, { stallTimeoutMs: 300 })
     const socket = connectStalledClient(port)
-    await eventually(inFlight, (count) => count === 1)
+    await eventually(linesGenerated, (count) => count > 0)
     await eventually(inFlight, (count) => count === 0)
     // The socket buffers hold a few megabytes.
     expect(linesGenerated()).toBeLessThan(30_000)

@@ -62,7 +62,7 @@ describe('EventStreamSender', () => {
     const { url, openCount, producedChunks } = await serve({ stallTimeoutMs: 300 })
     const socket = createConnection(Number(new URL(url).port), '127.0.0.1').pause()
     socket.write('GET / HTTP/1.1\r\nHost: a\r\n\r\n')
-    await eventually(openCount, (count) => count === 1)
+    await eventually(producedChunks, (count) => count > 0)
     await eventually(openCount, (count) => count === 0)
     // Socket buffers hold a few megabytes, and each chunk is 100 kB.
     expect(producedChunks()).toBeLessThan(200)

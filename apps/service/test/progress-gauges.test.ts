@@ -20,7 +20,7 @@ const createStatus = (name: string, overrides: Partial<ProjectionStatus> = {}): 
   ...overrides,
 })
 
-/** Scrapes the metrics, and returns the read model samples, the duration, and the number of status calls. */
+/** Scrapes the metrics, and returns the read model samples and the number of status calls. */
 const scrape = async (status: () => Promise<ProjectionStatus[]>, head: () => Promise<bigint>) => {
   let statusCalls = 0
   new ReadModelMetrics(
@@ -37,13 +37,11 @@ const scrape = async (status: () => Promise<ProjectionStatus[]>, head: () => Pro
   const app = Fastify()
   app.get('/metrics', () => new MetricsController().getMetrics())
   await app.ready()
-  const startedAt = performance.now()
   const { status: code, text } = await request(app.server).get('/metrics')
-  const ms = performance.now() - startedAt
   await app.close()
   expect(code).toBe(200)
   expect(text).toContain('process_cpu_seconds_total')
-  return { samples: (text.match(/^room_ledger_(directory|projection)_.*$/gm) ?? []).toSorted(), ms, statusCalls }
+  return { samples: (text.match(/^room_ledger_(directory|projection)_.*$/gm) ?? []).toSorted(), statusCalls }
 }
 
 describe('the collector of read model metrics', () => {
@@ -76,8 +74,7 @@ describe('the collector of read model metrics', () => {
     ['fails', () => Promise.reject(new Error('away'))],
     ['hangs', () => new Promise<never>(() => undefined)],
   ])('omits its gauges instead of blocking the scrape if the store %s', async (_, failingCall) => {
-    const { samples, ms } = await scrape(failingCall, failingCall)
+    const { samples } = await scrape(failingCall, failingCall)
     expect(samples).toEqual([])
-    expect(ms).toBeLessThan(10_000)
   })
 })

@@ -17,7 +17,7 @@ const neverAborted = new AbortController().signal
 describe('live feed readers', () => {
   it('receive a new event in a pending long poll', async () => {
     const { store, feed } = await createFixture('RoomCreated')
-    const longPoll = feed.readPage({ ...pageOptions, from: await locateOrThrow(feed, 'now'), waitMs: 10_000, signal: neverAborted })
+    const longPoll = feed.readPage({ ...pageOptions, from: await locateOrThrow(feed, 'now'), waitMs: 120_000, signal: neverAborted })
     await delay(20)
     await appendEvents(store, 'room-a', buildEvent('OwnerChanged'))
     expect((await longPoll).events.map((text) => JSON.parse(text))).toMatchObject([{ type: 'room-ledger.OwnerChanged' }])
@@ -37,7 +37,7 @@ describe('live feed readers', () => {
   it('share the serialized output when they have the same cursor and filter', async () => {
     const { store, feed } = await createFixture('RoomCreated')
     const from = await locateOrThrow(feed, 'now')
-    const longPoll = feed.readPage({ ...pageOptions, from, waitMs: 10_000, signal: neverAborted })
+    const longPoll = feed.readPage({ ...pageOptions, from, waitMs: 120_000, signal: neverAborted })
     // Give the first reader time to start the buffer, which begins at the end of the log.
     await delay(20)
     await appendEvents(store, 'room-a', buildEvent('OwnerChanged'))

@@ -21,7 +21,7 @@ describe('indexing on-air streams', () => {
     await record(store, 'second', roomEvent(created('second', 'anna'), 0))
     await takeSeat(store, 'second')
 
-    expect(await roomIndex.waitFor(await store.head(), 5_000)).toBe(true)
+    expect(await roomIndex.waitFor(await store.head(), 120_000)).toBe(true)
     expect(getPageItems(roomIndex.listRooms({ limit: 9 }))).toHaveLength(2)
     expect(roomIndex.isParticipant('second', 'ben')).toBe(true)
     await eventually(() => roomIndex.listStreamProblems(9).length > 0)

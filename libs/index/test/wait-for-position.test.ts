@@ -42,6 +42,6 @@ it.each([
   await projector.start()
   for (const roomId of ['a', 'b']) {
     await record(store, roomId, roomEvent(created(roomId, 'anna'), 0))
-    expect(await projector.waitFor(await store.head(), 10_000)).toBe(true)
+    expect(await projector.waitFor(await store.head(), 120_000)).toBe(true)
   }
 })

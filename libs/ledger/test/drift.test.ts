@@ -172,8 +172,8 @@ describe('the drift scan', () => {
       pauses: { first: 50, max: 100, round: 0 },
     })
     vendor.respond = unreachable
-    drift.start()
     const startedAt = performance.now()
+    drift.start()
     await eventually(() => checkedRoomIds.length >= 5)
     // Without backoff, the fifth check would come within a few milliseconds. The delays are 50 ms and then 100 ms each.
     expect(performance.now() - startedAt).toBeGreaterThan(300)

@@ -1,4 +1,4 @@
-import { describe, expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { KeyedMutex } from '#async'
 import { createClock } from '#store'
 import type { LiveEngineClient } from '#live-engine'
@@ -109,6 +109,8 @@ const changeOwnerToBen = ['change-owner', { newOwner: 'ben' }] as const
 
 describe("reconciling an accepted operation that the vendor's state does not reflect", () => {
   it('rejects the operation after exactly two reconciliation checks', async () => {
+    vi.useFakeTimers().setTimerTickMode('nextTimerAsync')
+    onTestFinished(() => void vi.useRealTimers())
     const { ended, checks, sorted } = await runScenario(...changeOwnerToBen, () => ownedBy('anna'))
     expect(ended).toMatchObject(notDoneRejection)
     expect(checks).toHaveLength(2)

@@ -21,7 +21,7 @@ describe('the REST client', () => {
   it('keeps the path prefix of the base URL', async () => {
     const { vendor } = await startClient([ok()])
     const { createLiveEngine } = await import('#live-engine')
-    const live = createLiveEngine({ baseUrl: `${vendor.url}/proxy/`, timeoutMs: 4000, ...clientSettings })
+    const live = createLiveEngine({ baseUrl: `${vendor.url}/proxy/`, timeoutMs: 50_000, ...clientSettings })
     await live.destroyRoom({ roomId: 'a' })
     await live.close()
     expect(vendor.calls[0]?.path).toBe('/proxy/v4/live_engine_http_srv/destroy_room')

@@ -23,6 +23,14 @@ const echoSecrets: VendorBehavior = (response, request) => {
   response.end(JSON.stringify(fail(70003, `bad sig ${userSig} of ${clientSettings.secretKey} ${'!'.repeat(5000)}`)))
 }
 
+/** Lets calls time out only when the test says so. A short real timeout could pass before the request has reached the vendor. */
+const controlTimeouts = () => {
+  const controller = new AbortController()
+  const createTimeout = vi.spyOn(AbortSignal, 'timeout').mockReturnValue(controller.signal)
+  onTestFinished(() => createTimeout.mockRestore())
+  return { createTimeout, expire: () => controller.abort() }
+}
+
 describe('the client, when the outcome of a write is unknown', () => {
   it.each<[string, VendorBehavior, string]>([
     ['HTTP 502', (response) => response.writeHead(502).end('<html>'), 'http-502'],
@@ -60,11 +68,10 @@ describe('the client, when the outcome of a write is unknown', () => {
   })
 
   it('reports a timeout if no response arrives by the deadline', async () => {
-    const { live, vendor } = await startClient([neverRespond], { timeoutMs: 1000 })
-    const startedAt = performance.now()
+    const { createTimeout, expire } = controlTimeouts()
+    const { live, vendor } = await startClient([expire], { timeoutMs: 45_000 })
     expect(await live.changeRoomOwner({ roomId: 'r', newOwner: 'bob' })).toEqual({ outcome: 'unknown', cause: 'timeout' })
-    expect(performance.now() - startedAt).toBeGreaterThanOrEqual(990)
-    expect(performance.now() - startedAt).toBeLessThan(10_000)
+    expect(createTimeout).toHaveBeenCalledWith(45_000)
     expect(vendor.calls).toHaveLength(1)
   })
 
@@ -100,7 +107,7 @@ describe('the client, when the outcome of a write is unknown', () => {
   })
 
   it('reports a connection failure if no server is listening', async () => {
-    const live = createLiveEngine({ baseUrl: `http://127.0.0.1:${await findFreePort()}`, timeoutMs: 2000, ...clientSettings })
+    const live = createLiveEngine({ baseUrl: `http://127.0.0.1:${await findFreePort()}`, timeoutMs: 50_000, ...clientSettings })
     expect(await live.createRoom({ roomId: 'r', seatTemplate: 'Karaoke', info: {} })).toEqual({ outcome: 'unknown', cause: 'connection' })
     await live.close()
   })
@@ -221,12 +228,14 @@ describe('the client, when the vendor does not execute a call', () => {
 
   it.each([
     [100012, 990],
-    [70050, 4000],
+    [70050, 50_000],
   ])('does not retry after error %i if the retry delay would exceed the deadline', async (code, timeoutMs) => {
+    controlTimeouts()
     const { live, vendor } = await startClient([fail(code)], { timeoutMs })
     const startedAt = performance.now()
     expect(await live.destroyRoom({ roomId: 'r' })).toMatchObject({ outcome: 'throttled' })
-    expect(performance.now() - startedAt).toBeLessThan(timeoutMs)
+    // The retry delay after error 70050 is a minute.
+    expect(performance.now() - startedAt).toBeLessThan(50_000)
     expect(vendor.calls).toHaveLength(1)
   })
 
@@ -243,7 +252,7 @@ describe('the client, when the vendor does not execute a call', () => {
   })
 
   it('reports an unknown outcome if the retry of a throttled write gets no response', async () => {
-    const { live } = await startClient([fail(60007), neverRespond], { timeoutMs: 1500 })
+    const { live } = await startClient([fail(60007), controlTimeouts().expire])
     expect(await live.destroyRoom({ roomId: 'r' })).toEqual({ outcome: 'unknown', cause: 'timeout' })
   })
 })

@@ -33,7 +33,12 @@ describe('client rate limiting', () => {
       onNotSent: (command, cause) => void notSent.push(`${command} ${cause}`),
     })
     const startedAt = performance.now()
-    const results = await Promise.all(times(30, () => destroy(live)))
+    // The queue must not advance while the calls are made.
+    const clock = vi.spyOn(performance, 'now').mockReturnValue(startedAt)
+    const calls = times(30, () => destroy(live))
+    await new Promise(setImmediate)
+    clock.mockRestore()
+    const results = await Promise.all(calls)
     const succeeded = results.filter(({ outcome }) => outcome === 'ok')
     expect(succeeded.length).toBeGreaterThanOrEqual(19)
     expect(succeeded.length).toBeLessThanOrEqual(21)

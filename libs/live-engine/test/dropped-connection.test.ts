@@ -19,7 +19,7 @@ const startGateway = async () => {
   }).listen(0, '127.0.0.1')
   await once(server, 'listening')
   const line = await startTcpProxy(() => `https://127.0.0.1:${(server.address() as AddressInfo).port}`)
-  const live = createLiveEngine({ baseUrl: line.url.replace('http:', 'https:'), timeoutMs: 2000, ...clientSettings })
+  const live = createLiveEngine({ baseUrl: line.url.replace('http:', 'https:'), timeoutMs: 15_000, ...clientSettings })
   onTestFinished(async () => {
     await line.close()
     await live.close()

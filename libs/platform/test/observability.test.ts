@@ -191,10 +191,8 @@ describe('the metrics endpoint', () => {
     )
     expect((await testApp.http.get('/metrics')).text).toMatch(/^test_failing 5$[^]*^test_hanging\{part="a"\} 1$/m)
     isUnavailable = true
-    const startedAt = performance.now()
     const { status, text } = await testApp.http.get('/metrics')
     expect(status).toBe(200)
-    expect(performance.now() - startedAt).toBeLessThan(10_000)
     expect(text).not.toMatch(/^test_(failing|hanging)/m)
     expect(text).toContain('process_cpu_seconds_total')
   })

@@ -1,14 +1,15 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { signCallback } from '#live-engine/wire'
 import { buildSignedQuery } from '../../support/signed-query.js'
-import { createWorld, token, type World } from '../../support/world.js'
+import { createFlowWorld } from '../../support/flow-world.js'
+import { token, type World } from '../../support/world.js'
 
 const acknowledgment = { ActionStatus: 'OK', ErrorInfo: '', ErrorCode: 0 }
 const baseTime = 1_774_546_156_000
 
 describe('the callback endpoint', () => {
   let world: World
-  beforeAll(async () => void (world = await createWorld()))
+  beforeAll(async () => void (world = await createFlowWorld()))
   afterAll(() => world.close())
 
   const buildCreateCallback = (roomId: string, EventTime = baseTime, owner: unknown = 'anna') => ({

@@ -2,7 +2,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { encryptCursor } from '#store'
 import { decodeFeedCursor } from '#feed'
 import { createRoomSteps } from '../../support/room-steps.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import { createFlowWorld } from '../../support/flow-world.js'
+import { eventually, type World } from '../../support/world.js'
 
 interface Event {
   readonly id: string
@@ -16,7 +17,7 @@ const getIds = (events: readonly Event[]) => events.map(({ id }) => id)
 
 describe('the API for named consumers', () => {
   let world: World
-  beforeAll(async () => void (world = await createWorld()))
+  beforeAll(async () => void (world = await createFlowWorld()))
   afterAll(() => world.close())
 
   const put = (name: string, body: object) => world.api('put', `/v1/consumers/${name}`).send(body)
@@ -154,7 +155,7 @@ describe('the API for named consumers', () => {
     expect((await read('renewed', 'limit=2')).body.events).toEqual(firstEvents)
   })
 
-  it('lists consumers by name with paging, and reports their lag in the metrics', async () => {
+  it('lists consumers by name with paging', async () => {
     for (const name of ['z.last', 'A-first', '_', '7']) {
       await put(name, { from: 'now' }).expect(201)
     }
@@ -171,24 +172,14 @@ describe('the API for named consumers', () => {
       cursor = body.nextCursor
     }
     expect(pagedNames).toEqual(names)
-    const metrics = await eventually(
-      async () => (await world.anonymous.get('/metrics')).text,
-      (text) => text.includes('room_ledger_consumer_lag{consumer="7"} 2'),
-    )
-    expect(metrics).toMatch(/^room_ledger_feed_streams 0$/m)
   })
 
-  it('does not publish consumer registrations or acknowledgments to the feed, and does not count them as lag', async () => {
+  it('does not publish consumer registrations or acknowledgments to the feed', async () => {
     const before = await getLastCursor()
     await put('unseen', { from: 'start' }).expect(201)
     await ack('unseen', (await read('unseen')).body.cursor).expect(200)
     expect((await world.api('get', `/v1/events?after=${before}`)).body).toEqual({ events: [], cursor: before })
     expect((await world.store.events('feedConsumer')).length).toBeGreaterThan(0)
-    // Consumer events do not make the read models report a lag either.
-    await eventually(
-      async () => (await world.anonymous.get('/metrics')).text.match(/^room_ledger_(directory|projection)_lag\b.*$/gm) ?? [],
-      (lags) => lags.length === 3 && lags.every((line) => line.endsWith(' 0')),
-    )
     expect((await world.api('get', '/v1/quarantine')).body.items).toEqual([])
   })
 

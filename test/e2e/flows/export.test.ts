@@ -1,7 +1,8 @@
 import { get } from 'node:http'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { csvColumns, readExportLines, createTrustedKeyLookup, verifyExport } from '#audit/export'
-import { createWorld, type World } from '../../support/world.js'
+import { createFlowWorld } from '../../support/flow-world.js'
+import type { World } from '../../support/world.js'
 
 interface Row {
   readonly index?: number
@@ -41,10 +42,10 @@ describe('the audit export', () => {
     return verifyExport(readExportLines(generateChunks()), { trust: keyLookup.trust, old: olderCheckpoint })
   }
   const sendCommand = (method: 'post' | 'put' | 'patch' | 'delete', path: string, body?: object) =>
-    world.api(method, path).set('Prefer', 'wait=10').send(body)
+    world.api(method, path).set('Prefer', 'wait=30').send(body)
 
   beforeAll(async () => {
-    world = await createWorld()
+    world = await createFlowWorld()
     vkey = (await world.api('get', '/v1/audit/public-key?format=vkey')).text
     await sendCommand('post', '/v1/rooms', {
       roomId: 'export-1',

@@ -2,11 +2,12 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { encryptCursor } from '#store'
 import { decodeFeedCursor } from '#feed'
 import { openSse, SseRejectedError, type SseMessage } from '../../support/sse-client.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import { createFlowWorld } from '../../support/flow-world.js'
+import { eventually, type World } from '../../support/world.js'
 
 let world: World
 beforeAll(async () => {
-  world = await createWorld()
+  world = await createFlowWorld()
 })
 afterAll(() => world.close())
 
@@ -167,11 +168,13 @@ describe('streaming the feed', () => {
   })
 
   it('ends all streams at shutdown without waiting for the subscribers', async () => {
-    const connections = await Promise.all(Array.from({ length: 20 }, () => open('after=now', [])))
-    const startedAt = performance.now()
+    const openStream = () => fetch(`${world.url}/v1/events/stream?after=now`, { headers: { Authorization: `Bearer ${world.secret}` } })
+    const responses = await Promise.all(Array.from({ length: 20 }, openStream))
+    expect(responses.map(({ status }) => status)).toEqual(Array(20).fill(200))
+    const bodies = Promise.allSettled(responses.map((response) => response.text()))
     await world.restart()
-    await Promise.all(connections.map(({ ended }) => ended))
-    expect(performance.now() - startedAt).toBeLessThan(8_000)
+    // A service that waited would finally cut the connections, which leaves their bodies incomplete.
+    expect((await bodies).map(({ status }) => status)).toEqual(Array(20).fill('fulfilled'))
   })
 
   it('returns an error instead of opening a stream when the cursor or filter is invalid', async () => {

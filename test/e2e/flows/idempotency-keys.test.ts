@@ -5,7 +5,8 @@ import request from 'supertest'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { createRelay, type Relay } from '../../support/chaos/relay.js'
 import { commandKinds, createRoomSteps, vendorApiByCommand } from '../../support/room-steps.js'
-import { createWorld, type World } from '../../support/world.js'
+import { createFlowWorld } from '../../support/flow-world.js'
+import type { World } from '../../support/world.js'
 
 describe('an Idempotency-Key', () => {
   let world: World
@@ -23,7 +24,7 @@ describe('an Idempotency-Key', () => {
 
   beforeAll(async () => {
     relay = await createRelay(() => world.sandbox.url)
-    world = await createWorld({
+    world = await createFlowWorld({
       LIVE_BASE_URL: relay.url,
       CONFIRMATION_TIMEOUT_MS: '300',
     })
@@ -84,7 +85,7 @@ describe('an Idempotency-Key', () => {
     await steps
       .update(firstRoomId, { roomName: 'x', category: [1] })
       .set(key)
-      .set('Prefer', 'wait=10')
+      .set('Prefer', 'wait=30')
       .expect(200)
     await world.restart()
     const before = countVendorWrites()
@@ -146,7 +147,7 @@ describe('an Idempotency-Key', () => {
       .set('On-Behalf-Of', ['alice', 'bob'] as unknown as string)
       .expect(400)
     await create().set('If-Match', '4').expect(400)
-    await create().set('On-Behalf-Of', 'bob').set('Prefer', 'wait=10').expect(200)
+    await create().set('On-Behalf-Of', 'bob').set('Prefer', 'wait=30').expect(200)
   })
 
   it('is not consumed by a malformed request', async () => {
@@ -156,6 +157,6 @@ describe('an Idempotency-Key', () => {
       .set('Idempotency-Key', roomId)
       .expect(400)
     await steps.create(roomId, { unknown: 1 }).set('Idempotency-Key', roomId).expect(400)
-    await steps.create(roomId).set('Idempotency-Key', roomId).set('Prefer', 'wait=10').expect(200)
+    await steps.create(roomId).set('Idempotency-Key', roomId).set('Prefer', 'wait=30').expect(200)
   })
 })

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { callbackAt } from '../../bench/generator/series.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import { createFlowWorld } from '../../support/flow-world.js'
+import { eventually, type World } from '../../support/world.js'
 
 const t0 = Date.UTC(2026, 2, 3, 12)
 /** Returns the time that is this many seconds after noon on March 3. */
@@ -9,7 +10,7 @@ const at = (seconds: number): string => new Date(t0 + 1000 * seconds).toISOStrin
 describe('a point-in-time query', () => {
   let world: World
   beforeAll(async () => {
-    world = await createWorld()
+    world = await createFlowWorld()
   })
   afterAll(() => world.close())
 
@@ -231,9 +232,9 @@ describe('a point-in-time query', () => {
   it('shows an operation as pending at a time before its outcome was known', async () => {
     const roomId = 'two-times-operation'
     const body = { roomId, seatTemplate: 'Karaoke', owner: 'agnes' }
-    const response = await world.api('post', '/v1/rooms').set('Prefer', 'wait=10').send(body)
+    const response = await world.api('post', '/v1/rooms').set('Prefer', 'wait=30').send(body)
     expect(response.status).toBe(200)
-    const change = await world.api('put', `/v1/rooms/${roomId}/owner`).set('Prefer', 'wait=10').send({ newOwner: 'bruno' })
+    const change = await world.api('put', `/v1/rooms/${roomId}/owner`).set('Prefer', 'wait=30').send({ newOwner: 'bruno' })
     expect(change.status).toBe(200)
     const { operationId, requestedAt } = change.body
     const before = await getRoom(roomId, { knownAt: requestedAt })

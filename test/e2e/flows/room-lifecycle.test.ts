@@ -1,21 +1,22 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import { createFlowWorld } from '../../support/flow-world.js'
+import { eventually, type World } from '../../support/world.js'
 
 describe('the service, over the lifecycle of a room', () => {
   let world: World
-  beforeAll(async () => void (world = await createWorld()))
+  beforeAll(async () => void (world = await createFlowWorld()))
   afterAll(() => world.close())
 
   const create = (roomId: string) =>
     world
       .api('post', '/v1/rooms')
-      .set('Prefer', 'wait=10')
+      .set('Prefer', 'wait=30')
       .send({ roomId, seatTemplate: 'Karaoke', owner: 'anna', roomName: 'First', reason: 'opening night' })
 
   it('fetches a new room from the vendor if the create command set a field that callbacks do not report', async () => {
     await world
       .api('post', '/v1/rooms')
-      .set('Prefer', 'wait=10')
+      .set('Prefer', 'wait=30')
       .send({ roomId: 'main-0', seatTemplate: 'Karaoke', activityStatus: 3 })
       .expect(200)
     const { body } = await eventually(
@@ -36,7 +37,7 @@ describe('the service, over the lifecycle of a room', () => {
 
     const ownerChange = await world
       .api('put', '/v1/rooms/main-1/owner')
-      .set('Prefer', 'wait=10')
+      .set('Prefer', 'wait=30')
       .send({ newOwner: 'ben', reason: 'anna is ill' })
     expect(ownerChange.status).toBe(200)
     expect(ownerChange.headers['location']).toBe(`/v1/operations/${ownerChange.body.operationId}`)
@@ -99,7 +100,7 @@ describe('the service, over the lifecycle of a room', () => {
     await create('main-2')
     const update = await world
       .api('patch', '/v1/rooms/main-2')
-      .set('Prefer', 'wait=10')
+      .set('Prefer', 'wait=30')
       .send({ roomName: 'Second', notice: 'On air at seven' })
     expect(update.body).toMatchObject({ status: 'confirmed', confirmation: { source: 'reconciliation' } })
     expect(update.body.confirmation.unverified).toBeUndefined()
@@ -109,15 +110,15 @@ describe('the service, over the lifecycle of a room', () => {
 
   it('confirms a command that changes nothing', async () => {
     await create('main-3')
-    const update = await world.api('patch', '/v1/rooms/main-3').set('Prefer', 'wait=10').send({ roomName: 'First' })
+    const update = await world.api('patch', '/v1/rooms/main-3').set('Prefer', 'wait=30').send({ roomName: 'First' })
     expect(update.body).toMatchObject({ status: 'confirmed' })
-    const ownerChange = await world.api('put', '/v1/rooms/main-3/owner').set('Prefer', 'wait=10').send({ newOwner: 'anna' })
+    const ownerChange = await world.api('put', '/v1/rooms/main-3/owner').set('Prefer', 'wait=30').send({ newOwner: 'anna' })
     expect(ownerChange.body).toMatchObject({ status: 'confirmed' })
   })
 
   it("starts a second broadcast when a destroyed room's ID is reused", async () => {
     await create('main-4')
-    const deletion = await world.api('delete', '/v1/rooms/main-4?reason=over').set('Prefer', 'wait=10')
+    const deletion = await world.api('delete', '/v1/rooms/main-4?reason=over').set('Prefer', 'wait=30')
     expect(deletion.body).toMatchObject({ kind: 'destroy-room', status: 'confirmed', reason: 'over' })
     const destroyedRoom = await world.api('get', '/v1/rooms/main-4')
     expect(destroyedRoom.body).toMatchObject({
@@ -144,7 +145,7 @@ describe('the service, over the lifecycle of a room', () => {
   it('returns the same operation for a repeated Idempotency-Key, and rejects the key if the body is different', async () => {
     await create('main-5')
     const send = (newOwner: string) =>
-      world.api('put', '/v1/rooms/main-5/owner').set('Idempotency-Key', 'k-1').set('Prefer', 'wait=10').send({ newOwner })
+      world.api('put', '/v1/rooms/main-5/owner').set('Idempotency-Key', 'k-1').set('Prefer', 'wait=30').send({ newOwner })
     const [first, second] = await Promise.all([send('carla'), send('carla')])
     expect(first.body.operationId).toBe(second.body.operationId)
     const third = await send('dora')
@@ -157,7 +158,7 @@ describe('the service, over the lifecycle of a room', () => {
   it('accepts a current If-Match and returns 412 for a stale one', async () => {
     await create('main-6')
     const { etag } = (await world.api('get', '/v1/rooms/main-6')).headers
-    await world.api('put', '/v1/rooms/main-6/owner').set('If-Match', etag!).set('Prefer', 'wait=10').send({ newOwner: 'ben' }).expect(200)
+    await world.api('put', '/v1/rooms/main-6/owner').set('If-Match', etag!).set('Prefer', 'wait=30').send({ newOwner: 'ben' }).expect(200)
     const response = await world.api('put', '/v1/rooms/main-6/owner').set('If-Match', etag!).send({ newOwner: 'carla' })
     expect(response.status).toBe(412)
     expect(response.body.type).toBe('/problems/precondition-failed')

@@ -3,11 +3,12 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { readFeedSchemas } from '../../support/feed-schemas.js'
 import { startReceiver } from '../../support/receiver.js'
 import { createRoomSteps } from '../../support/room-steps.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import { createFlowWorld } from '../../support/flow-world.js'
+import { eventually, type World } from '../../support/world.js'
 
 describe('the webhook service', () => {
   let world: World
-  beforeAll(async () => void (world = await createWorld({ DELIVERY_ALLOW: '127.0.0.1' })))
+  beforeAll(async () => void (world = await createFlowWorld({ DELIVERY_ALLOW: '127.0.0.1' })))
   afterAll(() => world.close())
 
   const createWebhook = async (name: string, settings: object) =>
@@ -16,7 +17,7 @@ describe('the webhook service', () => {
   it("delivers a room's events in order with valid signatures", async () => {
     const receiver = await startReceiver()
     const { secret } = await createWebhook('signed', { url: receiver.url, from: 'now', roomId: 'signed-1' })
-    await createRoomSteps(world).create('signed-1').set('Prefer', 'wait=10').expect(200)
+    await createRoomSteps(world).create('signed-1').set('Prefer', 'wait=30').expect(200)
     const deliveries = await eventually(
       async () => receiver.deliveries,
       ({ length }) => length === 3,
@@ -37,7 +38,7 @@ describe('the webhook service', () => {
     await createWebhook('described', { url: receiver.url, from: 'now', roomId: 'described-1' })
     await createWebhook('described-batch', { url: receiver.url, from: 'now', roomId: 'described-1', batch: 10 })
     await world.api('post', '/v1/webhooks/described/test').expect(200)
-    await createRoomSteps(world).create('described-1').set('Prefer', 'wait=10').expect(200)
+    await createRoomSteps(world).create('described-1').set('Prefer', 'wait=30').expect(200)
     const getDeliveredEvents = () => receiver.deliveries.flatMap(({ body }) => JSON.parse(body) as object)
     await eventually(getDeliveredEvents, ({ length }) => length === 1 + 2 * 3)
 

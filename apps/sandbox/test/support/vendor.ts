@@ -81,7 +81,7 @@ export type VendorClient = ReturnType<typeof createVendorClient>
 
 /** Starts a sandbox on a free port and returns it with a client. */
 export async function startSandbox(options: SandboxOptions = {}): Promise<{ sandbox: Sandbox; vendor: VendorClient }> {
-  const sandbox = createSandbox({ createIntervalMs: 0, ...options })
+  const sandbox = createSandbox({ createIntervalMs: 0, callbackTimeoutMs: 60_000, ...options })
   const url = await sandbox.listen(0)
   return { sandbox, vendor: createVendorClient(url) }
 }

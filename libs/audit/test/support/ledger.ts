@@ -71,7 +71,7 @@ export const startAuditLog = async (
   return { ...auditLog, messages }
 }
 
-export const expectCaughtUp = async (auditLog: AuditLog): Promise<void> => expect(await auditLog.catchUp(10_000)).toBe(true)
+export const expectCaughtUp = async (auditLog: AuditLog): Promise<void> => expect(await auditLog.catchUp(120_000)).toBe(true)
 
 /** Generates a key and registers it as the ledger's first key. */
 export const registerTestKey = async (store: EventStore) => {

@@ -4,23 +4,28 @@ import { createBestEffortForwarder } from '../../src/deliveries/best-effort-forw
 const callback = { query: '', headers: {}, body: '{}' }
 const forwardWithResponses = async (statuses: readonly number[], retryAfter?: number) => {
   const results: string[] = []
+  const timeoutsMs: number[] = []
   const startedAt = performance.now()
   const remainingStatuses = [...statuses]
   const forwarder = createBestEffortForwarder(
-    async () => ({ status: remainingStatuses.shift()!, retryAfter }),
+    async (_, timeoutMs) => {
+      timeoutsMs.push(timeoutMs)
+      return { status: remainingStatuses.shift()!, retryAfter }
+    },
     (result) => results.push(result),
     new AbortController().signal,
   )
   forwarder.send(callback)
   await forwarder.drain()
-  return { results, ms: performance.now() - startedAt }
+  return { results, timeoutsMs, ms: performance.now() - startedAt }
 }
 
 describe.concurrent('the best-effort forwarder', () => {
   it('tries three times within ten seconds, then reports the callback as lost', async () => {
-    const { results, ms } = await forwardWithResponses([500, 503, 404, 200])
+    const { results, timeoutsMs } = await forwardWithResponses([500, 503, 404, 200])
     expect(results).toEqual(['failed', 'failed', 'failed', 'lost'])
-    expect(ms).toBeLessThan(10_000)
+    // Each attempt times out when the next one is due.
+    expect(timeoutsMs).toEqual([3_000, 3_500, 3_500])
   })
 
   it('delivers the callback when the second attempt succeeds', async () => {

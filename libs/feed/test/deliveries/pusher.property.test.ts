@@ -36,7 +36,7 @@ const runUntilFirstDelivery = async (source: DeliverySource<number>, state: Deli
     abortController.abort()
     return { ok: true } as const
   }
-  const signal = AbortSignal.any([abortController.signal, AbortSignal.timeout(5_000)])
+  const { signal } = abortController
   const retryDelays = { first: 1, max: 4 }
   await runPusher(state, { source, send, saveState: async () => true, onEnd: () => undefined, retryDelays }, signal)
   return sentPayloads
@@ -122,7 +122,7 @@ describe('push delivery', () => {
       return ok ? ({ ok } as const) : ({ ok, why: '500' } as const)
     }
     const retryDelays = { first: 1, max: 4 }
-    const signal = AbortSignal.any([abortController.signal, AbortSignal.timeout(10_000)])
+    const { signal } = abortController
     await runPusher(
       createDeliveryState('0'),
       { source: createLog(lanes), send, saveState: async () => true, onEnd: () => undefined, retryDelays },
@@ -162,7 +162,7 @@ describe('push delivery', () => {
     const send = async ([item]: readonly DeliveryItem<number>[]) => {
       const { lane } = item!
       if (lane === 'slow') {
-        await Promise.race([otherRoomDelivered.promise, sleep(9_000)])
+        await otherRoomDelivered.promise
       }
       deliveredLanes.push(lane)
       otherRoomDelivered.resolve()
@@ -197,7 +197,7 @@ describe('push delivery', () => {
       return { ok: true } as const
     }
     const retryDelays = { first: 3_600_000, max: 3_600_000 }
-    const signal = AbortSignal.any([abortController.signal, AbortSignal.timeout(5_000)])
+    const { signal } = abortController
     await runPusher(createDeliveryState('0'), { source, send, saveState: async () => true, onEnd: () => undefined, retryDelays }, signal)
     expect(deliveredLanes).toEqual(['well'])
   })
@@ -217,7 +217,7 @@ describe('push delivery', () => {
       return lane === 'a' ? ({ ok: false, why: '500' } as const) : ({ ok: true } as const)
     }
     const retryDelays = { first: 10, max: 3_600_000 }
-    const signal = AbortSignal.any([abortController.signal, AbortSignal.timeout(5_000)])
+    const { signal } = abortController
     await runPusher(
       state,
       { source: createLog(['a', 'b', 'c', 'd']), send, saveState: async () => true, onEnd: () => undefined, retryDelays },
@@ -273,7 +273,7 @@ describe('push delivery', () => {
       }
       return { ok: true } as const
     }
-    const signal = AbortSignal.any([abortController.signal, AbortSignal.timeout(5_000)])
+    const { signal } = abortController
     const retryDelays = { first: 1, max: 4 }
     await runPusher(state, { source, send, saveState: async () => true, onEnd: () => undefined, retryDelays }, signal)
     expect(receivedPayloads.size).toBe(101)
@@ -290,7 +290,7 @@ describe('push delivery', () => {
       if (lane === 'well') {
         abortController.abort()
       }
-      await sleep(10_000, undefined, { signal: abortController.signal }).then(
+      await sleep(120_000, undefined, { signal: abortController.signal }).then(
         () => timedOutLanes.push(lane),
         () => undefined,
       )

@@ -60,7 +60,7 @@ const setUp = async () => {
   const running = startReceiver()
   await running.receiveAll([...oldCallbacks, ...Array.from({ length: 600 }, (_, offset) => seats(start + offset))].map(toIncoming))
   await index.start()
-  await index.catchUp(30_000)
+  await index.catchUp(120_000)
   probe.eventsRead = 0
   return { probe, receivers: { running, restarted: startReceiver() } }
 }

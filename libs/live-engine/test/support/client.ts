@@ -10,7 +10,7 @@ export const startClient = async (
   overrides: Partial<LiveEngineSettings> = {},
 ): Promise<{ live: LiveEngineClient; vendor: VendorServer }> => {
   const vendor = await startVendor(...behaviors)
-  const live = createLiveEngine({ baseUrl: vendor.url, timeoutMs: 4000, ...clientSettings, ...overrides })
+  const live = createLiveEngine({ baseUrl: vendor.url, timeoutMs: 50_000, ...clientSettings, ...overrides })
   onTestFinished(async () => {
     await vendor.close()
     await live.close()
