@@ -103,6 +103,9 @@ withRequiredPrograms(['chromium', 'pdftotext'], 'the console on paper', () => {
         for (const value of wrapped) {
           expect(text.replaceAll('\n', '')).toContain(value)
         }
+        for (const sheet of text.split('\f').filter((content) => content.includes('125,000'))) {
+          expect(sheet.replaceAll(/\s/g, '')).toMatch(/Giftcoins|礼物金币/)
+        }
         expect(text.match(/(Times are in|时区：)\s*Asia\/Shanghai/g)).toHaveLength(1)
       })
     })
