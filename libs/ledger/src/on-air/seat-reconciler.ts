@@ -1,13 +1,5 @@
 import type { LiveEngineClient } from '#live-engine'
-import {
-  buildBroadcasts,
-  findSeatDifferences,
-  getOccupiedSeats,
-  getTimeRangeOfLife,
-  type RoomLifeBounds,
-  ledgerActor,
-  type RoomState,
-} from '#room'
+import { buildBroadcasts, findSeatDifferences, getTimeRangeOfLife, type RoomLifeBounds, ledgerActor, type RoomState } from '#room'
 import type { UnchangedRoomCache } from '../rooms/unchanged-checks.js'
 import { deriveId } from '../common/envelope.js'
 import type { SeatCheck, SeatCheckOutcome } from '../reconciliation/seat-check.js'
@@ -40,13 +32,7 @@ export class SeatReconciler implements SeatCheck {
   }
 
   async checkInBackground(roomId: string, room: RoomState): Promise<SeatCheckOutcome> {
-    if (room.life?.status !== 'active') {
-      return 'skipped'
-    }
-    const life = getCurrentLife(roomId, room)
-    const { seatEvents } = await this.deps.streams.load(roomId, selectLife(life))
-    const hasOccupiedSeat = seatEvents.size > 0 && getOccupiedSeats(life, [...seatEvents.values()]).length > 0
-    return hasOccupiedSeat ? this.compare(this.deps.backgroundLive, roomId, room) : 'skipped'
+    return room.life?.status === 'active' ? this.compare(this.deps.backgroundLive, roomId, room) : 'skipped'
   }
 
   private async compare(live: SeatReconcilerDeps['live'], roomId: string, room: RoomState): Promise<SeatCheckOutcome> {

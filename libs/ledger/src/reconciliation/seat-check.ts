@@ -7,6 +7,6 @@ export type SeatCheckOutcome = 'changed' | 'unchanged' | 'unanswered' | 'skipped
 export interface SeatCheck {
   /** Checks the seats as part of a reconciliation check that a client requested. */
   check(roomId: string, room: RoomState): Promise<SeatCheckOutcome>
-  /** Checks the seats as part of the drift scan. It skips rooms without an occupied seat, and calls the vendor at low priority. */
+  /** Checks the seats as part of the drift scan. It calls the vendor at low priority. */
   checkInBackground(roomId: string, room: RoomState): Promise<SeatCheckOutcome>
 }
