@@ -3,11 +3,13 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
+import { createLedgerClient } from '#client'
 import { startService } from '../../apps/service/src/startup/start.js'
+import { buildCreateCallback } from '../support/on-air-steps.js'
 import { startPostgres } from '../support/postgres.js'
 import { withRequiredPrograms } from '../support/required-programs.js'
 import { closedAddress } from '../support/unreachable.js'
-import { openWarehouse, readExpectedTables } from '../support/warehouse.js'
+import { openWarehouse, readExpectedTables, readPayStatement } from '../support/warehouse.js'
 import { buildReleaseSettings } from './release-settings.js'
 
 withRequiredPrograms(['initdb', 'postgres', 'psql'], 'the released warehouse tables', () => {
@@ -29,5 +31,14 @@ withRequiredPrograms(['initdb', 'postgres', 'psql'], 'the released warehouse tab
     await warehouse.sync(access)
 
     expect(await warehouse.readTables()).toEqual(await readExpectedTables(access))
+    // A destroy that was lost leaves a broadcast of no certain length, which the minimum must not hide.
+    const lines = ['10:00', '13:00'].map((time) =>
+      JSON.stringify(buildCreateCallback('damaged', 'anna', Date.parse(`2026-11-10T${time}Z`))),
+    )
+    await createLedgerClient({ url: access.url, apiKey: access.secret }).importCallbacks({ lines })
+    await warehouse.sync(access)
+    const day = ['UTC', '2026-11-10', '2026-11-10', 1800]
+    expect(await warehouse.readHostDays(...day)).toEqual(await readPayStatement(access, ...day))
+    expect(await warehouse.readHostDays(...day)).toContainEqual(expect.objectContaining({ account: 'anna', uncertain: 1 }))
   })
 })

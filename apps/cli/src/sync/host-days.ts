@@ -1,14 +1,9 @@
 /**
- * Creates `host_days`, which follows the rules of the summary `by=owner-day` in libs/index/src/totals. It is part of a migration, so change
- * it with a new one. It reads only `broadcasts` and `on_air`, with the caller's privileges.
+ * Creates `host_days`, which follows the rules of the summary `by=owner-day` in libs/index/src/totals. After a change, add a migration
+ * that runs it again. It reads only `broadcasts` and `on_air`, with the caller's privileges.
  */
 export const createHostDays = String.raw`
-  -- If the clocks go back to midnight, PostgreSQL chooses the second midnight. The end of the day before finds the first.
-  CREATE FUNCTION sync_day_start(day date, zone text) RETURNS timestamptz LANGUAGE sql STABLE AS $$
-    SELECT least(day::timestamp AT TIME ZONE zone, (day - interval '1 ms') AT TIME ZONE zone + interval '1 ms')
-  $$;
-
-  CREATE FUNCTION host_days(zone text, first_day date = NULL, last_day date = NULL, min_seconds double precision = 0)
+  CREATE OR REPLACE FUNCTION host_days(zone text, first_day date = NULL, last_day date = NULL, min_seconds double precision = 0)
   RETURNS TABLE (
     key text, account text, day date, broadcasts bigint, seconds double precision, distinct_seconds double precision,
     on_air_seconds double precision, viewers bigint, gifts_sent bigint, gift_coins bigint, gift_senders bigint, likes bigint,
@@ -43,15 +38,22 @@ export const createHostDays = String.raw`
       SELECT row_number() OVER () AS broadcast, room_id, life, status, owners, credited_owner, uncertain, includes_idle_time,
         seats_recorded, overlaps_gap, on_air_warnings <> '{}' AS has_warnings, coalesce(statistics, '{}') = '{}' AS lacks_statistics,
         total_viewers, total_gifts_sent, total_gift_coins, total_unique_gift_senders, total_likes_received,
-        known_start, known_start + seconds_at_least * interval '1 second' AS known_end,
-        ((coalesce(ended_at, (ended_within ->> 'by')::timestamptz) - interval '1 ms') AT TIME ZONE zone)::date AS end_day
-      FROM broadcasts, LATERAL (SELECT coalesce(started_at, (started_within ->> 'by')::timestamptz) AS known_start) AS start
+        known_start, known_end, is_counted, latest_end > known_end AS may_have_continued,
+        ((latest_end - interval '1 ms') AT TIME ZONE zone)::date AS end_day
+      FROM broadcasts, LATERAL (SELECT coalesce(started_at, (started_within ->> 'by')::timestamptz) AS known_start) AS start, LATERAL (
+        SELECT known_start + seconds_at_least * interval '1 second' AS known_end,
+          coalesce(started_at, (started_within ->> 'after')::timestamptz, '-infinity') AS earliest_start,
+          coalesce(ended_at, (ended_within ->> 'by')::timestamptz) AS latest_end,
+          coalesce(seconds_at_least, greatest(0, extract(epoch FROM now() - known_start))) >= coalesce(min_seconds, 0) AS is_counted
+      ) AS bounds
       WHERE sync_span(started_at, started_within, ended_at, ended_within) && searched_span
-        AND coalesce(seconds_at_least, greatest(0, extract(epoch FROM now() - known_start))) >= coalesce(min_seconds, 0)
+        -- A broadcast that seems too short may have been long enough. It counts only as uncertain.
+        AND (is_counted OR earliest_start <> known_start OR latest_end > known_end)
     ),
     -- The periods in which an account certainly owned the room or was on air. A broadcast without any owner gets an unknown one.
-    periods AS (
-      SELECT broadcast, status, uncertain, includes_idle_time, seats_recorded, has_warnings, overlaps_gap,
+    periods AS NOT MATERIALIZED (
+      SELECT broadcast, status, uncertain, includes_idle_time, seats_recorded, has_warnings, overlaps_gap, is_counted,
+        CASE WHEN may_have_continued AND until >= known_end THEN end_day END AS last_possible_day,
         is_owner, account COLLATE "C", since, coalesce(until, greatest(since, date_trunc('milliseconds', now()))) AS until
       FROM selected, LATERAL (
         SELECT true AS is_owner, account, coalesce(since, known_start) AS since, coalesce(until, known_end) AS until
@@ -65,7 +67,7 @@ export const createHostDays = String.raw`
       ) AS period
     ),
     -- A period without a duration belongs to the day that contains it.
-    daily_periods AS (
+    daily_periods AS NOT MATERIALIZED (
       SELECT periods.*, day, greatest(since, sync_day_start(day, zone)) AS day_since, least(until, sync_day_start(day + 1, zone)) AS day_until
       FROM periods,
         greatest((since AT TIME ZONE zone)::date, first_day) AS since_day,
@@ -75,16 +77,15 @@ export const createHostDays = String.raw`
     -- new_time leaves out the time that the account's earlier periods of the same kind already cover.
     measured_periods AS (
       SELECT *, greatest(interval '0', day_until - greatest(day_since, max(day_until) OVER earlier)) AS new_time
-      FROM daily_periods
+      FROM daily_periods WHERE is_counted
       WINDOW earlier AS (PARTITION BY day, account, is_owner ORDER BY day_since ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING)
     ),
     times AS (
-      SELECT day, account,
+      SELECT day, ARRAY[account] AS accounts,
         count(DISTINCT broadcast) FILTER (WHERE is_owner) AS broadcasts,
         extract(epoch FROM sum(day_until - day_since) FILTER (WHERE is_owner))::double precision AS seconds,
         extract(epoch FROM sum(new_time) FILTER (WHERE is_owner))::double precision AS distinct_seconds,
         extract(epoch FROM sum(new_time) FILTER (WHERE NOT is_owner))::double precision AS on_air_seconds,
-        count(DISTINCT broadcast) FILTER (WHERE is_owner AND uncertain) AS uncertain,
         count(DISTINCT broadcast) FILTER (WHERE is_owner AND includes_idle_time) AS with_idle_time,
         count(DISTINCT broadcast) FILTER (WHERE is_owner AND NOT seats_recorded) AS without_on_air,
         count(DISTINCT broadcast) FILTER (WHERE is_owner AND status = 'live') AS still_open,
@@ -93,22 +94,26 @@ export const createHostDays = String.raw`
       FROM measured_periods GROUP BY day, account
     ),
     totals AS (
-      SELECT end_day AS day, credited_owner COLLATE "C" AS account, sum(total_viewers)::bigint AS viewers,
+      SELECT end_day AS day, ARRAY[credited_owner COLLATE "C"] AS accounts, sum(total_viewers)::bigint AS viewers,
         sum(total_gifts_sent)::bigint AS gifts_sent, sum(total_gift_coins)::bigint AS gift_coins,
         sum(total_unique_gift_senders)::bigint AS gift_senders, sum(total_likes_received)::bigint AS likes,
         count(*) FILTER (WHERE lacks_statistics) AS without_statistics
-      FROM selected WHERE end_day <@ daterange(first_day, last_day, '[]') GROUP BY 1, 2
+      FROM selected WHERE is_counted AND end_day <@ daterange(first_day, last_day, '[]') GROUP BY 1, 2
+    ),
+    doubts AS (
+      SELECT day, ARRAY[account] AS accounts, count(*) AS uncertain FROM (
+        SELECT broadcast, day, account FROM daily_periods WHERE uncertain
+        UNION
+        SELECT broadcast, last_possible_day, account FROM periods WHERE uncertain AND last_possible_day <@ daterange(first_day, last_day, '[]')
+      ) AS marks GROUP BY day, account
     )
-    SELECT concat(to_char(coalesce(times.day, totals.day)::timestamp, 'YYYY-MM-DD/'), coalesce(times.account, totals.account)),
-      coalesce(times.account, totals.account), coalesce(times.day, totals.day), coalesce(broadcasts, 0), coalesce(seconds, 0),
+    SELECT concat(to_char(day::timestamp, 'YYYY-MM-DD/'), accounts[1]), accounts[1], day, coalesce(broadcasts, 0), coalesce(seconds, 0),
       coalesce(distinct_seconds, 0), coalesce(on_air_seconds, 0), coalesce(viewers, 0), coalesce(gifts_sent, 0), coalesce(gift_coins, 0),
       coalesce(gift_senders, 0), coalesce(likes, 0), coalesce(without_statistics, 0), coalesce(uncertain, 0), coalesce(with_idle_time, 0),
       coalesce(without_on_air, 0), coalesce(still_open, 0), coalesce(with_on_air_warnings, 0), coalesce(with_gaps, 0)
     -- Arrays are equal even if their element is NULL, which stands for an unknown owner.
-    FROM times FULL JOIN totals ON times.day = totals.day AND ARRAY[times.account] = ARRAY[totals.account]
+    FROM times FULL JOIN totals USING (day, accounts) FULL JOIN doubts USING (day, accounts)
     ORDER BY 1;
   END
   $$;
-  COMMENT ON FUNCTION host_days(text, date, date, double precision) IS
-    'The pay statement: one row per account and day in a time zone, with times, totals, and warnings. Both days are included.';
 `

@@ -97,8 +97,17 @@ export const migrations: readonly string[] = [
   $$;
   CREATE INDEX ON broadcasts USING gist (sync_span(started_at, started_within, ended_at, ended_within));
   CREATE INDEX ON broadcasts USING hash (credited_owner);
+
+  -- If the clocks go back to midnight, PostgreSQL chooses the second midnight. The end of the day before finds the first.
+  CREATE FUNCTION sync_day_start(day date, zone text) RETURNS timestamptz LANGUAGE sql STABLE AS $$
+    SELECT least(day::timestamp AT TIME ZONE zone, (day - interval '1 ms') AT TIME ZONE zone + interval '1 ms')
+  $$;
   ${createHostDays}
+  COMMENT ON FUNCTION host_days(text, date, date, double precision) IS
+    'The pay statement: one row per account and day in a time zone, with times, totals, and warnings. Both days are included.';
   `,
   // Each run replaces the gaps that differ, which fills the new columns.
   'ALTER TABLE coverage_gaps ADD reason text, ADD resolution jsonb',
+  // Replacing the function keeps its grants, and the views that use it.
+  createHostDays,
 ]

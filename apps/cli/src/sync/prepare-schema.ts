@@ -72,7 +72,7 @@ const recreateState = async (database: Database): Promise<StoredState> => {
   return readState(database)
 }
 
-/** Every migration adds a table or a column, so it fails if it runs twice. */
+/** A migration that adds a table or a column fails if it runs twice. Any other migration can run again. */
 const isApplied = async (database: Database, migration: string): Promise<boolean> => {
   await database.query('SAVEPOINT trial')
   const errorCode = await database.query(migration).then(() => undefined, getErrorCode)

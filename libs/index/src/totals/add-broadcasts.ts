@@ -1,13 +1,15 @@
 /** Adds each broadcast's duration and audience statistics to the summary totals. */
 import { overlapsAnyInterval } from '#room'
-import type { AccountPeriod, BroadcastColumns } from '../broadcast-columns.js'
+import type { BroadcastColumns } from '../broadcast-columns.js'
+import { addWarnings } from './add-warnings.js'
 import {
   findTimeBucket,
   forEachTimeBucket,
-  getOwnerPeriods,
+  getOpenPeriods,
   isGroupedByOwner,
-  matchesBroadcastFilters,
+  isLongEnough,
   matchesOwnerFilter,
+  matchesRoomFilter,
   type TotalsQuery,
 } from './totals-query.js'
 import { totalsFieldOffsets, totalsRowWidth, type TotalsTable } from './totals-table.js'
@@ -34,15 +36,19 @@ const addSimpleBroadcasts = (
   let bucket = 0
   for (const broadcast of batch) {
     const latestEnd = latest[broadcast]!
-    if (latestEnd < rangeStart || earliest[broadcast]! > rangeEnd || !matchesBroadcastFilters(columns, query, broadcast)) {
+    if (latestEnd < rangeStart || earliest[broadcast]! > rangeEnd || !matchesRoomFilter(columns, query, broadcast)) {
       continue
     }
-    if (hasOnAirWarnings[broadcast] === 1 || overlapsAnyInterval(mergedGaps, earliest[broadcast]!, latestEnd)) {
+    if (
+      isUncertain[broadcast] === 1 ||
+      hasOnAirWarnings[broadcast] === 1 ||
+      overlapsAnyInterval(mergedGaps, earliest[broadcast]!, latestEnd)
+    ) {
       remaining.push(broadcast)
       continue
     }
     const splitsByOwner = isByOwner && isShared[broadcast] === 1
-    if (!splitsByOwner && !matchesOwnerFilter(query, leader[broadcast]!)) {
+    if (!isLongEnough(columns, query, broadcast) || (!splitsByOwner && !matchesOwnerFilter(query, leader[broadcast]!))) {
       continue
     }
     // Consecutive broadcasts usually fall in the same time bucket, so search only if this broadcast is outside the current bucket.
@@ -59,7 +65,6 @@ const addSimpleBroadcasts = (
     const totals = table.values
     totals[rowStart + totalsFieldOffsets.ms]! += to[broadcast]! - from[broadcast]!
     totals[rowStart + totalsFieldOffsets.broadcasts]! += 1
-    totals[rowStart + totalsFieldOffsets.uncertain]! += isUncertain[broadcast]!
     totals[rowStart + totalsFieldOffsets.withIdleTime]! += Number(cause[broadcast] === idleCause)
     totals[rowStart + totalsFieldOffsets.withoutOnAir]! += 1 - hasOnAir[broadcast]!
     totals[rowStart + totalsFieldOffsets.withoutStatistics]! += 1 - hasTotals[broadcast]!
@@ -74,12 +79,9 @@ const addSimpleBroadcasts = (
 
 /** The slow path: adds one broadcast that may be live, span several buckets, or have several owners or warnings. */
 const addSplitBroadcast = (broadcasts: BroadcastColumns, query: TotalsQuery, table: TotalsTable, broadcast: number): void => {
-  const { by, owners, idleCause } = query
-  const { room, leader, from, to, cause, isUncertain, hasOnAir } = broadcasts.columns
-  const splitsByOwner = isGroupedByOwner(by) || owners !== undefined
-  const wholeBroadcast = { account: leader[broadcast]!, from: from[broadcast]!, to: to[broadcast]! }
-  const periods = splitsByOwner ? getOwnerPeriods(broadcasts, broadcast) : [wholeBroadcast]
-  for (const period of periods) {
+  const { idleCause } = query
+  const { room, to, cause, hasOnAir } = broadcasts.columns
+  for (const period of getOpenPeriods(broadcasts, query, broadcast)) {
     if (!matchesOwnerFilter(query, period.account)) {
       continue
     }
@@ -92,39 +94,12 @@ const addSplitBroadcast = (broadcasts: BroadcastColumns, query: TotalsQuery, tab
       }
       table.set(row, totalsFieldOffsets.last, broadcast + 1)
       table.add(row, totalsFieldOffsets.broadcasts, 1)
-      table.add(row, totalsFieldOffsets.uncertain, isUncertain[broadcast]!)
       table.add(row, totalsFieldOffsets.withIdleTime, Number(cause[broadcast] === idleCause))
       table.add(row, totalsFieldOffsets.withoutOnAir, 1 - hasOnAir[broadcast]!)
       table.add(row, totalsFieldOffsets.stillOpen, Number(Number.isNaN(to[broadcast])))
     })
   }
   addStatistics(broadcasts, query, table, broadcast)
-  addWarnings(broadcasts, query, table, broadcast, periods)
-}
-
-/** Counts each of a broadcast's warnings once in every row that its time contributes to. */
-const addWarnings = (
-  { columns, onAirOf }: BroadcastColumns,
-  query: TotalsQuery,
-  table: TotalsTable,
-  broadcast: number,
-  openPeriods: readonly AccountPeriod[],
-): void => {
-  const hasOnAirWarnings = columns.hasOnAirWarnings[broadcast] === 1
-  const overlapsGap = overlapsAnyInterval(query.mergedGaps, columns.earliest[broadcast]!, columns.latest[broadcast]!)
-  if (!hasOnAirWarnings && !overlapsGap) {
-    return
-  }
-  // A co-host's time on air is as doubtful as the owner's.
-  const periods = isGroupedByOwner(query.by) ? [...openPeriods, ...onAirOf(broadcast)] : openPeriods
-  const rows = new Set<number>()
-  for (const period of periods.filter(({ account }) => matchesOwnerFilter(query, account))) {
-    forEachTimeBucket(query, period, (bucket) => rows.add(table.useRow(bucket, columns.room[broadcast]!, period.account)))
-  }
-  for (const row of rows) {
-    table.add(row, totalsFieldOffsets.withOnAirWarnings, Number(hasOnAirWarnings))
-    table.add(row, totalsFieldOffsets.withGaps, Number(overlapsGap))
-  }
 }
 
 /**
@@ -151,6 +126,9 @@ const addStatistics = ({ columns }: BroadcastColumns, query: TotalsQuery, table:
 /** Adds a batch of broadcasts to the matching rows of the table. */
 export const addBroadcastsToTotals = (broadcasts: BroadcastColumns, query: TotalsQuery, table: TotalsTable, batch: Uint32Array): void => {
   for (const broadcast of addSimpleBroadcasts(broadcasts.columns, query, table, batch)) {
-    addSplitBroadcast(broadcasts, query, table, broadcast)
+    if (isLongEnough(broadcasts.columns, query, broadcast)) {
+      addSplitBroadcast(broadcasts, query, table, broadcast)
+    }
+    addWarnings(broadcasts, query, table, broadcast)
   }
 }

@@ -38,7 +38,11 @@ export interface BroadcastTotals {
   readonly likes: number
   /** The number of ended broadcasts for which the vendor reported no statistics. */
   readonly withoutStatistics: number
-  /** The number of broadcasts for which the exact time of the start, the end, or an owner change is unknown. */
+  /**
+   * The number of broadcasts for which the exact time of the start, the end, or an owner change is unknown. It includes those that
+   * `minSeconds` leaves out although their start or end is unknown, and, when grouping by owner, those in which the account was only a
+   * co-host.
+   */
   readonly uncertain: number
   /** The number of broadcasts that the vendor ended for inactivity. Their duration includes the idle period. */
   readonly withIdleTime: number

@@ -76,15 +76,24 @@ export const isGroupedByDay = (by: TotalsGrouping): boolean => by === 'day' || b
 /** Returns the end of a period, or the current time if the period has not ended yet (`to` is NaN). */
 export const getEndOrNow = (from: number, to: number, now: number): number => (Number.isNaN(to) ? Math.max(now, from) : to)
 
+export const matchesRoomFilter = ({ life, room }: BroadcastColumns['columns'], query: TotalsQuery, broadcast: number): boolean =>
+  life[broadcast] !== 0 && (query.roomIds === undefined || query.roomIds.has(room[broadcast]!))
+
+export const isLongEnough = ({ from, to }: BroadcastColumns['columns'], query: TotalsQuery, broadcast: number): boolean =>
+  query.minDurationMs === 0 || getEndOrNow(from[broadcast]!, to[broadcast]!, query.now) - from[broadcast]! >= query.minDurationMs
+
 /** Returns true if a broadcast matches the room and minimum duration filters. The time and owner filters are applied separately. */
-export const matchesBroadcastFilters = (
-  { life, room, from, to }: BroadcastColumns['columns'],
-  query: TotalsQuery,
-  broadcast: number,
-): boolean =>
-  life[broadcast] !== 0 &&
-  (query.roomIds === undefined || query.roomIds.has(room[broadcast]!)) &&
-  (query.minDurationMs === 0 || getEndOrNow(from[broadcast]!, to[broadcast]!, query.now) - from[broadcast]! >= query.minDurationMs)
+export const matchesBroadcastFilters = (columns: BroadcastColumns['columns'], query: TotalsQuery, broadcast: number): boolean =>
+  matchesRoomFilter(columns, query, broadcast) && isLongEnough(columns, query, broadcast)
+
+/** Returns the periods among which a query divides a broadcast's open time. */
+export const getOpenPeriods = (broadcasts: BroadcastColumns, { by, owners }: TotalsQuery, broadcast: number): readonly AccountPeriod[] => {
+  const { leader, from, to } = broadcasts.columns
+  const splitsByOwner = isGroupedByOwner(by) || owners !== undefined
+  return splitsByOwner
+    ? getOwnerPeriods(broadcasts, broadcast)
+    : [{ account: leader[broadcast]!, from: from[broadcast]!, to: to[broadcast]! }]
+}
 
 /** Returns the periods of all owners of a broadcast. */
 export const getOwnerPeriods = ({ columns, ownersOf }: BroadcastColumns, broadcast: number): readonly AccountPeriod[] =>

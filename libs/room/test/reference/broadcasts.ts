@@ -146,6 +146,7 @@ export const referenceTotals = (
     counted: Set<SummarizedBroadcast>
     /** The counted broadcasts, and those in which the group's account was only on air. */
     involved: Set<SummarizedBroadcast>
+    doubted: Set<SummarizedBroadcast>
     ended: ReferenceBroadcast[]
     day: string
     account: string | null
@@ -154,7 +155,16 @@ export const referenceTotals = (
   const getOrCreateGroup = (row: SummarizedBroadcast, account: string | null, time: number): Group => {
     const day = byDay ? formatDate(time) : ''
     const key = { owner: account, room: row.roomId, day, 'owner-day': `${day}/${account ?? ''}` }[by] as string | null
-    const group = groups.get(key) ?? { open: [], onAir: new Map(), counted: new Set(), involved: new Set(), ended: [], day, account }
+    const group = groups.get(key) ?? {
+      open: [],
+      onAir: new Map(),
+      counted: new Set(),
+      involved: new Set(),
+      doubted: new Set(),
+      ended: [],
+      day,
+      account,
+    }
     groups.set(key, group)
     return group
   }
@@ -182,9 +192,7 @@ export const referenceTotals = (
     const startMs = Date.parse(row.startedAt ?? row.startedWithin!.by)
     const earliestEnd = row.endedAt ?? row.endedWithin?.after
     const endMs = Math.max(startMs, row.status === 'live' ? now : earliestEnd ? Date.parse(earliestEnd) : startMs)
-    if (minSeconds > 0 && endMs - startMs < minSeconds * 1000) {
-      continue
-    }
+    const end = Date.parse(row.endedAt ?? row.endedWithin?.by ?? '')
     const ownerSpans = row.owners
       .map((period) => {
         const since = period.since ? Date.parse(period.since) : startMs
@@ -196,6 +204,20 @@ export const referenceTotals = (
       .filter(({ account, since, until }) => since < until || (since === until && account !== null))
     const broadcastSpans = [{ account: null, since: startMs, until: endMs }]
     const openSpans = (byOwner || owner !== undefined) && ownerSpans.length > 0 ? ownerSpans : broadcastSpans
+    const isTooShort = endMs - startMs < minSeconds * 1000
+    const mayBeLonger = end > endMs || row.startedWithin?.after !== row.startedWithin?.by
+    if (isTooShort ? mayBeLonger : row.uncertain) {
+      const spans = [...openSpans, ...((byOwner && row.onAir) || [])].filter(isWanted)
+      const lastMoments = spans
+        .filter(({ until }) => end > endMs && until >= endMs)
+        .map((span) => ({ ...span, since: end - 1, until: end }))
+      for (const piece of [...spans, ...lastMoments].flatMap(splitSpan)) {
+        getOrCreateGroup(row, piece.account, piece.since).doubted.add(row)
+      }
+    }
+    if (isTooShort) {
+      continue
+    }
     for (const piece of openSpans.filter(isWanted).flatMap(splitSpan)) {
       const group = getOrCreateGroup(row, piece.account, piece.since)
       group.open.push(piece)
@@ -218,7 +240,6 @@ export const referenceTotals = (
       spans.set(scope, [...(spans.get(scope) ?? []), piece])
     }
 
-    const end = Date.parse(row.endedAt ?? row.endedWithin?.by ?? '')
     if (!(end > from && end <= to)) {
       continue
     }
@@ -235,7 +256,7 @@ export const referenceTotals = (
   }
   const sumStatistic = (ended: ReferenceBroadcast[], name: keyof Statistics) =>
     ended.reduce((sum, { statistics }) => sum + (statistics?.[name] ?? 0), 0)
-  return [...groups].map(([key, { open, onAir, counted, involved, ended, day, account }]) => ({
+  return [...groups].map(([key, { open, onAir, counted, involved, doubted, ended, day, account }]) => ({
     key,
     ...(by === 'owner-day' && { day, account }),
     broadcasts: counted.size,
@@ -248,7 +269,7 @@ export const referenceTotals = (
     giftSenders: sumStatistic(ended, 'totalUniqueGiftSenders'),
     likes: sumStatistic(ended, 'totalLikesReceived'),
     withoutStatistics: ended.filter(({ statistics }) => !statistics).length,
-    uncertain: [...counted].filter(({ uncertain }) => uncertain).length,
+    uncertain: doubted.size,
     withIdleTime: [...counted].filter(({ cause }) => cause === 'DestroyBySystem').length,
     withoutOnAir: [...counted].filter((row) => row.onAir === null).length,
     stillOpen: [...counted].filter(({ status }) => status === 'live').length,
