@@ -397,7 +397,9 @@ FROM steps WHERE NOT is_seats;
 -- One row per reason to doubt a broadcast's time on air: 'owner-never-seated' or 'report-missing'.
 CREATE OR REPLACE VIEW on_air_warnings AS
 WITH changes AS (
-  SELECT *, count(CASE WHEN change = 'seated' THEN 1 END) OVER (PARTITION BY room, life, account ORDER BY place) AS seatings FROM on_air_changes
+  SELECT *, count(CASE WHEN change = 'seated' THEN 1 END) OVER (PARTITION BY room, life, account ORDER BY place) AS seatings,
+    count(CASE WHEN change = 'seated' THEN 1 END) OVER (PARTITION BY room, life, account) AS all_seatings
+  FROM on_air_changes
 ), seated AS (
   SELECT DISTINCT room, life, account FROM changes WHERE change = 'seated'
 ), owners AS (
@@ -407,8 +409,14 @@ WITH changes AS (
   LEFT JOIN seated bots ON bots.room = owned.room AND bots.life = owned.life AND bots.account = 'live_obs_' || owned.account
 ), presence AS (
   SELECT *, lag(change) OVER of_account AS previous_change, lag(cause) OVER of_account AS previous_cause,
-    lag(occurred) OVER of_account AS previous_time, lag(seatings) OVER of_account AS previous_seatings
+    lag(occurred) OVER of_account AS previous_time, lag(seatings) OVER of_account AS previous_seatings,
+    lead(change) OVER of_account AS next_change, lead(cause) OVER of_account AS next_cause, lead(occurred) OVER of_account AS next_time,
+    coalesce(lead(seatings) OVER of_account, all_seatings) AS next_seatings
   FROM changes WHERE change IN ('online', 'offline') WINDOW of_account AS (PARTITION BY room, life, account ORDER BY place)
+), unrecovered AS (
+  SELECT presence.* FROM presence LEFT JOIN owners USING (room, life, account)
+  WHERE (seatings > 0 OR was_seated IS NOT NULL) AND change = 'offline' AND cause = 'HeartbeatInterrupt'
+    AND next_change IS DISTINCT FROM 'online' AND next_time IS DISTINCT FROM occurred
 )
 SELECT room, life, 'owner-never-seated' AS warning
 FROM (SELECT DISTINCT room, life FROM on_air_steps WHERE is_seats) AS with_seats LEFT JOIN owners USING (room, life)
@@ -422,7 +430,17 @@ WHERE (seatings > 0 OR was_seated IS NOT NULL) AND CASE
   WHEN cause = 'HeartbeatRecover' THEN previous_cause IS DISTINCT FROM 'HeartbeatInterrupt'
   WHEN change = 'online' THEN previous_change = 'online'
   ELSE previous_change = 'offline' AND seatings = previous_seatings AND (cause IS NOT DISTINCT FROM previous_cause OR cause = 'HeartbeatInterrupt')
-END;
+END
+-- After a lost heartbeat, an account needs a connection to take a seat, to leave the room, or to change it.
+UNION
+SELECT room, life, 'report-missing' FROM unrecovered WHERE next_seatings > seatings OR next_cause = 'Leave'
+UNION
+SELECT lost.room, lost.life, 'report-missing' FROM unrecovered lost
+JOIN room_lives ON room_lives.room = lost.room AND room_lives.life = lost.life
+JOIN events ON events.room = lost.room AND (event->>'authid') = lost.account
+WHERE type IN ('room-ledger.RoomUpdated', 'room-ledger.OwnerChanged', 'room-ledger.RoomDestroyed', 'room-ledger.RoomMetadataSet',
+    'room-ledger.RoomMetadataDeleted', 'room-ledger.RoomAdminsChanged')
+  AND events.occurred > lost.occurred AND events.occurred <= coalesce(next_time, until_latest, events.occurred);
 
 -- One row per period in which an account was on air: it held a seat and was not reported offline. `since` and `until` enclose the certain
 -- part of the period. While the account is on air, `until` is the current time and `ended_by` is NULL.

@@ -3,6 +3,7 @@ import type { BroadcastTotals, RoomOnAirPeriod, TimeBucket, TotalsGrouping } fro
 import { createReadModelFile } from '#index/derived'
 import { foldRoom, type Broadcast, type OnAirEvent, type RoomEvent } from '#room'
 import type { EventLog, RecordedEvent } from '#store'
+import { createActivityWriter } from '../../../libs/index/src/activity-writer.js'
 import { createBroadcastsWriter, type BroadcastsWriter } from '../../../libs/index/src/broadcasts-writer.js'
 import { createBroadcastReader } from '../../../libs/index/src/broadcasts.js'
 import { createOnAirReader } from '../../../libs/index/src/on-air-reader.js'
@@ -46,8 +47,11 @@ export const indexBroadcasts = async (
 ): Promise<IndexedBroadcasts> => {
   const db = createReadModelFile(':memory:', roomIndexSchema)
   const writer = createBroadcastsWriter(db)
+  const writeActions = createActivityWriter(db)
   for (const { roomId, events, onAir = [] } of rooms) {
-    writer.write({ roomId, state: foldRoom(events), previous: undefined })
+    const change = { roomId, state: foldRoom(events), previous: undefined }
+    writeActions(change)
+    writer.write(change)
     writeOnAirEvents(db, writer, roomId, onAir)
   }
 

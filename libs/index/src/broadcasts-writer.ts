@@ -15,11 +15,13 @@ import {
 } from '#room'
 import { createOnAirEventTable } from './on-air-events.js'
 import { parseViewColumn } from './paging.js'
+import { createActionLookup } from './room-actions.js'
 import type { RoomChange } from './room-change.js'
 
 /**
  * Writes the broadcast tables. A room has one broadcast for each time it was created. Every change inserts a new row into
- * `broadcast_figures`, so that a reader can load only the rows that have changed since its last read.
+ * `broadcast_figures`, so that a reader can load only the rows that have changed since its last read. Call `write` after the
+ * room's view and actions are written.
  */
 export const createBroadcastsWriter = (db: DatabaseSync) => {
   // A new broadcast reuses the number of a deleted one. Otherwise, the reader's arrays would grow whenever retention rewrites a room.
@@ -50,7 +52,9 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
   const selectLatestEnd = db.prepare(
     'SELECT latest_ms FROM broadcasts JOIN broadcast_figures ON broadcast = id WHERE broadcasts.room_id = ? AND broadcasts.life = ?',
   )
+  const selectRoomRecordedAt = db.prepare('SELECT recorded_at FROM room_views WHERE room_id = ?')
   const onAirEvents = createOnAirEventTable(db)
+  const lookUpActions = createActionLookup(db)
 
   /** Reads the end from the table, because a room's snapshot does not contain its earlier broadcasts. */
   const findPreviousEnd = ({ roomId, life }: StoredBroadcast): string | undefined => {
@@ -65,7 +69,8 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
     }
     const { onAirPeriods: _outdatedPeriods, onAirWarnings: _outdatedWarnings, ...broadcast } = stored
     const owners = broadcast.owners.flatMap(({ account }) => account ?? [])
-    const { periods, warnings } = replayOnAirEvents({ ...broadcast, previousEnd: findPreviousEnd(broadcast) }, events, owners)
+    const life = { ...broadcast, previousEnd: findPreviousEnd(broadcast) }
+    const { periods, warnings } = replayOnAirEvents(life, events, owners, lookUpActions(broadcast.roomId))
     if (!periods && warnings.length === 0) {
       return broadcast
     }
@@ -73,9 +78,15 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
     return { ...broadcast, recordedAt, ...(periods && { onAirPeriods: periods }), ...(warnings.length > 0 && { onAirWarnings: warnings }) }
   }
 
+  /** Returns the time that `recordedSince` compares. Any fact can raise a live broadcast's warning, but not every fact moves `recordedAt`. */
+  const findLastChangeTime = ({ roomId, status, onAirWarnings, recordedAt }: StoredBroadcast): string =>
+    status === 'live' && onAirWarnings?.includes('report-missing')
+      ? maxTimestamp(recordedAt, String(selectRoomRecordedAt.get(roomId)?.['recorded_at'] ?? ''))
+      : recordedAt
+
   const write = (stored: StoredBroadcast): void => {
     const broadcast = addOnAirPeriods(stored)
-    const { roomId, life, startedAt, startedWithin, endedAt, endedWithin, cause, seconds, statistics, uncertain, recordedAt } = broadcast
+    const { roomId, life, startedAt, startedWithin, endedAt, endedWithin, cause, seconds, statistics, uncertain } = broadcast
     const latestEnd = parseTime(endedAt ?? endedWithin?.by)
     if (upsertView.run(roomId, life, latestEnd ?? Infinity, JSON.stringify(broadcast.roomName), packJson(broadcast)).changes === 0) {
       return
@@ -104,7 +115,7 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
       likes: statistics?.totalLikesReceived ?? null,
       hasTotals: Number(Object.keys(statistics ?? {}).length > 0),
       isUncertain: Number(uncertain),
-      recorded: parseTime(recordedAt),
+      recorded: parseTime(findLastChangeTime(broadcast)),
       hasOnAirWarnings: Number(broadcast.onAirWarnings !== undefined),
     }
     replaceFigures.run(roomId, life, ...Object.values(figures))
@@ -114,6 +125,19 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
   const remove = (roomId: string, life = 0): void => {
     markFiguresDeleted.run(roomId, life)
     deleteBroadcasts.run(roomId, life)
+  }
+
+  /** Recomputes the on-air periods of the room's broadcasts that touch the range from `since` to `until` (Unix milliseconds). */
+  const updateOnAir = (roomId: string, since = 0, until = Infinity): void => {
+    const affected: StoredBroadcast[] = []
+    for (const row of selectEndingAfter.iterate(roomId, since)) {
+      const broadcast = parseViewColumn<StoredBroadcast>(row)
+      if ((parseTime(getTimeRangeOfLife(broadcast).from) ?? 0) > until) {
+        break
+      }
+      affected.push(broadcast)
+    }
+    affected.forEach(write)
   }
 
   return {
@@ -129,20 +153,14 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
         updateRecordedAt.run(correctedMs, id!)
       }
     },
-    /** Recomputes the on-air periods of the room's broadcasts that touch the range from `since` to `until` (Unix milliseconds). */
-    updateOnAir: (roomId: string, since = 0, until = Infinity): void => {
-      const affected: StoredBroadcast[] = []
-      for (const row of selectEndingAfter.iterate(roomId, since)) {
-        const broadcast = parseViewColumn<StoredBroadcast>(row)
-        if ((parseTime(getTimeRangeOfLife(broadcast).from) ?? 0) > until) {
-          break
-        }
-        affected.push(broadcast)
-      }
-      affected.forEach(write)
-    },
+    updateOnAir,
     write: ({ roomId, state, previous }: Omit<RoomChange, 'recordedAt'>): void => {
       if (previous && !mayChangeBroadcasts(previous, state)) {
+        // A fact of any type shows that its operator was online, even in the millisecond in which a broadcast ended.
+        const firstNewFact = state.facts[previous.facts.length]
+        if (firstNewFact && onAirEvents.mayHaveEvents()) {
+          updateOnAir(roomId, Date.parse(firstNewFact.metadata.occurredAt) - 1)
+        }
         return
       }
       const rows = buildBroadcasts(roomId, state)

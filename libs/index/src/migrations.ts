@@ -1,9 +1,14 @@
+import type { DatabaseSync } from 'node:sqlite'
 import type { ReadModelSchema } from '#index/derived'
+import { isLostHeartbeat, type OnAirEvent } from '#room'
+import { createBroadcastsWriter } from './broadcasts-writer.js'
+import { parseViewColumn } from './paging.js'
 
 const operations = `*, view ->> '$.requestedBy.name'`
 
-/** Earlier versions did not keep whether an operation without a reason lost it to an erasure. Only the events tell. */
-export const unmigratableRowsSql = `SELECT 1 FROM operations WHERE folded_reason IS NULL AND instr(view, 'erased:')`
+/** Versions before 0.6.0 did not keep whether an operation without a reason lost it to an erasure. Only the events tell. */
+export const unmigratableRowsSql = `
+  SELECT 1 FROM pragma_user_version, operations WHERE user_version < 28 AND folded_reason IS NULL AND instr(view, 'erased:')`
 
 export const migrations: ReadModelSchema['migrations'] = {
   // Version 0.3.0 stored times, IDs, and views as text.
@@ -29,4 +34,18 @@ export const migrations: ReadModelSchema['migrations'] = {
     owner_changes: `room_id, at, sequence, life, revision, from_account, to_account, actor, requested_by, on_behalf_of,
       unpack_json(view) ->> '$.requestedBy.name', view`,
   },
+  // Versions 0.6.0 to 0.8.0 have the current tables.
+  28: {},
+}
+
+/** Adds the warning about an unreported recovery, which versions up to 0.8.0 lack. */
+export const finishMigration = (db: DatabaseSync): void => {
+  const broadcasts = createBroadcastsWriter(db)
+  for (const row of db.prepare('SELECT room_id, view FROM on_air_events').iterate()) {
+    const event = parseViewColumn<OnAirEvent>(row)
+    if (isLostHeartbeat(event)) {
+      const time = Date.parse(event.metadata.occurredAt)
+      broadcasts.updateOnAir(String(row['room_id']), time, time)
+    }
+  }
 }

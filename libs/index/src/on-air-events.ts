@@ -6,7 +6,7 @@ import type { IndexedOnAirEvent } from './on-air-history.js'
 import { parseViewColumn } from './paging.js'
 
 /** Sorts after every RFC 3339 timestamp. */
-const endOfTime = '~'
+export const endOfTime = '~'
 
 /** Keeps only the fields that the on-air rules use. The stored callback body is large and not needed. */
 const toOnAirEvent = ({ id, type, data, metadata }: RecordedEvent): IndexedOnAirEvent => {
@@ -34,6 +34,7 @@ export const createOnAirEventTable = (db: DatabaseSync) => {
   // transaction that removes the last event may be rolled back.
   let mayHaveEvents = db.prepare('SELECT 1 FROM on_air_events LIMIT 1').get() !== undefined
   return {
+    mayHaveEvents: (): boolean => mayHaveEvents,
     insert: (recorded: RecordedEvent): OnAirEvent => {
       const event = toOnAirEvent(recorded)
       const roomId = parseOnAirStreamName(recorded.stream)

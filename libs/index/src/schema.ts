@@ -1,5 +1,5 @@
 import type { ReadModelSchema } from '#index/derived'
-import { migrations, unmigratableRowsSql } from './migrations.js'
+import { finishMigration, migrations, unmigratableRowsSql } from './migrations.js'
 
 /**
  * The columns that rooms are filtered by. A search with few matches scans all rooms, so these columns are stored separately from the large
@@ -147,7 +147,7 @@ export const perRoomTables = [
 ]
 
 /** Increment `formatVersion` whenever the tables above or their contents change, and add a migration from the last release. */
-export const roomIndexSchema: ReadModelSchema = { formatVersion: 28, tables, migrations, unmigratableRowsSql }
+export const roomIndexSchema: ReadModelSchema = { formatVersion: 29, tables, migrations, finishMigration, unmigratableRowsSql }
 
 /** Selects the newest `recorded_at`. This value never decreases, because the indexer corrects for clock skew. */
 export const newestRecordedAtSql = 'SELECT max(recorded_at) AS recorded_at FROM room_views'

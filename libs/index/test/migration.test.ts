@@ -3,10 +3,11 @@ import { syncBuiltinESMExports } from 'node:module'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { packJson, unpackJson } from '#index/derived'
 import { openRoomIndex } from '../src/index.js'
 import { recordMigrationEvents } from './support/migration-events.js'
 import { createTempDirectory, getPageItems, openTempStore, startTestIndex, waitUntilCaughtUp } from './support/open.js'
-import { created, ownerChanged, ownerChangeRequested, record, roomEvent } from './support/room-events.js'
+import { created, destroyed, ownerChanged, ownerChangeRequested, record, roomEvent } from './support/room-events.js'
 
 const createOldIndex = async (damageSql = '') => {
   const store = await openTempStore()
@@ -98,5 +99,35 @@ describe('the room index of version 0.5.0', () => {
     await waitUntilCaughtUp(roomIndex)
 
     expect(getPageItems(roomIndex.listOperations({ limit: 9 }))).toMatchObject([{ reasonErased: true }])
+  })
+})
+
+describe('the room index of version 0.8.0', () => {
+  it('gains the warning about an unreported recovery without a rebuild, also after an erasure', async () => {
+    const store = await openTempStore()
+    const request = ownerChangeRequested('show', 'op1', { newOwner: 'erased:1' })
+    const erasedRequest = roomEvent({ ...request, data: { ...request.data, reason: null } }, 2)
+    const end = roomEvent(destroyed('show'), 30, { actor: { kind: 'account', id: 'anna' } })
+    await record(store, 'show', roomEvent(created('show', 'anna'), 0), erasedRequest, end)
+    const seats = { type: 'SeatsChanged', data: { roomId: 'show', seats: [{ index: 0, account: 'anna' }] } }
+    const presence = { type: 'PresenceChanged', data: { roomId: 'show', accounts: ['anna'], online: false, cause: 'HeartbeatInterrupt' } }
+    await store.append('onAir-show', [roomEvent(seats, 1), roomEvent(presence, 10)], 'any')
+    const [currentFile, file] = [createTempDirectory(), createTempDirectory()].map((directory) => join(directory, 'directory.db'))
+    const current = await startTestIndex(store, { file: currentFile })
+    await waitUntilCaughtUp(current)
+    await current.stop()
+    fs.copyFileSync(currentFile, file)
+    const db = new DatabaseSync(file)
+    db.function('drop_warnings', (view) => packJson({ ...unpackJson(view), onAirWarnings: undefined }))
+    db.exec(
+      'UPDATE broadcasts SET view = drop_warnings(view); UPDATE broadcast_figures SET has_on_air_warnings = 0; PRAGMA user_version = 28',
+    )
+    db.close()
+
+    const roomIndex = await startTestIndex(store, { file })
+
+    expect(roomIndex.messages.join()).not.toContain('Rebuilding')
+    expect(getPageItems(roomIndex.listBroadcasts({ limit: 9 }))).toMatchObject([{ onAirWarnings: ['report-missing'] }])
+    expect(readTables(file).broadcast_figures).toMatchObject([{ has_on_air_warnings: 1 }])
   })
 })

@@ -52,6 +52,7 @@ export * from './intervals.js'
 // On-air time: the periods in which accounts occupied a seat and were online.
 export * from './on-air/events.js'
 export * from './on-air/periods.js'
+export type { ActionLookup } from './on-air/warnings.js'
 export * from './on-air/certain-time.js'
 export * from './on-air/seat-differences.js'
 // Long streams: keeping only recent events in memory, and reading only part of a stream.

@@ -121,7 +121,8 @@ describe('on-air warnings', () => {
 
   it.each([
     ['Enter HeartbeatInterrupt HeartbeatRecover Leave Enter', []],
-    ['HeartbeatInterrupt Enter HeartbeatInterrupt Leave', []],
+    ['HeartbeatInterrupt Enter HeartbeatInterrupt Kicked', []],
+    ['HeartbeatInterrupt Leave', ['report-missing']],
     ['HeartbeatRecover', ['report-missing']],
     ['Leave HeartbeatRecover', ['report-missing']],
     ['HeartbeatInterrupt HeartbeatInterrupt', ['report-missing']],

@@ -29,6 +29,8 @@ export interface ReadModelSchema {
   readonly tables: string
   /** The migrations, by the format version that they start from. */
   readonly migrations?: Readonly<Record<number, TableMigration>>
+  /** Recomputes the rows that SQL cannot convert. It runs at the end of every migration, in the same transaction. */
+  readonly finishMigration?: (db: DatabaseSync) => void
   /** Selects the rows of an earlier format version that no migration can convert. A file with such a row is rebuilt. */
   readonly unmigratableRowsSql?: string
 }
@@ -152,7 +154,7 @@ const checkAndMigrate = async (db: DatabaseSync, { file, store, logger }: ReadMo
       }
       // The new tables, the write-ahead log, and the copy that VACUUM makes can each be as large as the data. A rebuild frees the file first.
       assertFreeSpace(file, 3 * measureUsedBytes(db))
-      migrateTables(db, migration, listSchemaObjects(expected), formatVersion)
+      migrateTables(db, migration, listSchemaObjects(expected), formatVersion, schema.finishMigration)
     } catch (error) {
       // The message of a JSON error quotes the row, which may name a person.
       return `could not be migrated (${isSqliteError(error) || error instanceof NotEnoughSpaceError ? getErrorMessage(error) : 'a row is invalid'})`

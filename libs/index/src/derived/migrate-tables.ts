@@ -16,7 +16,13 @@ export const listSchemaObjects = (db: DatabaseSync): readonly SchemaObject[] =>
   db.prepare('SELECT type, name, sql FROM sqlite_schema WHERE sql IS NOT NULL ORDER BY name').all() as unknown as SchemaObject[]
 
 /** Converts the changed tables in one transaction. The other tables and the checkpoint stay as they are. */
-export const migrateTables = (db: DatabaseSync, migration: TableMigration, target: readonly SchemaObject[], version: number): void => {
+export const migrateTables = (
+  db: DatabaseSync,
+  migration: TableMigration,
+  target: readonly SchemaObject[],
+  version: number,
+  finish?: (db: DatabaseSync) => void,
+): void => {
   db.function('pack_time', (time) => packTime(time as string | null))
   db.function('pack_id', (id) => packId(String(id)))
   db.function('pack_json', (json) => packJson(JSON.parse(String(json))))
@@ -42,6 +48,7 @@ export const migrateTables = (db: DatabaseSync, migration: TableMigration, targe
         db.exec(sql)
       }
     }
+    finish?.(db)
     db.exec(`PRAGMA user_version = ${version}`)
   })
   db.exec('VACUUM; PRAGMA wal_checkpoint(TRUNCATE)')

@@ -2,7 +2,7 @@
 import type { TimeBounds } from '../room-state.js'
 import { addMilliseconds, maxTimestamp } from '../timeline.js'
 import { isLostHeartbeat, sortOnAirEvents, type OnAirEvent, type Seat } from './events.js'
-import { DoubtTracker, type OnAirWarning } from './warnings.js'
+import { DoubtTracker, type ActionLookup, type OnAirWarning } from './warnings.js'
 
 /** A period in which one account was on air in one seat. */
 export interface OnAirPeriod {
@@ -65,13 +65,14 @@ export const replayOnAirEvents = (
   life: RoomLifeBounds,
   events: readonly OnAirEvent[],
   owners: readonly string[],
+  hasChangedRoom: ActionLookup = () => false,
 ): { readonly periods: readonly OnAirPeriod[] | null; readonly warnings: readonly OnAirWarning[] } => {
   const eventsOfLife = selectEventsOfLife(life, events)
-  const doubts = new DoubtTracker(owners)
+  const doubts = new DoubtTracker(owners, hasChangedRoom)
   const tracker = replay(life, eventsOfLife, doubts)
   const hasSeats = eventsOfLife.some(({ type }) => type === 'SeatsChanged')
   const end = life.endedAt === null ? life.endedWithin : { by: life.endedAt }
-  return { periods: hasSeats ? tracker.finish(end).toSorted(compareOnAirPeriods) : null, warnings: doubts.listWarnings(hasSeats) }
+  return { periods: hasSeats ? tracker.finish(end).toSorted(compareOnAirPeriods) : null, warnings: doubts.listWarnings(hasSeats, end?.by) }
 }
 
 /** Returns only the periods of `replayOnAirEvents`. */

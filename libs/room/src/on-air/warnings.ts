@@ -5,16 +5,23 @@ export type OnAirWarning = 'owner-never-seated' | 'report-missing'
 
 type PresenceEvent = Extract<OnAirEvent, { type: 'PresenceChanged' }>
 
+/** Returns true if the vendor named the account as the operator of a change to the room in `(after, by]`. Without `by`, there is no end. */
+export type ActionLookup = (account: string, after: string, by: string | undefined) => boolean
+
 /** Observes the replay of one broadcast's on-air events. */
 export class DoubtTracker {
   private readonly owners: readonly string[]
+  private readonly hasChangedRoom: ActionLookup
   private readonly everSeated = new Set<string>()
   private readonly lastPresence = new Map<string, PresenceEvent>()
   private readonly seatedSinceLastPresence = new Set<string>()
+  /** The time of each lost heartbeat that is the latest report about a host or co-host. */
+  private readonly heartbeatLostAt = new Map<string, string>()
   private isReportMissing = false
 
-  constructor(owners: readonly string[]) {
+  constructor(owners: readonly string[], hasChangedRoom: ActionLookup) {
     this.owners = owners
+    this.hasChangedRoom = hasChangedRoom
   }
 
   /** Notes that a seat's occupant changed. `account` is null if the seat became free. */
@@ -27,24 +34,45 @@ export class DoubtTracker {
   }
 
   notePresence(account: string, event: PresenceEvent): void {
-    const hasTakenSeat = this.seatedSinceLastPresence.delete(account)
+    const hasTakenSeat = this.seatedSinceLastPresence.has(account)
     // Reports about a viewer are not stored, so a gap in them is not a loss.
     const isTracked = this.everSeated.has(account) || this.owners.includes(account)
     this.isReportMissing ||= isTracked && isReportMissingBetween(this.lastPresence.get(account), event, hasTakenSeat)
+    this.isReportMissing ||= !event.data.online && this.isRecoveryMissing(account, event.metadata.occurredAt, event.data.cause)
+
+    this.seatedSinceLastPresence.delete(account)
     this.lastPresence.set(account, event)
+    if (isTracked && isLostHeartbeat(event)) {
+      this.heartbeatLostAt.set(account, event.metadata.occurredAt)
+    } else {
+      this.heartbeatLostAt.delete(account)
+    }
   }
 
-  listWarnings(hasSeats: boolean): readonly OnAirWarning[] {
+  /** @param latestEnd Undefined while the broadcast is live. */
+  listWarnings(hasSeats: boolean, latestEnd: string | undefined): readonly OnAirWarning[] {
     const unseatedOwners = this.owners.filter((owner) => !this.everSeated.has(owner))
     const streamsThroughBot = unseatedOwners.some((owner) => this.everSeated.has(`live_obs_${owner}`))
     const warnings: OnAirWarning[] = []
     if (hasSeats && (unseatedOwners.length === this.owners.length || streamsThroughBot)) {
       warnings.push('owner-never-seated')
     }
-    if (this.isReportMissing) {
+    if (this.isReportMissing || [...this.heartbeatLostAt.keys()].some((account) => this.isRecoveryMissing(account, latestEnd))) {
       warnings.push('report-missing')
     }
     return warnings
+  }
+
+  /**
+   * Returns true if an account that lost its heartbeat did something by `time` that needs a connection: it took a seat, changed the room,
+   * or left it. A freed seat proves nothing, because the vendor or an admin can free it too.
+   */
+  private isRecoveryMissing(account: string, time: string | undefined, offlineCause?: string | null): boolean {
+    const lostAt = this.heartbeatLostAt.get(account)
+    if (lostAt === undefined || lostAt === time) {
+      return false
+    }
+    return offlineCause === 'Leave' || this.seatedSinceLastPresence.has(account) || this.hasChangedRoom(account, lostAt, time)
   }
 }
 
