@@ -1,5 +1,8 @@
-/** Variables that Node, gRPC, PostgreSQL's clients, and OpenTelemetry read by themselves. The service gets its settings from each test. */
-const ambientVariable = /_proxy$|^PG[A-Z]|^OTEL_/i
+/**
+ * Variables that Kubernetes sets, or that Node, gRPC, PostgreSQL's clients, and OpenTelemetry read by themselves. The service gets its
+ * settings from each test.
+ */
+const ambientVariable = /_proxy$|^PG[A-Z]|^OTEL_|^KUBERNETES_/i
 
 /** Keeps the shell that runs the tests from changing their result. Runs once, and every test process inherits the effect. */
 export const setup = (): void => {

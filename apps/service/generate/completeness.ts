@@ -24,7 +24,10 @@ const coverageGapsSchema = {
   properties: {
     count: { type: 'integer' },
     seconds: { type: 'integer', description: 'How much of the period lies in a gap, rounded up.' },
-    briefRestarts: { type: 'integer', description: 'How many of the gaps are clean restarts of under a minute.' },
+    briefRestarts: {
+      type: 'integer',
+      description: 'How many of the gaps are brief restarts: clean, under a minute, and neither a reboot nor on Kubernetes.',
+    },
   },
   required: ['count', 'seconds', 'briefRestarts'],
 }

@@ -48,7 +48,7 @@ export const responseHeaders = {
     example: 1,
   },
   'Ledger-Brief-Restarts': {
-    description: 'How many of the coverage gaps are clean restarts of under a minute that do not contain `at`.',
+    description: 'How many of the coverage gaps are brief restarts that do not contain `at`.',
     schema: { type: 'integer' },
     example: 1,
   },

@@ -16,7 +16,7 @@ export interface CoverageGap {
   /** Null while the gap continues. */
   readonly to: string | null
   readonly cause: CoverageCause
-  /** Present if the gap began with an orderly shutdown. */
+  /** Present if the gap began with an orderly shutdown, unless it is known that nothing held its callbacks. */
   readonly cleanStop?: true
   readonly resolution?: GapResolution | undefined
 }
@@ -46,6 +46,10 @@ export type InstanceRun = {
   readonly goneAt?: number | undefined
   /** Present if the vendor was the built-in sandbox, which starts and stops with the process. */
   readonly withSandbox?: true | undefined
+  /** Present if the process ran in a Kubernetes pod. */
+  readonly onKubernetes?: true | undefined
+  /** How long the machine had been up at `startedAt`. Releases up to 0.8.0 omit the field. */
+  readonly uptimeMs?: number | undefined
   /** The times of the oldest and the newest valid signature that the run received, if there was one. Release 0.4.0 omits the field. */
   readonly signedRange?: readonly number[] | undefined
 }
@@ -109,7 +113,7 @@ export const deriveCoverageGaps = (records: CoverageRecords): readonly GapSpan[]
   return [...notRunning, ...observed, ...mergeSpans(silent)].toSorted((a, b) => a.from - b.from || a.cause.localeCompare(b.cause, 'en'))
 }
 
-type CoveredSpan = TimeSpan & Pick<InstanceRun, 'cleanStop'>
+type CoveredSpan = TimeSpan & { readonly run?: InstanceRun }
 
 const listAcceptingSpans = ({ runs, now }: CoverageRecords): readonly CoveredSpan[] => {
   const nextRuns = new Map<string, InstanceRun>()
@@ -121,18 +125,35 @@ const listAcceptingSpans = ({ runs, now }: CoverageRecords): readonly CoveredSpa
       return { from: Math.min(run.startedAt, nextStart), to: nextStart }
     }
     if (nextStart === Infinity && isReporting(run, now)) {
-      return { from: run.startedAt, to: Infinity }
+      return { from: run.startedAt, to: Infinity, run }
     }
     const end = run.cleanStop ? run.until : Math.max(run.startedAt, run.until - inFlightMs)
     // A run that seems to outlast the start of the next one had a wrong clock, and must not cover later outages.
-    return { from: Math.min(run.startedAt, nextStart), to: Math.min(end, nextStart), cleanStop: run.cleanStop }
+    return { from: Math.min(run.startedAt, nextStart), to: Math.min(end, nextStart), run }
   })
 }
 
-const findUncoveredSpans = (covered: readonly CoveredSpan[]): readonly GapSpan[] =>
-  mergeSpans(covered).flatMap(({ to: from, cleanStop }, index, spans): GapSpan[] =>
-    from === Infinity ? [] : [{ from, to: spans[index + 1]?.from ?? Infinity, cause: 'not-running', ...(cleanStop && { cleanStop }) }],
-  )
+const findUncoveredSpans = (covered: readonly CoveredSpan[]): readonly GapSpan[] => {
+  const runsByStart = new Map(covered.map(({ from, run }) => [from, run]))
+  return mergeSpans(covered).flatMap(({ to: from, run }, index, spans): GapSpan[] => {
+    const to = spans[index + 1]?.from ?? Infinity
+    const cleanStop = run?.cleanStop && mayHaveHeldCallbacks(run, runsByStart.get(to))
+    return from === Infinity ? [] : [{ from, to, cause: 'not-running', ...(cleanStop && { cleanStop }) }]
+  })
+}
+
+/** A socket or a proxy can hold the callbacks between two runs. Neither outlasts a reboot, and a Kubernetes ingress holds none. */
+const mayHaveHeldCallbacks = (stopped: InstanceRun, started: InstanceRun | undefined): boolean => {
+  if (stopped.onKubernetes || started?.onKubernetes) {
+    return false
+  }
+  if (started?.uptimeMs === undefined) {
+    return true
+  }
+  // A machine's clock can be behind after a boot, but its uptime never decreases without one.
+  const previousUptimeMs = stopped.instance === started.instance ? (stopped.uptimeMs ?? 0) : 0
+  return started.uptimeMs >= Math.max(started.startedAt - stopped.until, previousUptimeMs)
+}
 
 /** Joins spans that overlap or touch. A joined span has the other fields of the part that ends last. */
 export const mergeSpans = <Span extends TimeSpan>(spans: readonly Span[]): readonly Span[] => {
@@ -163,7 +184,7 @@ export const toCoverageGap = ({ resolvedAt: _resolvedAt, ...span }: GapSpan): Co
   to: span.to === Infinity ? null : new Date(span.to).toISOString(),
 })
 
-/** Returns true for a clean restart of under a minute. Texts for people leave these out. */
+/** Returns true for a clean restart of under a minute whose callbacks may have been held. Texts for people leave these out. */
 export const isBriefRestart = ({ from, to, cleanStop }: CoverageGap | GapSpan): boolean =>
   cleanStop === true && toMs(to) - toMs(from) < briefRestartMs
 

@@ -2668,7 +2668,7 @@ export interface components {
         seconds: number
         /**
          * Format: int64
-         * @description How many of the gaps are clean restarts of under a minute.
+         * @description How many of the gaps are brief restarts: clean, under a minute, and neither a reboot nor on Kubernetes.
          */
         briefRestarts: number
       }
@@ -2795,7 +2795,7 @@ export interface components {
         seconds: number
         /**
          * Format: int64
-         * @description How many of the gaps are clean restarts of under a minute.
+         * @description How many of the gaps are brief restarts: clean, under a minute, and neither a reboot nor on Kubernetes.
          */
         briefRestarts: number
       }
@@ -3184,7 +3184,7 @@ export interface components {
         seconds: number
         /**
          * Format: int64
-         * @description How many of the gaps are clean restarts of under a minute.
+         * @description How many of the gaps are brief restarts: clean, under a minute, and neither a reboot nor on Kubernetes.
          */
         briefRestarts: number
       }
@@ -3233,7 +3233,7 @@ export interface components {
       withoutStatistics: number
       /**
        * Format: int64
-       * @description The number of broadcasts for which the exact time of the start, the end, or an owner change is unknown.
+       * @description The number of broadcasts for which the exact time of the start, the end, or an owner change is unknown. It includes those that `minSeconds` leaves out although their start or end is unknown, and, when grouping by owner, those in which the account was only a co-host.
        */
       uncertain: number
       /**
@@ -3295,7 +3295,7 @@ export interface components {
         seconds: number
         /**
          * Format: int64
-         * @description How many of the gaps are clean restarts of under a minute.
+         * @description How many of the gaps are brief restarts: clean, under a minute, and neither a reboot nor on Kubernetes.
          */
         briefRestarts: number
       }
@@ -3371,7 +3371,7 @@ export interface components {
         seconds: number
         /**
          * Format: int64
-         * @description How many of the gaps are clean restarts of under a minute.
+         * @description How many of the gaps are brief restarts: clean, under a minute, and neither a reboot nor on Kubernetes.
          */
         briefRestarts: number
       }
@@ -3504,7 +3504,7 @@ export interface components {
       reason: string | null
     }
     ListedCoverageGap: {
-      /** @description Present for a clean restart of under a minute. */
+      /** @description Present for a clean restart of under a minute, unless the machine rebooted or the service runs on Kubernetes. */
       briefRestart?: boolean
       /** @description Why an administrator declared the gap. */
       reason?: string
@@ -4779,7 +4779,7 @@ export interface components {
         seconds: number
         /**
          * Format: int64
-         * @description How many of the gaps are clean restarts of under a minute.
+         * @description How many of the gaps are brief restarts: clean, under a minute, and neither a reboot nor on Kubernetes.
          */
         briefRestarts: number
       }
@@ -5389,7 +5389,7 @@ export interface components {
      */
     'Ledger-Coverage-Gaps': number
     /**
-     * @description How many of the coverage gaps are clean restarts of under a minute that do not contain `at`.
+     * @description How many of the coverage gaps are brief restarts that do not contain `at`.
      * @example 1
      */
     'Ledger-Brief-Restarts': number
@@ -7779,7 +7779,7 @@ export interface operations {
         to?: string
         /** @description The time zone of a date in `from` or `to`: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
         zone?: string
-        /** @description Whether to include clean restarts of under a minute. Default: true. */
+        /** @description Whether to include the gaps that have `briefRestart`. Default: true. */
         briefRestarts?: boolean
       }
       header?: {

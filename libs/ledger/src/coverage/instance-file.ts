@@ -47,6 +47,8 @@ export const runShape = {
   startedAt: isUnixMs,
   until: isUnixMs,
   cleanStop: optional(isBoolean),
+  onKubernetes: optional(isBoolean),
+  uptimeMs: optional(isNumber),
   goneAt: optional(isUnixMs),
   proofs: optional(arrayOf(isString)),
 }

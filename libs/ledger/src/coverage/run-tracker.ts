@@ -14,9 +14,10 @@ export interface RunTrackerDeps {
   readonly inbox: Pick<Inbox, 'backlog'>
   /** Returns Unix milliseconds. */
   readonly now: () => number
-  /** Returns monotonic milliseconds. The default, unlike `performance.now()`, includes the time that the machine was suspended. */
+  /** Returns the milliseconds since the machine booted. Unlike `performance.now()`, that includes the time that it was suspended. */
   readonly steadyNow?: () => number
   readonly hasBuiltInSandbox?: boolean
+  readonly isOnKubernetes?: boolean
   readonly logger: Logger
 }
 
@@ -152,7 +153,8 @@ export class RunTracker {
     this.lastSteadyTime = this.steadyNow()
     this.isStartDoubtful = this.state.runs.some(({ until }) => until > now)
     const run = { id: createId(), instance: this.instance, host: hostname(), startedAt: now, until: now, signedRange: [] }
-    this.state.runs = [...this.state.runs, { ...run, withSandbox: this.hasBuiltInSandbox || undefined }]
+    const machine = { uptimeMs: Math.round(this.lastSteadyTime), onKubernetes: this.deps.isOnKubernetes || undefined }
+    this.state.runs = [...this.state.runs, { ...run, ...machine, withSandbox: this.hasBuiltInSandbox || undefined }]
   }
 
   private extendRun(): void {

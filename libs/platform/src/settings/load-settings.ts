@@ -82,6 +82,8 @@ export const readSettings = (env: Environment) => {
     port: integer('PORT', 3000, 0, 65535),
     /** If there are any, the service listens on these sockets instead of opening `host` and `port`. */
     inheritedSockets: listInheritedSockets(env),
+    /** Kubernetes sets this variable in every pod. */
+    kubernetesHost: env['KUBERNETES_SERVICE_HOST'],
     eventStore: readEventStoreSettings(reader, dataDir, sandboxMode),
     dataDir,
     /** Whether the vendor is simulated. If so, the rooms are not real, and the example secrets from the documentation are allowed. */

@@ -4,6 +4,6 @@ import { QueryBoolean } from '../../common/dto/query-fields.js'
 import { InMemoryPageDto } from '../../common/dto/short-list.js'
 
 export class ListCoverageGapsDto extends IntersectionType(InMemoryPageDto, PeriodDto) {
-  @QueryBoolean('Whether to include clean restarts of under a minute. Default: true.')
+  @QueryBoolean('Whether to include the gaps that have `briefRestart`. Default: true.')
   briefRestarts?: boolean
 }
