@@ -98,7 +98,7 @@ const PeriodFields = ({ period }: { readonly period: Period }) => {
 }
 
 const AccountTotals = ({ selection }: { readonly selection: BroadcastFilter }) => {
-  const { broadcasts: texts, layout } = useUiStrings()
+  const { broadcasts: texts, layout, onAir } = useUiStrings()
   const owners = useBroadcastTotals('owner', selection)
   const rooms = useBroadcastTotals('room', selection)
   return (
@@ -110,7 +110,7 @@ const AccountTotals = ({ selection }: { readonly selection: BroadcastFilter }) =
             return <EmptyState title={texts.empty} />
           }
           return (
-            <KeyFigures totals={totals}>
+            <KeyFigures totals={totals} onAirNote={onAir.includesCoHosting}>
               <DescriptionItem
                 name={layout.rooms}
                 value={<Quantity value={rooms.data && flattenPages(rooms.data).length} isLowerBound={rooms.hasNextPage} />}

@@ -67,12 +67,13 @@ export const TotalsSection = ({ by, title, selection }: TotalsSectionProps) => {
   const [{ totalsSort }] = useFilters()
   const query = useBroadcastTotals(by, selection, totalsSort)
   const loadMore = useLoadMore(query)
+  const onAirNote = by === 'owner' ? onAir.includesCoHosting : selection.owner && onAir.includesEveryone
   return (
     <QueryResult query={query}>
       {(data) => (
         <Section
           title={title}
-          description={by === 'room' && selection.owner && flattenPages(data).some(hasOnAirTime) && onAir.includesEveryone}
+          description={flattenPages(data).some(hasOnAirTime) && onAirNote}
           actions={<TotalsDownload by={by} selection={selection} />}
         >
           <TotalsTable
@@ -145,7 +146,7 @@ const hasOverlap = ({ seconds, distinctSeconds = seconds }: Pick<Totals, 'second
   seconds - distinctSeconds >= 60
 
 const OnAirTime = ({ totals }: { readonly totals: Totals }) => (
-  <Quantity value={totals.onAirSeconds} isLowerBound={totals.withoutOnAir > 0} isDuration />
+  <Quantity value={totals.onAirSeconds} isLowerBound={totals.withoutOnAir > 0 || totals.uncertain > 0} isDuration />
 )
 
 const keyOf = ({ key, isTotal }: Row): string => (isTotal ? 'total' : `of ${key}`)

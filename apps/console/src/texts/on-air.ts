@@ -44,6 +44,7 @@ export const onAirTexts = {
       },
     },
     wholeBroadcast: ['whole broadcast', '全场'],
+    includesCoHosting: ['Time on air includes co-hosting in other people’s rooms.', '在麦时长包含在他人房间连麦的时间。'],
     includesEveryone: ['Time on air includes everyone in these broadcasts.', '在麦时长包含这些直播中的所有人。'],
   },
 }
