@@ -33,6 +33,7 @@ import { measureEventStoreSize, measureExpiredRooms } from './aged-eventstore.js
 import { measureGifts } from './gifts.js'
 import { measureGrowth } from './growth.js'
 import { measureManyRooms } from './many-rooms.js'
+import { measurePayStatement } from './pay-statement.js'
 
 export type Benchmark = (bench: Bench) => Promise<readonly Measurement[]> | AsyncIterable<Measurement>
 
@@ -61,6 +62,7 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
   'aged-erasure': measureAgedErasure,
   'aged-retention': measureAgedRetention,
   gifts: measureGifts,
+  'pay-statement': measurePayStatement,
   'many-rooms': measureManyRooms,
   'eventstore-size': measureEventStoreSize,
   'expired-rooms': measureExpiredRooms,
