@@ -49,7 +49,7 @@ withRequiredPrograms(['curl'], 'the pay statement guide', () => {
         buildSeatsCallback('early', { 1: null }, inJakarta('11-10T20:30')),
         buildMemberCallback('early', 'Leave', ['anna'], inJakarta('11-10T20:31')),
         { ...buildDestroyCallback('early', inJakarta('11-10T21:01')), EventType: 'DestroyBySystem' },
-        // This broadcast is too short to count.
+        // The guide sets no minimum length, so this broadcast counts too.
         buildCreateCallback('short', 'anna', inJakarta('11-11T20:00')),
         buildDestroyCallback('short', inJakarta('11-11T20:10')),
         // This broadcast runs into December.
@@ -78,6 +78,7 @@ withRequiredPrograms(['curl'], 'the pay statement guide', () => {
       expect(await download('statement.csv')).toMatchObject([
         { day: '2026-11-10', account: 'anna', seconds: '3660', onAirSeconds: '1860', withIdleTime: '1' },
         { day: '2026-11-10', account: 'ben', seconds: '0', onAirSeconds: '1200', broadcasts: '0' },
+        { day: '2026-11-11', account: 'anna', seconds: '600', withoutOnAir: '1' },
         { day: '2026-11-30', account: 'anna', seconds: '14400', onAirSeconds: '14400', giftCoins: '0' },
       ])
     })
@@ -93,7 +94,7 @@ withRequiredPrograms(['curl'], 'the pay statement guide', () => {
     it("has a command that lists the broadcasts behind the statement's totals", async () => {
       const broadcasts = await download('broadcasts.csv')
 
-      expect(broadcasts.reduce((total, row) => total + Number(row['secondsInRange']), 0)).toBe(3660 + 14_400)
+      expect(broadcasts.reduce((total, row) => total + Number(row['secondsInRange']), 0)).toBe(3660 + 600 + 14_400)
     })
   })
 })
