@@ -54,13 +54,15 @@ it('keeps serving lists if it is the only instance', async () => {
   expect(await listRoomIds()).toEqual(['hall'])
 })
 
-it.each(['cutOff', 'freeze'])('rejects all waiting reads of a room together after %s, and recovers', async (fault) => {
+it.each(['cutOff', 'freeze'])('rejects all waiting reads together after %s, and recovers', async (fault) => {
   const { world, recordOldBroadcast, listRoomIds } = await startRestorableWorld('eventstoredb', { EVENT_STORE_PREFIX: createPrefix() })
   const connection = await insertProxy(world)
   await recordOldBroadcast('hall', 'annabelle')
   await expect.poll(listRoomIds).toEqual(['hall'])
   // One after another, these reads would take longer than the test may.
   const paths = ['', '/owners', '/history', `?at=${Date.now()}`].flatMap((suffix) => Array(8).fill(`/v1/rooms/hall${suffix}`))
+  // These also wait for the access log, or stream their response.
+  paths.push('/v1/audit/owner?roomId=hall', '/v1/audit/owner-changes', '/v1/audit/export', '/v1/consumers')
   const readAll = async () => {
     const responses = await Promise.all(paths.map((path) => world.api('get', path)))
     return new Set(responses.map(({ status, body, headers }) => `${status} ${body.type} ${'retry-after' in headers}`))

@@ -1,6 +1,7 @@
-import type { FastifyInstance } from 'fastify'
+import type { FastifyInstance, FastifyReply } from 'fastify'
 import { Deadline } from '#async'
 import { maxCatchUpWaitMs } from '#ledger'
+import { sendProblem, toProblem, toRedactedPath, type AuthenticatedRequest } from '#platform'
 import type { ErasureSync } from '../erasure/erasure-sync.service.js'
 
 const checkIntervalMs = 4_000
@@ -25,7 +26,7 @@ export const rejectStalledReads = (fastify: FastifyInstance, erasureSync: Pick<E
       }
       erasureSync.assertRecentPoll(new Deadline(maxCatchUpWaitMs)).catch((error: unknown) => {
         if (isWaiting()) {
-          void reply.send(error)
+          rejectAtOnce(request, reply, error)
         }
       })
     }
@@ -33,4 +34,11 @@ export const rejectStalledReads = (fastify: FastifyInstance, erasureSync: Pick<E
     reply.raw.once('close', () => clearInterval(timer))
     done()
   })
+}
+
+/** The access log needs the store too. Its hook runs only once, so calling it here keeps the response from waiting for it. */
+const rejectAtOnce = (request: AuthenticatedRequest, reply: FastifyReply, error: unknown): void => {
+  const problem = toProblem(error)
+  request.recordResponse?.(problem.status).catch(() => undefined)
+  void sendProblem(reply, problem, toRedactedPath(request.url))
 }

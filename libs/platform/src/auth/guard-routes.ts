@@ -141,11 +141,14 @@ export const guardRoutes = (fastify: FastifyInstance, authenticate: Authenticato
   })
 }
 
-const awaitAccessLog: onSendHookHandler = (request: AuthenticatedRequest, { statusCode }, payload, done) => {
+const awaitAccessLog: onSendHookHandler = (request: AuthenticatedRequest, reply, payload, done) => {
   if (request.recordResponse) {
-    const send = (): void => done(null, payload)
+    const { statusCode } = reply
+    // A read that stalls here gets another response meanwhile, and Fastify would crash the process on a second one.
+    const send = (): void => (reply.sent ? undefined : done(null, payload))
+    const fail = (error: Error): void => (reply.sent ? undefined : done(error))
     // A server error reveals no data, and Fastify would replace it with an error that is not a problem response.
-    request.recordResponse(statusCode).then(send, statusCode >= 500 ? send : done)
+    request.recordResponse(statusCode).then(send, statusCode >= 500 ? send : fail)
   } else {
     done(null, payload)
   }
