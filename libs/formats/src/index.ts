@@ -3,6 +3,7 @@
  * `time-zone.ts` converts times between zones. The other files handle JSON in ways that `JSON.parse` cannot, such as reading a long number
  * without losing digits; start with `scan-json.ts`.
  */
+export { isAccountValue, jsonTokenPattern, readBodyValues, type BodyValue } from './body-values.js'
 export {
   CsvDate,
   decodeCsvCell,
