@@ -31,6 +31,55 @@ var __toESM = (mod, isNodeMode, target) => (target = mod != null ? __create(__ge
 	value: mod,
 	enumerable: true
 }) : target, mod));
+// libs/formats/src/try-parse-json.ts
+/** Parses JSON, or returns undefined if the text is not valid JSON. */
+var tryParseJson = (text) => {
+	try {
+		return JSON.parse(text);
+	} catch {
+		return;
+	}
+};
+// libs/formats/src/body-values.ts
+/** Matches a string, a punctuation character, or a number or literal in JSON. */
+var jsonTokenPattern = /"[^"\\]*(?:\\.[^"\\]*)*"|[[\]{},:]|[^\s"[\]{},:]+/g;
+/**
+* Lists the keys and values in a stored body. Unlike `JSON.parse`, it keeps all digits of a long number, and all values of a repeated key.
+* A body that is not JSON is returned as one string.
+*/
+var readBodyValues = (storedBody) => {
+	const body = storedBody.replace(/^\uFEFF/, "");
+	if (tryParseJson(body) === void 0) return body === "" ? [] : [{
+		field: "",
+		text: body,
+		kind: "string"
+	}];
+	const tokens = body.match(jsonTokenPattern) ?? [];
+	const values = [];
+	const enclosingFields = [];
+	let field = "";
+	for (const [index, token] of tokens.entries()) if (token === "{" || token === "[") enclosingFields.push(field);
+	else if (token === "}" || token === "]") field = enclosingFields.pop();
+	else if (tokens[index + 1] === ":") {
+		field = JSON.parse(token);
+		values.push({
+			field: enclosingFields.at(-1),
+			text: field,
+			kind: "key"
+		});
+	} else if (token.startsWith("\"")) values.push({
+		field,
+		text: JSON.parse(token),
+		kind: "string"
+	});
+	else if (token !== "," && token !== ":" && token !== "null") values.push({
+		field,
+		text: token,
+		kind: "literal"
+	});
+	return values;
+};
+var isAccountValue = ({ field, kind }) => kind !== "key" && /(Accounts?|User_?Ids?|Identifier)(_?List)?$/i.test(field);
 // libs/formats/src/csv.ts
 /** Matches strings that a spreadsheet would evaluate as a formula, even after leading whitespace, quotes, or invisible characters. */
 var formulaPattern = /^[\s"'\p{Cf}]*[=+\-@\uFF1D\uFF0B\uFF0D\uFF20|%]|^[ "']*[\t\r\n]/u;
@@ -100,15 +149,6 @@ var getUtcOffsetMs = (unixMs, timeZone) => {
 	const [, sign, hours = 0, minutes = 0, seconds = 0] = /GMT([+-])(\d\d):(\d\d)(?::(\d\d))?/.exec(cachedFormat.format.format(unixMs)) ?? [];
 	const offsetSeconds = Number(hours) * 3600 + Number(minutes) * 60 + Number(seconds);
 	return (sign === "-" ? -offsetSeconds : offsetSeconds) * 1e3;
-};
-// libs/formats/src/try-parse-json.ts
-/** Parses JSON, or returns undefined if the text is not valid JSON. */
-var tryParseJson = (text) => {
-	try {
-		return JSON.parse(text);
-	} catch {
-		return;
-	}
 };
 // libs/platform/src/observability/escape-control-characters.ts
 /**
@@ -183,2118 +223,6 @@ var importPublicKey = (raw) => createPublicKey({
 /** Returns the 32 bytes of an Ed25519 public key, or undefined for a private key or a key of another type. */
 var exportRawPublicKey = (key) => key.type === "public" && key.asymmetricKeyType === "ed25519" ? Buffer.from(key.export({ format: "jwk" }).x, "base64url") : void 0;
 var verifySignature = (key, body, signature) => verify(null, body, key, signature);
-// libs/audit/src/export/verify/messages.ts
-/**
-* The verifier's messages in English. `{name}` is a placeholder for a value. A translation has the same codes, but does not have to use
-* every placeholder.
-*/
-var englishMessages = {
-	line: "Line {line}",
-	"line-of-event": "Line {line} (event {eventId})",
-	"checkpoint-in-line": "The checkpoint on line {line}",
-	"older-checkpoint": "The older checkpoint",
-	"seal-in-line": "The seal on line {line}",
-	restore: "The ledger was restored (restore {number}, acknowledged by {by} on {date}, with the reason \"{reason}\")",
-	"revision-range": "revisions {from} to {to} of {stream}",
-	"whole-stream": "all events of {stream}",
-	"content-altered": "{where} was altered: its content does not match its hash.",
-	"spelling-altered": "{where} was altered: its formatting differs from the ledger's.",
-	emptied: "{where} was altered: its content was removed without a recorded erasure.",
-	"event-altered": "{where} was altered: the ledger has a different event at this position.",
-	"event-inserted": "{where} was inserted: the ledger has a different event at this position.",
-	"event-moved": "{where} was moved: the ledger has a different event at this position.",
-	"event-removed": "An event was removed before line {line} (event {number} of the export).",
-	"place-altered": "{where} was moved: its index is not greater than the previous line's.",
-	"other-revision": "{where} is revision {revision} of {stream}, but revision {expected} was expected.",
-	"other-filter": "{where} does not match the export's filter: either this line or the filter on line 1 was altered.",
-	"proof-altered": "{where} was altered: its leaf, index, and proof do not match the signed root hash.",
-	"proof-missing": "{where} is missing its index or proof.",
-	"proof-added": "{where} has an index or proof, which only a filtered export should have.",
-	"no-event": "{where} cannot be read as an event: {why}.",
-	"no-first-line": "{where} cannot be read as an export header: {why}.",
-	"is-first-line": "it is an export header",
-	"is-no-json": "it is not a JSON object in UTF-8",
-	"is-invalid": "the field {field} is invalid",
-	"is-unusual": "its formatting differs from the ledger's",
-	"first-line-removed": "{where} is an event: the first line of the export was removed.",
-	"first-line-altered": "{where} was altered: its fields disagree about whether the export is filtered.",
-	"other-version": "{where} declares export format version {version}, but this verifier supports only versions {readable}.",
-	"cut-off": "The last line is missing: the file was cut off after line {line}, or that line was altered.",
-	"lines-after-the-last": "{where} appears after the last line of the export.",
-	"other-number": "{where} declares {said} events, but the file contains {events}.",
-	"other-size": "{where} and the checkpoint on line {last} have different sizes: one of them was altered.",
-	"other-origin": "{where} and the checkpoint on line {last} have different origins: one of them was altered.",
-	"other-root": "The events do not match the checkpoint's root hash.",
-	"list-altered": "{where} was altered: its list of leaf hashes differs from the list that the ledger wrote.",
-	"seal-missing": "{where} has no seal, so events may have been removed from the export.",
-	"seal-lost": "{where} has lost its seal, so events may have been removed from the export.",
-	"not-as-sealed": "The file does not match its seal: something before the last line was altered, such as the filter on line 1.",
-	"no-checkpoint": "{what} is not a valid checkpoint.",
-	"other-ledger": "{what} belongs to the ledger {origin}, but the provided key belongs to {given}.",
-	"signature-altered": "{what} was altered: its signature does not match.",
-	"other-key": "{what} is not signed by the provided key ({keys}).",
-	"older-of-another": "The older checkpoint belongs to another ledger: {origin}.",
-	"events-lost": "The older checkpoint covers {older} events, but the ledger had only {size} when this export was made: events were lost.",
-	"events-rewritten": "The first {older} events do not match the older checkpoint.",
-	"not-compared": "The verifier did not compare the checkpoints: this filtered export has no consistency proof for the older checkpoint. Export again with consistentWith={older}.",
-	"lost-in-restore": "{problem} Cause: the older checkpoint is from the part of the log that was lost in a restore. {restore}.",
-	"maybe-lost-in-restore": "{problem} The older checkpoint may be from a part of the log that was lost in a restore. {restore}.",
-	"loss-unacknowledged": "Events are missing from the ledger, and no administrator has acknowledged the loss: {range}.",
-	verified: "Verified: {events} events. This is the complete ledger {origin}, which had {size} events at the time of the export.",
-	"verified-filtered": "Verified: {events} events from the ledger {origin}, which had {size} events at the time of the export.",
-	root: "Root hash: {root}",
-	filter: "Filter: {filter}",
-	unsealed: "Warning: the export is not sealed. Its events were still verified against the signed root hash.",
-	"unsealed-filtered": "Warning: the export is not sealed. Its filter may have been changed, and events may have been removed.",
-	filtered: "The export is filtered. Each event is proven to be in the ledger, but there is no proof that all matching events are included.",
-	"whole-room": "The room's revisions run from 0 to {last} without gaps. There is no proof that the room has no later revisions.",
-	sealed: "The export is sealed: the ledger has signed a statement that it found no other events matching this filter.",
-	erased: "{count} events were erased on {date}.",
-	"erased-before": "{count} events were erased before {date}.",
-	continues: "The export is consistent with the older checkpoint, which covers {older} events.",
-	restored: "{restore}.",
-	"restored-without": "{restore}. The ledger is no longer consistent with its signed checkpoint of {size} events.",
-	"lost-permanently": "Warning: {range} are permanently missing. The loss is documented in restore {number}.",
-	"more-lost-permanently": "Warning: {count} more ranges of events are permanently missing. The loss is documented in restore {number}.",
-	"room-with-gaps": "Warning: some revisions of this room are missing from the export, because the store removed them.",
-	"loss-elsewhere": "Warning: the ledger has lost events in other streams and has stopped signing. This export ends at the last signed checkpoint.",
-	fingerprint: "Key fingerprint (SHA-256): {fingerprint}",
-	"compare-fingerprint": "Compare the fingerprint with one that you obtained separately. A key that came with the export proves nothing by itself.",
-	"title-comparison": "What the older checkpoint vouches for",
-	"no-comparison": "Without an older checkpoint, this report shows only what the ledger signs today. It cannot show whether the past was changed.",
-	"own-checkpoint": "You provided that checkpoint.",
-	"enclosed-checkpoint": "Warning: the older checkpoint came with this file. It proves nothing until it is compared with your own. Verify again with the checkpoint.txt that you kept.",
-	"same-checkpoint": "This checkpoint is as new as the export itself. Unless you kept it from an earlier audit, it says nothing about the past.",
-	"one-event-was": "1 event was",
-	"events-were": "{count} events were",
-	"unchanged-events": "{eventsWere} left unchanged.",
-	"rewritten-events": "{eventsWere} rewritten since your checkpoint, so it does not vouch for that content.",
-	"emptied-events": "{eventsWere} emptied since your checkpoint. The newest was recorded at {time}. Compare that with the retention period.",
-	"added-events": "{eventsWere} added after the checkpoint.",
-	"earliest-fact": "{sentence} The earliest added fact is dated {time}. Compare that with the time of your last audit.",
-	"backdated-facts": "Added facts that are backdated: {count}. They are dated before {time}, which the record had already reached.",
-	"in-rooms": "{sentence} Rooms: {rooms}",
-	"in-many-rooms": "{sentence} Rooms: {rooms}, and {count} more. Add --all-owner-changes to list them all.",
-	"compare-reports": "An erasure, a late callback, or an import can change the past, and so can a forgery. Compare the rows below with your earlier report, look for rows that are gone, and ask for the erasure request or the import.",
-	"comparison-filtered": "These counts cover only the events in this file. Only the whole record can show that an event was moved out of this selection.",
-	"mark-rewritten": "Rewritten since your checkpoint",
-	"mark-added": "Added since your checkpoint",
-	remark: "{remark}.",
-	"more-marked-rows": "… and {count} more, including {marked} marked as changed. Add --all-owner-changes to list them all.",
-	"title-scope": "What this file covers",
-	"all-rooms": "Rooms: all",
-	"one-room": "Room: {roomId}",
-	"one-account": "Only events about the account: {account}",
-	period: "Period: from {from} until {to} ({zone})",
-	"first-record": "the first record",
-	"export-time": "the time of the export",
-	created: "Exported: {time}",
-	"time-before": "before {by}",
-	"time-between": "between {after} and {by}",
-	"some-time": "some time {when}",
-	"title-key": "Who signed this file",
-	"title-details": "Technical details",
-	"coverage-since": "Coverage is recorded since {time}.",
-	"stated-changes": "Changes that no callback reported come from the ledger's signed statement. To check one, ask for all events of its room.",
-	"title-caveats": "What may be missing",
-	"no-caveats": "Nothing that the ledger knows of.",
-	"unrelated-gaps": "Gaps before the room was created or after it ended: {count}. They could hide only another use of its ID. See the technical details.",
-	"unrelated-restores": "Restores from a backup that concern other times: {count}. See the technical details.",
-	"selection-basis": "Each event is in the log that the ledger signed. That none was left out of this selection rests on the ledger's own word.",
-	"caveats-basis": "The ledger learns of changes from the vendor's messages, called callbacks. It cannot tell whether the vendor sent them all, or whether the network lost any.",
-	expired: "Records from before {time} may have expired under the retention policy. Expired owner changes are not listed.",
-	"resolved-gap": "Resolved coverage gap from {from} until {to}: {cause}. On {time}, {person} stated that the record is complete. Reason: {reason}",
-	gap: "Coverage gap from {from} until {to}: {cause}. Changes in that time may be missing.",
-	"cause-not-running": "the ledger was not running",
-	"cause-not-arriving": "callbacks did not reach the ledger",
-	"cause-declared": "an administrator reported an outage",
-	"cause-rejecting": "the ledger rejected callbacks",
-	"cause-restored": "a restore from a backup lost this period",
-	"cause-instance-silent": "one of the ledger's instances stopped reporting",
-	"brief-restarts": "Orderly restarts of under a minute, in which a callback could have been missed: {count}.",
-	"before-coverage": "The ledger has tracked its own downtime since {time}. Whether it missed anything before then is unknown.",
-	"no-statement": "This file has no signed statement on downtime or retention, so it is unknown whether the period is complete.",
-	"period-not-over": "The period had not ended when this file was exported.",
-	"unreported-changes": "Owner changes that no callback reported: {count}. Their exact times are unknown, and there may have been other owners in between.",
-	"some-owner-changes": "An owner change is not listed if only events outside this file reveal it.",
-	"too-many-owners": "The owner changes are not listed, because more than {limit} events name an owner. Export one room or a shorter period to read them.",
-	"owner-unknown": "Broadcast {life}: owner unknown {when}.",
-	"end-unknown": "Broadcast {life} ended at an unknown time {when}.",
-	"ledger-note": "Note from the ledger: {note}",
-	"title-owners": "Who owned the room",
-	"owner-period": "{owner}, from {start} until {end}.",
-	"owner-since": "{owner}, from {start}. This file shows no later change.",
-	"owner-in-gap": "{sentence} Callbacks may have been missed in this time, so there may have been other owners.",
-	"no-owner": "The ledger knows of no owner in the requested period.",
-	"stated-owners": "This section is the ledger's signed statement. To check it, ask for all events of the room, without a period.",
-	"title-changes": "Owner changes: {count}",
-	"more-owner-changes": "… and {count} more. Add --all-owner-changes to list them all.",
-	"column-time": "Time",
-	"column-room": "Room",
-	"column-from": "Previous owner",
-	"column-to": "New owner",
-	"column-by": "Changed by",
-	"column-remarks": "Remarks",
-	unknown: "Unknown",
-	"last-known": "{owner} (last known)",
-	"requested-by": "Credential {requester}",
-	"probably-requested-by": "Probably credential {requester}",
-	"on-behalf-of": "{id} for {onBehalfOf}",
-	reason: "Reason: \"{reason}\"",
-	"reason-erased": "The reason was erased.",
-	unreported: "No callback reported this change.",
-	imported: "Imported from a file.",
-	"one-wrong": "NOT VERIFIED: 1 problem was found.",
-	"not-verified": "NOT VERIFIED: {count} problems were found.",
-	more: "… and {count} more.",
-	"invalid-key": "The key cannot be used: {why}.",
-	"invalid-rotations": "The rotation statements are invalid. Use the response of GET /v1/audit/public-keys.",
-	"no-key": "The ledger's public key is missing. Provide the key (--key on the command line), or use the whole evidence ZIP file.",
-	"invalid-checkpoint": "The older checkpoint cannot be read. Provide its full text, including the signature line.",
-	"no-export": "None of these files is an export. Use an evidence ZIP file, or a file that ends in .ndjson.",
-	"several-exports": "These files contain several exports. Extract them, and verify one at a time.",
-	"damaged-archive": "{file} is damaged or incomplete. Get the file again.",
-	"unsupported-archive": "{file} has a password, or is packed in a way that cannot be opened here. Extract it, and verify the extracted files.",
-	"other-archive": "{file} is packed with {format}, and only ZIP files can be opened here. Extract it, and verify the extracted files.",
-	"cannot-run": "The verifier cannot run here. Use a current browser, or Node 20 or later. ({why})",
-	unreadable: "{file} cannot be read. Choose it again.",
-	"not-an-export": "{file} is not an NDJSON export. Other formats, such as CSV, cannot be verified. Export the events again as NDJSON."
-};
-/** @param catalog The messages of the target language. Defaults to English. */
-var formatVerifierMessage = ({ code, values = {} }, catalog = englishMessages) => catalog[code].replaceAll(/\{(\w+)\}/g, (_, name) => {
-	const value = values[name];
-	return typeof value === "object" ? formatVerifierMessage(value, catalog) : String(value);
-});
-// libs/audit/src/export/verify/input-file.ts
-/** Verification could not run. This says nothing about whether the export is genuine. */
-var CannotVerifyError = class extends Error {
-	name = "CannotVerifyError";
-	sentence;
-	constructor(code, values) {
-		super(formatVerifierMessage({
-			code,
-			values
-		}));
-		this.sentence = {
-			code,
-			values
-		};
-	}
-};
-/** Explains any error that kept verification from running. */
-var describeFailure = (error) => error instanceof CannotVerifyError ? error.sentence : {
-	code: "cannot-run",
-	values: { why: String(error) }
-};
-/** Yields the bytes from `start` up to `end`. */
-async function* sliceChunks(chunks, start, end = 1e400) {
-	let offset = 0;
-	for await (const chunk of chunks) {
-		if (offset + chunk.length > start) yield chunk.subarray(Math.max(0, start - offset), end - offset);
-		offset += chunk.length;
-		if (offset >= end) return;
-	}
-}
-/** Returns fewer than `length` bytes if the file ends first. */
-var readBytes = async (file, start, length) => {
-	const chunks = [];
-	for await (const chunk of sliceChunks(file.read(start), 0, length)) chunks.push(chunk);
-	return joinBytes(chunks);
-};
-// libs/audit/src/export/verify/other-archives.ts
-/** The hexadecimal bytes that identify each format, and their offset. */
-var signatures$1 = [
-	["gzip", "1f8b"],
-	["bzip2", "425a68"],
-	["xz", "fd377a585a00"],
-	["Zstandard", "28b52ffd"],
-	["7z", "377abcaf271c"],
-	["RAR", "526172211a07"],
-	[
-		"tar",
-		"7573746172",
-		257
-	]
-];
-var headerBytes = 512;
-/** @throws CannotVerifyError if the file is compressed or packed in a format other than ZIP */
-var assertNoOtherArchive = async (file) => {
-	if (file.size === void 0) return;
-	const header = await readBytes(file, 0, headerBytes);
-	const headerHex = Array.from(header, (byte) => byte.toString(16).padStart(2, "0")).join("");
-	const [format] = signatures$1.find(([, hex, offset = 0]) => headerHex.startsWith(hex, 2 * offset) && (offset === 0 || header.includes(0))) ?? [];
-	if (format !== void 0) throw new CannotVerifyError("other-archive", {
-		file: file.name,
-		format
-	});
-};
-// libs/audit/src/export/verify/zip.ts
-var signatures = {
-	localHeader: 67324752,
-	entry: 33639248,
-	end: 0x6054b50,
-	zip64Locator: 0x7064b50
-};
-/** The sizes of the records, without their fields of variable length. */
-var recordSizes = {
-	localHeader: 30,
-	entry: 46,
-	end: 22,
-	zip64Locator: 20,
-	zip64End: 56
-};
-var methods = {
-	stored: 0,
-	deflate: 8
-};
-var maxCommentBytes = 65535;
-/** Enough for about ten thousand files. */
-var maxDirectoryBytes = 1048576;
-/** A 32-bit field has this value if the real value is in the entry's ZIP64 field. */
-var zip64Placeholder = 0xffffffff;
-var zip64FieldId = 1;
-var readView = async (file, start, length) => new DataView(new Uint8Array(await readBytes(file, start, length)).buffer);
-var getUint64 = (view, offset) => Number(view.getBigUint64(offset, true));
-/** Looks at the content, because people rename ZIP files to get them past mail filters. */
-var isZipFile = async (file) => (file.size ?? 0) >= recordSizes.localHeader && (await readView(file, 0, 4)).getUint32(0, true) === signatures.localHeader;
-/** Lists the files in an archive, named by their paths. They are decompressed as they are read. @throws CannotVerifyError */
-var listZipFiles = async (archive) => {
-	try {
-		return [...parseEntries(await readDirectory(archive))].map((entry) => ({
-			name: entry.name,
-			size: entry.size,
-			read: (start) => sliceChunks(readEntry(archive, entry), start)
-		}));
-	} catch (error) {
-		throw error instanceof RangeError ? new CannotVerifyError("damaged-archive", { file: archive.name }) : error;
-	}
-};
-var readDirectory = async (archive) => {
-	const tailLength = Math.min(archive.size, recordSizes.zip64Locator + recordSizes.end + maxCommentBytes);
-	const tail = await readView(archive, archive.size - tailLength, tailLength);
-	let end = tailLength - recordSizes.end;
-	while (tail.getUint32(end, true) !== signatures.end) end -= 1;
-	let [length, offset] = [tail.getUint32(end + 12, true), tail.getUint32(end + 16, true)];
-	const locator = end - recordSizes.zip64Locator;
-	if (tail.getUint32(locator, true) === signatures.zip64Locator) {
-		const zip64End = await readView(archive, getUint64(tail, locator + 8), recordSizes.zip64End);
-		length = getUint64(zip64End, 40);
-		offset = getUint64(zip64End, 48);
-	}
-	if (length > maxDirectoryBytes) throw new CannotVerifyError("unsupported-archive", { file: archive.name });
-	return readView(archive, offset, length);
-};
-function* parseEntries(directory) {
-	let start = 0;
-	const uint16 = (offset) => directory.getUint16(start + offset, true);
-	const uint32 = (offset) => directory.getUint32(start + offset, true);
-	while (start < directory.byteLength) {
-		if (uint32(0) !== signatures.entry) throw new RangeError("The offset does not point to a directory entry.");
-		const [nameLength, extraLength, commentLength] = [
-			uint16(28),
-			uint16(30),
-			uint16(32)
-		];
-		const nameStart = start + recordSizes.entry;
-		const zip64Values = readZip64Values(new DataView(directory.buffer, nameStart + nameLength, extraLength));
-		const widen = (value) => value === zip64Placeholder ? zip64Values.next().value : value;
-		yield {
-			name: new TextDecoder().decode(new Uint8Array(directory.buffer, nameStart, nameLength)).replaceAll("\\", "/"),
-			isEncrypted: (uint16(8) & 1) === 1,
-			method: uint16(10),
-			crc32: uint32(16),
-			size: widen(uint32(24)),
-			compressedSize: widen(uint32(20)),
-			headerOffset: widen(uint32(42))
-		};
-		start = nameStart + nameLength + extraLength + commentLength;
-	}
-}
-/** Each extra field begins with a 16-bit ID and a 16-bit length. */
-function* readZip64Values(extraFields) {
-	let field = 0;
-	while (extraFields.getUint16(field, true) !== zip64FieldId) field += 4 + extraFields.getUint16(field + 2, true);
-	for (let offset = field + 4;; offset += 8) yield getUint64(extraFields, offset);
-}
-async function* readEntry(archive, entry) {
-	const canInflate = entry.method === methods.deflate && typeof DecompressionStream === "function";
-	if (entry.isEncrypted || !(canInflate || entry.method === methods.stored)) throw new CannotVerifyError("unsupported-archive", { file: archive.name });
-	try {
-		const header = await readView(archive, entry.headerOffset, recordSizes.localHeader);
-		const [nameLength, extraLength] = [header.getUint16(26, true), header.getUint16(28, true)];
-		const data = sliceChunks(archive.read(entry.headerOffset + recordSizes.localHeader + nameLength + extraLength), 0, entry.compressedSize);
-		yield* canInflate ? gunzip(wrapAsGzip(data, entry)) : data;
-	} catch (error) {
-		throw error instanceof CannotVerifyError ? error : new CannotVerifyError("damaged-archive", { file: archive.name });
-	}
-}
-/** In this form, the decompressor checks the entry's checksum and size. It also works on Node before 20.12, which lacks `deflate-raw`. */
-async function* wrapAsGzip(deflated, { crc32, size }) {
-	yield Uint8Array.of(31, 139, methods.deflate, 0, 0, 0, 0, 0, 0, 0);
-	yield* deflated;
-	const trailer = /* @__PURE__ */ new DataView(/* @__PURE__ */ new ArrayBuffer(8));
-	trailer.setUint32(0, crc32, true);
-	trailer.setUint32(4, size, true);
-	yield new Uint8Array(trailer.buffer);
-}
-async function* gunzip(chunks) {
-	const { readable, writable } = new DecompressionStream("gzip");
-	const [reader, writer] = [readable.getReader(), writable.getWriter()];
-	const writeAll = async () => {
-		for await (const chunk of chunks) await writer.write(chunk);
-		await writer.close();
-	};
-	writeAll().catch((error) => writer.abort(error)).catch(() => {});
-	try {
-		for (let result = await reader.read(); !result.done; result = await reader.read()) yield result.value;
-	} finally {
-		await reader.cancel();
-	}
-}
-// libs/audit/src/export/verify/evidence-files.ts
-/** The files of an evidence download that the verifier recognizes by name. */
-var evidenceFileNames = {
-	export: "export.ndjson",
-	key: "public-key.txt",
-	rotations: "key-rotations.json",
-	checkpoint: "checkpoint.txt",
-	earlierCheckpoint: "earlier-checkpoint.txt"
-};
-/** Allows for a download that was zipped again twice. */
-var maxArchiveDepth = 3;
-var maxTextBytes = 1048576;
-/** Reads a small file, such as a key or a checkpoint. */
-var readTextFile = async (file) => decodeText(await readBytes(file, 0, maxTextBytes));
-/**
-* Finds the export among the files that a user selected: a single export, a ZIP file, or the extracted files.
-* @throws CannotVerifyError
-*/
-var findEvidenceFiles = async (selected) => {
-	let files = selected;
-	let exportFile = selected.length === 1 ? selected[0] : selectExportOrArchive(selected);
-	for (let depth = 1; await isZipFile(exportFile); depth += 1) {
-		if (depth > maxArchiveDepth) throw new CannotVerifyError("unsupported-archive", { file: selected[0].name });
-		files = await listZipFiles(exportFile);
-		exportFile = selectExportOrArchive(files);
-	}
-	if (exportFile === selected[0]) await assertNoOtherArchive(exportFile);
-	const directory = exportFile.name.slice(0, exportFile.name.lastIndexOf("/") + 1);
-	const readText = async (fileName) => {
-		const file = files.find(({ name }) => name === directory + fileName);
-		return file && readTextFile(file);
-	};
-	return {
-		exportFile,
-		key: await readText(evidenceFileNames.key),
-		rotations: await readText(evidenceFileNames.rotations),
-		checkpoint: await readText(evidenceFileNames.earlierCheckpoint)
-	};
-};
-/** Rejects several exports, because the verdict on one of them would seem to cover the others. */
-var selectExportOrArchive = (files) => {
-	const findByExtension = (extension) => files.filter(({ name }) => name.toLowerCase().endsWith(extension) && !/(^|\/)\._/.test(name));
-	const exports = findByExtension(".ndjson");
-	const candidates = exports.length > 0 ? exports : findByExtension(".zip");
-	if (candidates.length !== 1) throw new CannotVerifyError(candidates.length === 0 ? "no-export" : "several-exports");
-	return candidates[0];
-};
-// libs/audit/src/export/verify/lines.ts
-/** The maximum line length, which bounds memory use. Lines in a valid export never exceed it. */
-var maxLineBytes = 268435456;
-/**
-* Reads an export's lines as the ledger wrote them. It undoes the harmless changes that editors, shells, and email make to a file:
-* different line endings, a byte order mark, UTF-16 encoding, and trailing blank lines.
-*/
-async function* readExportLines(chunks) {
-	let blankLines = [];
-	let hasContent = false;
-	for await (const line of splitLines(normalizeLineEndings(transcodeToUtf8(chunks)))) {
-		if (line.bytes.every((byte) => byte === space || byte === tab)) {
-			if (blankLines.length < maxBlankLines) blankLines.push(line);
-			continue;
-		}
-		yield* blankLines;
-		blankLines = [];
-		hasContent = true;
-		yield line;
-	}
-	if (!hasContent) yield* blankLines;
-}
-var [tab, lineFeed, carriageReturn, space] = [
-	9,
-	10,
-	13,
-	32
-];
-/**
-* The maximum number of consecutive blank lines to buffer. Any further blank lines can be dropped safely, because a single blank line
-* inside the file already fails verification.
-*/
-var maxBlankLines = 1e3;
-/** Removes a byte order mark, and converts the content to UTF-8 if the mark indicates UTF-16. */
-async function* transcodeToUtf8(chunks) {
-	let decoder;
-	let prefix = asBytes(/* @__PURE__ */ new Uint8Array());
-	for await (const chunk of chunks) {
-		let bytes = asBytes(chunk);
-		if (prefix) {
-			bytes = joinBytes([prefix, bytes]);
-			prefix = bytes.length < 3 ? bytes : void 0;
-			if (prefix) continue;
-			const [first, second, third] = bytes;
-			if (first === 255 && second === 254) decoder = new TextDecoder("utf-16le");
-			else if (first === 254 && second === 255) decoder = new TextDecoder("utf-16be");
-			else if (first === 239 && second === 187 && third === 191) bytes = bytes.subarray(3);
-		}
-		yield decoder ? encodeUtf8(decoder.decode(bytes, { stream: true })) : bytes;
-	}
-	if (prefix) yield prefix;
-	if (decoder) yield encodeUtf8(decoder.decode());
-}
-/** Converts CR, CRLF, and repeated CRs followed by LF to a single LF. In an export, a raw CR can only be part of a line ending. */
-async function* normalizeLineEndings(chunks) {
-	let isAfterReturn = false;
-	for await (const chunk of chunks) {
-		if (!isAfterReturn && !chunk.includes(carriageReturn)) {
-			yield chunk;
-			continue;
-		}
-		const bytes = new Uint8Array(chunk.length);
-		let length = 0;
-		for (const byte of chunk) {
-			const isEnd = byte === carriageReturn || byte === lineFeed;
-			if (!isEnd || !isAfterReturn) bytes[length++] = isEnd ? lineFeed : byte;
-			isAfterReturn = byte === carriageReturn;
-		}
-		yield asBytes(bytes.subarray(0, length));
-	}
-}
-/** Splits bytes into lines, keeping only the current line and chunk in memory. Reading stops at a line that is too long. */
-async function* splitLines(chunks) {
-	let partialLine = [];
-	let length = 0;
-	for await (const chunk of chunks) {
-		const bytes = asBytes(chunk);
-		let from = 0;
-		for (let at; (at = bytes.indexOf(lineFeed, from)) >= 0; from = at + 1) {
-			const rest = bytes.subarray(from, at);
-			yield {
-				bytes: partialLine.length === 0 ? rest : joinBytes([...partialLine, rest]),
-				ended: true
-			};
-			partialLine = [];
-			length = 0;
-		}
-		if (from < bytes.length) partialLine.push(joinBytes([bytes.subarray(from)]));
-		length += bytes.length - from;
-		if (length > maxLineBytes) break;
-	}
-	if (length > 0) yield {
-		bytes: joinBytes(partialLine),
-		ended: false
-	};
-}
-// libs/room/src/events.ts
-/** The ID is always shown, because a name need not be unique and some issuers let people choose it. */
-var formatCredential = ({ id, name = id }) => name === id ? id : `${name} (${id})`;
-/** @param reason As in a request event: null if it was erased, and undefined if none was given. */
-var toStatedReason = (reason) => {
-	if (reason === void 0) return {};
-	return reason === null ? { reasonErased: true } : { reason };
-};
-/** Formats a reason for a CSV file, in which an empty cell means that none was given. */
-var formatReasonCell = ({ reason, reasonErased }) => reasonErased ? "[erased]" : reason;
-/** True if the callback came from an imported file instead of the vendor. It accepts stored events and their in-memory form. */
-var isImported = ({ metadata, backfilled }) => backfilled?.isImported ?? metadata.callback?.receivedFrom === "import";
-// libs/room/src/fact-types.ts
-var factTraits = {
-	RoomCreated: {
-		subject: "ownership",
-		rank: 0
-	},
-	RoomUpdated: {
-		subject: "info",
-		rank: 2
-	},
-	OwnerChanged: {
-		subject: "ownership",
-		rank: 3
-	},
-	RoomDestroyed: {
-		subject: "ownership",
-		rank: 5
-	},
-	RoomMetadataSet: {
-		subject: "metadata",
-		rank: 1
-	},
-	RoomMetadataDeleted: {
-		subject: "metadata",
-		rank: 1
-	},
-	RoomAdminsChanged: {
-		subject: "members",
-		rank: 1
-	},
-	RoomObserved: {
-		subject: "ownership",
-		rank: 4
-	}
-};
-var traitsByType = new Map(Object.entries(factTraits));
-var factTypes = Object.keys(factTraits);
-var isFact = (event) => traitsByType.has(event.type);
-/** An event that is not a fact ranks after all facts. */
-var getFactRank = (type) => traitsByType.get(type)?.rank ?? 9;
-var selectFactTypes = (...subjects) => new Set(factTypes.filter((type) => subjects.includes(factTraits[type].subject)));
-/** The facts that can name an owner. */
-var ownerFactTypes = selectFactTypes("ownership");
-// libs/room/src/field-checks.ts
-var isObject$1 = (value) => typeof value === "object" && value !== null && !Array.isArray(value);
-var isString$1 = (value) => typeof value === "string";
-var isNumber = (value) => typeof value === "number";
-var isBoolean$1 = (value) => typeof value === "boolean";
-/** The form that the ledger writes. Every read checks several times per event, and matching is much faster than parsing. */
-var usualTimePattern = /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|[12]\d|3[01])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d\.\d{3}Z$/;
-var isTime = (value) => typeof value === "string" && (usualTimePattern.test(value) || /^[+-]?\d{4,6}-\d\d-\d\dT/.test(value) && !Number.isNaN(Date.parse(value)));
-var optional$2 = (check) => (value) => value === void 0 || check(value);
-var oneOf$1 = (...values) => (value) => values.includes(value);
-var arrayOf$1 = (check) => (value) => Array.isArray(value) && value.every(check);
-var findInvalidField$1 = (fields, checks) => checks.find(([name, check]) => !check(fields[name]))?.[0];
-/** Unknown fields are allowed, because a newer release may add them. */
-var objectWith = (checksByName) => {
-	const checks = Object.entries(checksByName);
-	return (value) => isObject$1(value) && findInvalidField$1(value, checks) === void 0;
-};
-var optionalString$1 = optional$2(isString$1);
-/** Accepts a string or `null`, because erased text is stored as `null`. */
-var isText = (value) => value === null || isString$1(value);
-// libs/room/src/field-rules.ts
-/** The building blocks of `event-rules.ts`. A rule says which values a field accepts, and whether it can hold personal data. */
-var number = { check: isNumber };
-var boolean = { check: isBoolean$1 };
-var string = (kind) => ({
-	kind,
-	check: isString$1
-});
-var stringOrNull = (kind) => ({
-	kind,
-	check: isText,
-	isNullable: true
-});
-var oneOf = (...values) => ({
-	kind: "other",
-	check: oneOf$1(...values)
-});
-/** An object whose keys and values users choose. */
-var dictionary = {
-	kind: "free-text",
-	check: (value) => isObject$1(value) && Object.values(value).every(isText)
-};
-var optional$1 = (rule) => ({
-	...rule,
-	check: optional$2(rule.check),
-	isOptional: true
-});
-var arrayOf = (rule) => ({
-	...rule,
-	check: arrayOf$1(rule.check)
-});
-var listChecks = (fields) => Object.entries(fields).map(([name, { check }]) => [name, check]);
-var object = (fields) => ({
-	fields,
-	check: objectWith(Object.fromEntries(listChecks(fields)))
-});
-// libs/room/src/event-rules.ts
-var roomId = string("room");
-var account = string("account");
-var impersonal = string("other");
-var roomInfoRules = {
-	roomName: optional$1(stringOrNull("appearance")),
-	maxMemberCount: optional$1(number),
-	isMessageDisabled: optional$1(boolean),
-	coverUrl: optional$1(stringOrNull("appearance")),
-	category: optional$1(arrayOf(number)),
-	activityStatus: optional$1(number),
-	isPublicVisible: optional$1(boolean),
-	takeSeatMode: optional$1(impersonal),
-	notice: optional$1(stringOrNull("appearance")),
-	roomType: optional$1(impersonal),
-	seatTemplate: optional$1(impersonal),
-	isSeatEnabled: optional$1(boolean),
-	maxSeatCount: optional$1(number),
-	customInfo: optional$1(stringOrNull("free-text")),
-	backgroundUrl: optional$1(stringOrNull("text")),
-	isUnlimitedRoomEnabled: optional$1(boolean)
-};
-var info = object(roomInfoRules);
-var statistics = object({
-	totalViewers: optional$1(number),
-	totalGiftsSent: optional$1(number),
-	totalGiftCoins: optional$1(number),
-	totalUniqueGiftSenders: optional$1(number),
-	totalLikesReceived: optional$1(number)
-});
-var vendor = object({
-	requestId: optional$1(impersonal),
-	errorCode: optional$1(number),
-	errorInfo: optional$1(stringOrNull("text"))
-});
-var requestedBy = object({
-	kind: impersonal,
-	id: impersonal,
-	name: optional$1(string("requester-name")),
-	onBehalfOf: optional$1(account)
-});
-var request = {
-	operationId: impersonal,
-	roomId,
-	parameters: object({
-		...roomInfoRules,
-		owner: optional$1(account),
-		newOwner: optional$1(account),
-		isCloudRecordEnabled: optional$1(boolean)
-	}),
-	reason: optional$1(stringOrNull("free-text")),
-	requestedBy
-};
-var roomEventRules = {
-	RoomCreated: {
-		roomId,
-		owner: optional$1(account),
-		info
-	},
-	RoomUpdated: {
-		roomId,
-		info
-	},
-	OwnerChanged: {
-		roomId,
-		from: optional$1(account),
-		to: account
-	},
-	RoomDestroyed: {
-		roomId,
-		cause: stringOrNull("other"),
-		statistics: optional$1(statistics),
-		lastInfo: optional$1(object({
-			...roomInfoRules,
-			owner: optional$1(account),
-			viewCount: optional$1(number)
-		}))
-	},
-	RoomMetadataSet: {
-		roomId,
-		entries: dictionary
-	},
-	RoomMetadataDeleted: {
-		roomId,
-		keys: arrayOf(string("text"))
-	},
-	RoomAdminsChanged: {
-		roomId,
-		change: oneOf("add", "delete"),
-		admins: arrayOf(account)
-	},
-	RoomObserved: {
-		roomId,
-		exists: boolean,
-		owner: optional$1(account),
-		info: optional$1(info)
-	},
-	RoomCreationRequested: request,
-	RoomUpdateRequested: request,
-	OwnerChangeRequested: request,
-	RoomDestructionRequested: request,
-	RequestAccepted: {
-		operationId: impersonal,
-		vendor,
-		statistics: optional$1(statistics)
-	},
-	RequestRejected: {
-		operationId: impersonal,
-		vendor,
-		cause: optional$1(impersonal)
-	},
-	RequestUnresolved: {
-		operationId: impersonal,
-		cause: impersonal,
-		vendor: optional$1(vendor)
-	},
-	SubjectErased: {
-		erasureId: impersonal,
-		cursors: optional$1(arrayOf(impersonal))
-	},
-	LivesEmptied: { erasureId: impersonal },
-	AnomalyReviewed: {
-		eventId: impersonal,
-		kinds: arrayOf(impersonal),
-		note: stringOrNull("free-text"),
-		requestedBy
-	}
-};
-var onAirEventRules = {
-	SeatsChanged: {
-		roomId,
-		seats: arrayOf(object({
-			index: number,
-			account: stringOrNull("account")
-		}))
-	},
-	PresenceChanged: {
-		roomId,
-		accounts: arrayOf(account),
-		online: boolean,
-		cause: stringOrNull("other")
-	}
-};
-var rulesByType = new Map(Object.entries({
-	...roomEventRules,
-	...onAirEventRules
-}));
-/** Returns the rules for an event's `data`, or undefined if events of this type do not belong to a room. */
-var findEventRules = (type) => rulesByType.get(type);
-var accountFieldsByFactType = new Map(factTypes.map((type) => [type, Object.entries(findEventRules(type)).flatMap(([name, { kind }]) => kind === "account" ? [name] : [])]));
-/** Lists the accounts at the top level of a fact's data. The data need not be valid, and other events have no such accounts. */
-var listAccountsOfFact = ({ type, data }) => (accountFieldsByFactType.get(type) ?? []).flatMap((name) => isObject$1(data) ? data[name] : []).filter((value) => typeof value === "string");
-// libs/room/src/lost-lives.ts
-/** Two reports that a room ended count as the same event if they are at most this far apart. The tolerance allows for clock skew. */
-var sameEndToleranceMs = 6e4;
-var isMuchLater = (time, earlier) => Date.parse(time) - Date.parse(earlier) > sameEndToleranceMs;
-/**
-* True if this event is a second destroy callback, and therefore proves that the room was re-created. For example, a room that is destroyed
-* at 10:00 and again at 11:00 must have been created in between. The callback must have an `EventTime`. Without one, it could simply be a
-* delayed report of the first destruction.
-* @param endedAt When the room was previously destroyed, or undefined if compaction has removed that event.
-*/
-var provesRoomWasRecreated = ({ type, source, timeSource, occurredAt }, endedAt) => {
-	return type === "RoomDestroyed" && source === "callback" && timeSource === "eventTime" && (endedAt === void 0 || isMuchLater(occurredAt, endedAt));
-};
-/**
-* Finds the first event of a broadcast whose create callback was lost. Such a broadcast is detected when a second destroy callback arrives.
-* @param start The index of the first event after the room was previously destroyed.
-* @returns The event's index, or undefined if there is no second destroy callback. The search stops at a `RoomCreated` event, or at a
-* reconciliation check that found the room.
-*/
-var findStartOfUnreportedLife = (sorted, start, endedAt) => {
-	for (let index = start; index < sorted.length; index += 1) {
-		const { summary } = sorted[index];
-		if (summary.type === "RoomCreated" || summary.type === "RoomObserved" && summary.exists !== false) return;
-		if (provesRoomWasRecreated(summary, endedAt)) return findFirstFact(sorted, start, index);
-	}
-};
-/**
-* Returns the index of the first event of a re-created room. It scans backward from the second destroy callback, and stops at the last
-* event that shows that the room did not exist.
-*/
-var findFirstFact = (sorted, start, destroyIndex) => {
-	const destroyedAt = sorted[destroyIndex].summary.occurredAt;
-	let first = destroyIndex;
-	for (let index = destroyIndex - 1; index >= start; index -= 1) {
-		const { type, exists, occurredAt } = sorted[index].summary;
-		if (type === "RoomDestroyed" || exists === false && isMuchLater(destroyedAt, occurredAt)) break;
-		if (exists !== false) first = index;
-	}
-	return first;
-};
-/** True if a vendor timestamp is not too old and not too far in the future. Both arguments are RFC 3339 UTC with milliseconds. */
-var isPlausibleTime = (claimedAt, receivedAt) => claimedAt >= "2015-01-01T00:00:00.000Z" && (claimedAt <= receivedAt || Date.parse(claimedAt) - Date.parse(receivedAt) <= 6e4);
-/** Replaces an implausible vendor timestamp with the event's recording time, and preserves the original in `claimedAt`. */
-var withPlausibleTime = (times) => {
-	const { occurredAt, timeSource, recordedAt } = times;
-	if (!(timeSource === "eventTime" || timeSource === "createTime") || isPlausibleTime(occurredAt, recordedAt)) return times;
-	return {
-		...times,
-		occurredAt: recordedAt,
-		timeSource: "received",
-		claimedAt: occurredAt
-	};
-};
-/** Returns the previous and current owner that an event reports. For `RoomObserved`, also returns whether the room exists. */
-var getReportedOwners = ({ data }) => {
-	const { from, to, owner, lastInfo, exists } = data;
-	return {
-		from,
-		to: to ?? owner ?? lastInfo?.owner,
-		exists
-	};
-};
-var summarizeFact = (fact) => {
-	const { occurredAt, occurredAfter, timeSource, source } = fact.metadata;
-	const { from, to, exists } = getReportedOwners(fact);
-	return {
-		eventId: fact.id,
-		type: fact.type,
-		occurredAt,
-		occurredAfter,
-		timeSource,
-		source,
-		from,
-		to,
-		exists
-	};
-};
-var getFactSortKey = ({ id: eventId, type, metadata: { occurredAt } }) => ({
-	eventId,
-	type,
-	occurredAt
-});
-/** Orders events by time, then by type, then by ID. All timestamps have the same RFC 3339 UTC format, so they compare as strings. */
-var compareFacts = (a, b) => compareStrings(a.occurredAt, b.occurredAt) || getFactRank(a.type) - getFactRank(b.type) || compareStrings(a.eventId, b.eventId);
-/** Returns the later of two timestamps, which must have the same format. */
-var maxTimestamp = (a, b) => a > b ? a : b;
-var addMilliseconds = (time, ms) => new Date(Date.parse(time) + ms).toISOString();
-/** Compares strings by UTF-16 code unit, so that the order does not depend on the locale. */
-var compareStrings = (a, b) => a < b ? -1 : a > b ? 1 : 0;
-/** The lifecycle state of a room before its first event. */
-var initialLifecycle = {
-	life: 0,
-	isOpen: false
-};
-/**
-* Creates the timeline entry for an event, and assigns the event to a broadcast based only on earlier events. This function cannot detect a
-* lost create callback, because that requires later events. `buildRoomTimeline` handles that case.
-*/
-var createNextTimelineEntry = ({ life, isOpen }, fact, summary, at = summary.occurredAt) => {
-	const { type, exists } = summary;
-	const foundNoRoom = type === "RoomObserved" && exists === false;
-	const beginsLife = type === "RoomCreated" || !foundNoRoom && (life === 0 || type === "RoomObserved" && !isOpen);
-	return {
-		fact,
-		summary,
-		at,
-		life: beginsLife ? life + 1 : life,
-		beginsLife,
-		afterDestroy: !beginsLife && !isOpen && !foundNoRoom
-	};
-};
-/**
-* Sorts events chronologically and assigns each event to a broadcast (from the room's creation to its destruction). Four cases need
-* special handling:
-*
-* - Owner changes in the same millisecond are chained together. For example, "Anna to Ben" comes before "Ben to Carla".
-* - Some creation times have no milliseconds. If an open room has a `RoomCreated` event at 10:00:05 and a `RoomDestroyed` event at
-*   10:00:05.300, the room ID was reused immediately. `RoomCreated` is moved after `RoomDestroyed` and gets the same timestamp.
-* - A check that finds a room re-created at 10:00:05 dates its own `RoomDestroyed` 10:00:04.999. If the callback then reports
-*   10:00:05.300, the check's event is moved after the callback's, so that the exact time ends the broadcast.
-* - If a room is destroyed a second time long after the first, a create callback was lost. The events in between belong to the re-created
-*   room.
-*
-* @param initial The room's lifecycle state before the first event.
-*/
-var buildRoomTimeline = (facts, summarize, initial = initialLifecycle) => {
-	return [...iterateRoomTimeline([...facts].map((fact) => ({
-		fact,
-		summary: summarize(fact)
-	})), initial)];
-};
-/** Yields the entries of `buildRoomTimeline` one at a time, so that the caller can pause during a long timeline. */
-function* iterateRoomTimeline(facts, initial = initialLifecycle) {
-	const { sorted, replacedDestroys } = setAsideReplacedDestroys(facts.toSorted((a, b) => compareFacts(a.summary, b.summary)));
-	const deferredCreates = [];
-	let lifecycle = initial;
-	let { owner } = initial;
-	let lostLifeStart = initial.life > 0 && !initial.isOpen ? findStartOfUnreportedLife(sorted, 0, initial.endedAt) : void 0;
-	const place = ({ fact, summary }, at, beginsLostLife = false) => {
-		const next = beginsLostLife ? {
-			fact,
-			summary,
-			at,
-			life: lifecycle.life + 1,
-			beginsLife: true,
-			afterDestroy: false
-		} : createNextTimelineEntry(lifecycle, fact, summary, at);
-		const isOpen = (next.beginsLife || lifecycle.isOpen) && summary.type !== "RoomDestroyed";
-		const previousOwner = next.beginsLife ? void 0 : owner;
-		owner = isOpen ? summary.to ?? previousOwner : void 0;
-		lifecycle = {
-			life: next.life,
-			isOpen
-		};
-		return next;
-	};
-	const mustDefer = (index, create) => lifecycle.isOpen && isDestroyedWithinSecond(sorted, index, create.summary);
-	for (let index = 0; index < sorted.length; index += 1) {
-		reorderTiedOwnerChanges(sorted, index, owner, lifecycle);
-		const next = sorted[index];
-		const { type, occurredAt } = next.summary;
-		if (isCreateEventWithoutMilliseconds(next.summary) && mustDefer(index, next)) {
-			deferredCreates.push(next);
-			continue;
-		}
-		const placed = place(next, occurredAt, index === lostLifeStart);
-		yield placed;
-		if (type !== "RoomDestroyed") continue;
-		if (replacedDestroys.has(next)) yield place(replacedDestroys.get(next), occurredAt);
-		while (deferredCreates[0] && !mustDefer(index, deferredCreates[0])) yield place(deferredCreates.shift(), occurredAt);
-		if (!lifecycle.isOpen && !placed.afterDestroy) lostLifeStart = findStartOfUnreportedLife(sorted, index + 1, occurredAt);
-	}
-}
-/**
-* True for a `RoomCreated` event whose timestamp is only precise to the second. This is inferred from a timestamp that ends in `.000`,
-* which is rare for a timestamp with millisecond precision.
-*/
-var isCreateEventWithoutMilliseconds = ({ type, timeSource, occurredAt }) => type === "RoomCreated" && timeSource === "createTime" && occurredAt.endsWith(".000Z");
-/** True for a `RoomDestroyed` event that came from a reconciliation check rather than a callback. */
-var isDestroyEventFromReconciliation = ({ type, source }) => type === "RoomDestroyed" && source === "reconciliation";
-/** True for the `RoomDestroyed` event that a check dates just before the next life's `CreateTime`. It can be up to a second too early. */
-var isDestroyBeforeWholeSecond = (summary) => isDestroyEventFromReconciliation(summary) && summary.occurredAt.endsWith(".999Z");
-/** Removes each destroy of a check that a destroy callback replaces. `replacedDestroys` has it under that callback. */
-var setAsideReplacedDestroys = (entries) => {
-	const sorted = [];
-	const replacedDestroys = /* @__PURE__ */ new Map();
-	for (const [index, entry] of entries.entries()) {
-		const callback = isDestroyBeforeWholeSecond(entry.summary) ? findDestroyCallbackAfter(entries, index) : void 0;
-		if (callback) replacedDestroys.set(callback, entry);
-		else sorted.push(entry);
-	}
-	return {
-		sorted,
-		replacedDestroys
-	};
-};
-/** Returns the destroy callback that follows the event at `index` within a second, unless the next life is known to have begun first. */
-var findDestroyCallbackAfter = (sorted, index) => {
-	const limit = addMilliseconds(sorted[index].summary.occurredAt, 1e3);
-	for (let next = index + 1; sorted[next] && sorted[next].summary.occurredAt <= limit; next += 1) {
-		const { summary } = sorted[next];
-		if (summary.type === "RoomDestroyed") return isDestroyEventFromReconciliation(summary) ? void 0 : sorted[next];
-		if (summary.exists === true || summary.type === "RoomCreated" && !isCreateEventWithoutMilliseconds(summary)) return;
-	}
-};
-/**
-* Returns the earliest possible time of a change, which is the last time at which the old value was known to be current. For example, if a
-* callback set the old value at 10:00 and a reconciliation check still saw it at 10:30, the result is 10:30.
-* @param reportedAt The time of the last event that reported the old value.
-*/
-var getEarliestChangeTime = ({ source, occurredAt, occurredAfter }, reportedAt) => {
-	if (source !== "reconciliation" || occurredAfter === void 0 || occurredAfter > occurredAt) return reportedAt;
-	return maxTimestamp(reportedAt, occurredAfter);
-};
-var isDestroyedWithinSecond = (sorted, index, create) => {
-	const endOfSecond = new Date(Date.parse(create.occurredAt) + 1e3).toISOString();
-	for (let next = index + 1; sorted[next] && sorted[next].summary.occurredAt < endOfSecond; next += 1) {
-		const { summary } = sorted[next];
-		if (summary.type === "RoomDestroyed") return true;
-		if (summary.type === "RoomCreated" && !isCreateEventWithoutMilliseconds(summary)) return false;
-	}
-	return false;
-};
-/**
-* Reorders the simultaneous owner changes that start at `index` so that they form a chain. For example, "Anna to Ben" is placed before "Ben
-* to Carla". The array is modified in place.
-*/
-var reorderTiedOwnerChanges = (sorted, index, owner, { life, isOpen }) => {
-	const { type, occurredAt } = sorted[index].summary;
-	const isTied = (entry) => entry?.summary.type === type && entry.summary.occurredAt === occurredAt;
-	if (type !== "OwnerChanged" || !isTied(sorted[index + 1]) || isTied(sorted[index - 1])) return;
-	let end = index + 2;
-	while (isTied(sorted[end])) end += 1;
-	const finalOwners = findExpectedFinalOwners(sorted, end, isOpen || life === 0);
-	sorted.splice(index, end - index, ...orderAsChain(sorted.slice(index, end), owner, finalOwners));
-};
-/**
-* Returns the accounts that may have owned the room after a group of simultaneous owner changes, based on the next event that reports an
-* owner. For example, if the next change is from Carla to Dora, the group must have ended with Carla. If several changes come next at the
-* same time, each of their previous owners is a candidate.
-*
-* Events after the room's destruction are ignored, so that they cannot change its last owner.
-*/
-var findExpectedFinalOwners = (sorted, start, isOpen) => {
-	const isDeferred = (index, { summary }) => isOpen && isCreateEventWithoutMilliseconds(summary) && isDestroyedWithinSecond(sorted, index, summary);
-	const nextIndex = sorted.findIndex((entry, index) => index >= start && (entry.summary.to !== void 0 || entry.summary.type === "RoomCreated" || entry.summary.type === "RoomDestroyed") && !isDeferred(index, entry));
-	const next = sorted[nextIndex]?.summary;
-	if (!next || next.type === "RoomCreated") return [];
-	if (next.type !== "OwnerChanged") return next.to === void 0 ? [] : [next.to];
-	const owners = [];
-	for (let index = nextIndex; sorted[index]?.summary.type === next.type && sorted[index]?.summary.occurredAt === next.occurredAt; index += 1) owners.push(sorted[index].summary.from);
-	return owners;
-};
-/**
-* The maximum number of simultaneous owner changes for which all permutations are tried. In practice, the vendor never reaches this limit.
-*/
-var maxExhaustiveChainLength = 8;
-/**
-* Orders simultaneous owner changes into a chain with as few gaps as possible. For example, "Anna to Ben" followed by "Ben to Carla" has no
-* gap. If several orderings have the same number of gaps, the one whose gaps come latest is chosen. Remaining ties keep the input order.
-* @param owner The owner before the changes, if known.
-* @param finalOwners The possible owners after the last change, according to later events. The list is empty if they are unknown.
-*/
-var orderAsChain = (tied, owner, finalOwners) => {
-	if (tied.length > maxExhaustiveChainLength) return orderAsChainGreedily(tied, owner);
-	const cache = /* @__PURE__ */ new Map();
-	const findBestChain = (remaining, previousOwner) => {
-		if (remaining.length === 0) return {
-			order: [],
-			gaps: finalOwners.length > 0 && finalOwners.every((from) => isGap(previousOwner, from)) ? 1 : 0
-		};
-		const key = JSON.stringify([remaining, previousOwner]);
-		const cached = cache.get(key);
-		if (cached) return cached;
-		const [best] = remaining.map((next) => {
-			const { from, to } = tied[next].summary;
-			const leadingGap = isGap(previousOwner, from) ? 1 : 0;
-			const others = remaining.filter((index) => index !== next);
-			const rest = findBestChain(others, to);
-			return {
-				order: [next, ...rest.order],
-				leadingGap,
-				gaps: leadingGap + rest.gaps
-			};
-		}).toSorted((a, b) => a.gaps - b.gaps || a.leadingGap - b.leadingGap);
-		cache.set(key, best);
-		return best;
-	};
-	return findBestChain([...tied.keys()], owner).order.map((index) => tied[index]);
-};
-/** Orders simultaneous owner changes by always taking the first change that starts from the current owner, without looking ahead. */
-var orderAsChainGreedily = (tied, owner) => {
-	const remaining = [...tied];
-	const ordered = [];
-	while (remaining.length > 0) {
-		const previousOwner = ordered.length === 0 ? owner : ordered.at(-1).summary.to;
-		const next = remaining.findIndex(({ summary }) => !isGap(previousOwner, summary.from));
-		ordered.push(...remaining.splice(Math.max(0, next), 1));
-	}
-	return ordered;
-};
-/** True if a change reports a previous owner other than the known owner. If either is unknown, there is no gap. */
-var isGap = (owner, from) => owner !== void 0 && from !== void 0 && owner !== from;
-// libs/room/src/on-air/events.ts
-var onAirEventTypes = ["SeatsChanged", "PresenceChanged"];
-var isOnAirEventType = (type) => onAirEventTypes.some((name) => name === type);
-var onAirStreamPrefix = "onAir-";
-var toOnAirStreamName = (roomId) => `${onAirStreamPrefix}${roomId}`;
-var roomStreamPrefix = `room-`;
-var toRoomStreamName = (roomId) => `${roomStreamPrefix}${roomId}`;
-/** Extracts the room ID from the name of a room stream. */
-var parseRoomStreamName = (stream) => stream.slice(roomStreamPrefix.length);
-// libs/room/src/per-room-streams.ts
-/** A room has up to two streams: `room-{roomId}` and `onAir-{roomId}`. */
-var perRoomStreamPrefixes = [roomStreamPrefix, onAirStreamPrefix];
-/** Returns the ID of the room that a stream belongs to, if any. */
-var getRoomIdOfStream = (stream) => {
-	const prefix = perRoomStreamPrefixes.find((candidate) => stream.startsWith(candidate));
-	return prefix === void 0 ? void 0 : stream.slice(prefix.length);
-};
-/** Returns the room's lifecycle state (its broadcast number and whether it was open) just before the first event in `RoomState.facts`. */
-var getInitialLifecycle = ({ snapshot, emptied }) => snapshot?.from ?? emptied ?? initialLifecycle;
-// libs/room/src/validate-event.ts
-var toChecksByType = (rulesByType) => new Map(Object.entries(rulesByType).map(([type, rules]) => [type, listChecks(rules)]));
-var roomDataChecks = toChecksByType(roomEventRules);
-toChecksByType(onAirEventRules);
-var metadataChecks = Object.entries({
-	schema: (value) => Number.isInteger(value) && value >= 1,
-	occurredAt: isTime,
-	recordedAt: isTime,
-	source: isString$1,
-	timeSource: isString$1,
-	actor: objectWith({
-		kind: isString$1,
-		id: isString$1
-	}),
-	occurredAfter: optional$2(isTime),
-	claimedAt: optionalString$1,
-	operationId: optionalString$1,
-	callback: optional$2(objectWith({
-		command: isString$1,
-		body: isString$1,
-		receivedAt: optional$2(isTime)
-	}))
-});
-/** The checks for the metadata fields that remain after the retention policy has deleted an event's content. */
-var emptiedMetadataChecks = Object.entries({
-	recordedAt: isTime,
-	erasure: objectWith({
-		id: isString$1,
-		commitment: isString$1
-	})
-});
-/**
-* Checks that an event has the metadata fields that all releases write to audited streams.
-* @returns A description of the problem, or undefined if the metadata is valid. The description never includes event content.
-*/
-var findMetadataDefect = ({ type, metadata }) => {
-	const field = findInvalidField$1(metadata, type === "Emptied" ? emptiedMetadataChecks : metadataChecks);
-	return field === void 0 ? void 0 : `metadata.${field} is missing or invalid`;
-};
-/**
-* Checks whether an event in a room's stream could have been written by the ledger. Events that fail this check are ignored, so it must
-* accept everything that any release has written.
-* @returns A description of the problem, or undefined if the event is valid. The description never includes event content.
-*/
-var findRoomEventDefect = (roomId, event) => findDefect(roomId, event, roomDataChecks);
-var findDefect = (roomId, event, dataChecksByType) => {
-	const metadataDefect = findMetadataDefect(event);
-	const { schema, erasure } = event.metadata;
-	if (metadataDefect !== void 0 || Number(schema) > 1 || event.type === "Emptied") return metadataDefect;
-	const checks = dataChecksByType.get(event.type);
-	if (!checks) return "the event type is unknown";
-	const data = event.data;
-	const field = findInvalidField$1(data, checks);
-	if (field !== void 0) return `data.${field} is missing or invalid`;
-	const { roomId: roomIdInData = roomId } = data;
-	const isRenamed = erasure !== void 0 && [roomId, String(roomIdInData)].some((id) => id.includes("erased:"));
-	return roomIdInData !== roomId && !isRenamed ? "data.roomId names another room" : void 0;
-};
-// libs/room/src/evidence.ts
-/** Compares two field values, which are scalars or short lists of integers. */
-var isSameValue = (a, b) => Array.isArray(a) && Array.isArray(b) ? a.length === b.length && a.every((value, i) => value === b[i]) : a === b;
-// libs/room/src/room.ts
-/** Two instances of an earlier release could both store an event, under the same ID. Only the copy that was recorded first counts. */
-var keepFirstCopies = (events) => {
-	const firstCopies = /* @__PURE__ */ new Map();
-	for (const event of events) if (event.revision < (firstCopies.get(event.id)?.revision ?? 1e400)) firstCopies.set(event.id, event);
-	return firstCopies.size === events.length ? events : [...firstCopies.values()];
-};
-/**
-* Converts an event to its compact in-memory form, and corrects an implausible timestamp. Metadata that the domain does not read is
-* dropped, because it would use most of the memory (especially the callback body). All results have the same object shape, which speeds up
-* property access.
-*/
-var toInMemoryFact = ({ id, type, data, revision, metadata }) => {
-	const { source, actor, operationId, attribution, occurredAfter, erasure, callback } = metadata;
-	const { occurredAt, recordedAt, timeSource, claimedAt } = withPlausibleTime(metadata);
-	const { receivedAt, receivedFrom } = callback ?? {};
-	const isImported = receivedFrom === "import";
-	return {
-		id,
-		type,
-		data,
-		revision,
-		metadata: {
-			occurredAt,
-			recordedAt,
-			timeSource,
-			claimedAt,
-			occurredAfter,
-			source,
-			actor,
-			operationId,
-			attribution,
-			erasure
-		},
-		knownByBytes: callback && callback.contentSha256 === void 0 || void 0,
-		backfilled: receivedAt !== void 0 || isImported ? {
-			receivedAt,
-			isImported
-		} : void 0
-	};
-};
-/**
-* Sorts events by the time they occurred and removes duplicates. Earlier releases deduplicated callbacks by their bytes, so a retry with
-* different formatting may be stored as a second event with its own ID. In that case, only the copy that was recorded first is kept.
-*/
-var sortAndDeduplicate = (facts) => {
-	const sorted = keepFirstCopies(facts).toSorted((a, b) => compareFacts(getFactSortKey(a), getFactSortKey(b)));
-	if (!sorted.some(({ knownByBytes }) => knownByBytes)) return sorted;
-	const laterCopies = [...Map.groupBy(sorted, getFactContentKey).values()].flatMap((copies) => copies.some(({ knownByBytes }) => knownByBytes) ? copies.toSorted((a, b) => a.revision - b.revision).slice(1) : []);
-	const duplicates = new Set(laterCopies);
-	return sorted.filter((fact) => !duplicates.has(fact));
-};
-/**
-* Returns a key that is the same for events with the same content. It is needed for older events whose IDs were derived from the
-* callback's raw bytes, because their duplicates can have different IDs.
-*/
-var getFactContentKey = ({ type, data, metadata }) => JSON.stringify([
-	type,
-	metadata.occurredAt,
-	data,
-	metadata.actor
-]);
-// libs/room/src/as-of.ts
-/** True if an event that was recorded at `recordedAt` passes the `knownAt` filter. */
-var matchesKnownAtFilter = (recordedAt, { knownAt }) => knownAt === void 0 || recordedAt <= knownAt;
-/** True if an event that occurred at `time` passes the `at` filter. */
-var matchesOccurredAtFilter = (time, { at }) => at === void 0 || time <= at;
-/** Groups sorted events by broadcast (from the room's creation to its destruction), and determines when each broadcast began and ended. */
-var groupByRoomLife = (placed) => {
-	const lives = [];
-	let lastAbsentAt = null;
-	for (const [life, facts] of Map.groupBy(placed, (placedFact) => placedFact.life)) {
-		const effective = facts.filter(({ summary, afterDestroy }) => !afterDestroy && summary.exists !== false);
-		if (effective.length === 0) continue;
-		const { summary, at } = effective[0];
-		const previous = lives.at(-1);
-		if (previous && !previous.end) lives[lives.length - 1] = {
-			...previous,
-			end: endBetween(previous.placed.at(-1).at, at)
-		};
-		lives.push({
-			life,
-			placed: effective,
-			earliestStart: summary.type === "RoomCreated" ? at : lastAbsentAt,
-			end: getLifeEnd(effective)
-		});
-		lastAbsentAt = facts.findLast((fact) => fact.summary.type === "RoomDestroyed" || fact.summary.exists === false)?.at ?? null;
-	}
-	return lives;
-};
-var endBetween = (after, by) => after < by ? { untilWithin: {
-	after,
-	by
-} } : { until: by };
-var getLifeEnd = (effective) => {
-	const { summary, at } = effective.at(-1);
-	if (summary.type !== "RoomDestroyed") return;
-	if (!isDestroyEventFromReconciliation(summary)) return { until: at };
-	const previous = effective.at(-2);
-	return { untilWithin: {
-		after: previous ? getEarliestChangeTime(summary, previous.at) : null,
-		by: at
-	} };
-};
-/** Returns the known owners of a room during one broadcast, each with the interval in which they owned it. */
-var getOwnerPeriodsInLife = (life) => buildFieldValuePeriods(life, ({ summary }) => summary.to);
-/**
-* Splits a broadcast into intervals in which a field had a single value.
-* @param getValue Returns the value that an event reports for the field, if any.
-*/
-var buildFieldValuePeriods = ({ placed, earliestStart, end }, getValue) => {
-	const spans = [];
-	/** The last time at which the field's most recent value was confirmed. */
-	let lastKnownAt = earliestStart;
-	for (const reportedBy of placed) {
-		const value = getValue(reportedBy);
-		if (value === void 0) continue;
-		const { summary, at } = reportedBy;
-		const isChange = hasExactChangeTime(summary);
-		const reportedFrom = isChange ? summary.from : void 0;
-		const latest = spans.at(-1);
-		if (latest && !isChange && isSameValue(value, latest.value)) {
-			lastKnownAt = at;
-			continue;
-		}
-		if (latest && reportedFrom !== void 0 && isSameValue(value, latest.value) && explainsCheck(reportedBy, reportedFrom, latest, spans.at(-2))) {
-			spans.pop();
-			lastKnownAt = latest.sinceWithin?.after ?? null;
-		}
-		const previous = spans.at(-1);
-		if (previous && lastKnownAt !== null && isReconciledChangeFrom(summary, previous.value)) lastKnownAt = getEarliestChangeTime(summary, lastKnownAt);
-		const bounds = {
-			after: lastKnownAt,
-			by: at
-		};
-		const isGap = reportedFrom !== void 0 && !(previous && isSameValue(reportedFrom, previous.value));
-		const isChangeMissing = isGap || !isChange;
-		if (previous) setSpanEnd(previous, isChangeMissing ? { untilWithin: bounds } : { until: at });
-		if (isGap) spans.push({
-			value: reportedFrom,
-			from: null,
-			since: null,
-			sinceWithin: bounds,
-			until: at,
-			untilWithin: void 0,
-			link: "inferred",
-			reportedBy
-		});
-		spans.push({
-			value,
-			from: reportedFrom ?? (isChange && previous ? previous.value : null),
-			since: isChange ? at : null,
-			sinceWithin: isChange ? void 0 : bounds,
-			until: null,
-			untilWithin: void 0,
-			link: getLink(summary, previous === void 0, isChangeMissing),
-			reportedBy
-		});
-		lastKnownAt = at;
-	}
-	const last = spans.at(-1);
-	if (end && last) setSpanEnd(last, end);
-	return spans;
-};
-var getLink = ({ type }, isFirst, isChangeMissing) => {
-	if (type === "RoomDestroyed") return "inferred";
-	if (isFirst) return "first";
-	return isChangeMissing ? "gap" : "continuous";
-};
-/** True if an unreported change occurred between a span and the previous span of the same broadcast. */
-var isAfterUnreportedChange = ({ link, from }, previous) => previous !== void 0 && (link === "inferred" || link === "gap" && from === null);
-/**
-* True if an event gives the exact time of a change. A reconciliation check or a `RoomDestroyed` event shows only that a value had changed
-* by the time of the event.
-*/
-var hasExactChangeTime = ({ type, source }) => type !== "RoomDestroyed" && type !== "RoomObserved" && source !== "reconciliation";
-/**
-* True if a reconciliation check found this change. For an owner change, the check must also have recorded `value` as the previous owner.
-* For example, suppose that a check recorded a change from Anna to Carla, and a late callback then reveals that Ben owned the room in
-* between. If `value` is Ben, the result is false.
-*/
-var isReconciledChangeFrom = ({ type, source, from }, value) => source === "reconciliation" && (type === "RoomUpdated" || type === "OwnerChanged" && from === value);
-/**
-* True if a callback reports a change that a reconciliation check has just found. For example, if the vendor's clock is ahead of ours, a
-* check at 10:00:00 can see a new owner whose callback is timestamped 10:00:02.
-*/
-var explainsCheck = ({ at }, reportedFrom, { reportedBy: check }, spanBeforeCheck) => !hasExactChangeTime(check.summary) && check.summary.type !== "RoomDestroyed" && (!spanBeforeCheck || isSameValue(reportedFrom, spanBeforeCheck.value)) && Date.parse(at) - Date.parse(check.at) <= 6e4;
-/** Sets the end of a span in place, overwriting the existing end if there is one. */
-var setSpanEnd = (span, end) => {
-	span.until = "until" in end ? end.until : null;
-	span.untilWithin = "until" in end ? void 0 : end.untilWithin;
-};
-/** True if `at` is strictly between the bounds. The bounds are excluded because the room's state is known at those two times. */
-var isWithinBounds = (at, { after, by }) => (after === null || after < at) && at < by;
-// libs/room/src/owner-trail.ts
-/** Builds the owner trail, which is the chronological list of a room's owners, from the entries of the `owner-trail` projection. */
-/** Converts a stored event to the entry that the `owner-trail` projection would emit for it. */
-var toOwnerTrailEntry = (fact) => {
-	const { occurredAfter, claimedAt, recordedAt, actor, operationId, attribution } = fact.metadata;
-	const { revision } = fact;
-	const cause = fact.type === "RoomDestroyed" ? { cause: fact.data.cause } : {};
-	const imported = isImported(fact) || void 0;
-	return {
-		...summarizeFact(fact),
-		revision,
-		occurredAfter,
-		claimedAt,
-		recordedAt,
-		actor,
-		operationId,
-		attribution,
-		imported,
-		...cause
-	};
-};
-/**
-* Builds a room's owner trail in chronological order, regardless of the order in which the events were recorded.
-* @param asOf If `at` is set, periods that began after that time are left out, and a period that was ongoing at that time has no end.
-* @param initial The room's lifecycle state before the first entry.
-*/
-var readOwnerTrail = (entries, asOf = {}, initial) => {
-	const items = getOwnerTrailAsOf(buildTrailItems(groupByRoomLife(buildRoomTimeline([...entries].filter(({ recordedAt }) => matchesKnownAtFilter(recordedAt, asOf)).map(withPlausibleTime), (entry) => entry, initial)), asOf.at), asOf.at);
-	const gaps = findGaps(items);
-	return {
-		items,
-		continuous: gaps.length === 0,
-		gaps
-	};
-};
-/**
-* Returns one owner trail item for each ownership period in the given broadcasts.
-* @param at If set, owner changes after this time are ignored when computing each item's `late` flag.
-*/
-var buildTrailItems = (lives, at) => lives.flatMap((life) => {
-	const spans = getOwnerPeriodsInLife(life);
-	const lateChanges = findLateChanges(life.placed.filter((placed) => matchesOccurredAtFilter(placed.at, { at })), new Set(spans.map(({ reportedBy }) => reportedBy)));
-	return spans.map((span) => toTrailItem(life.life, span, lateChanges.has(span.reportedBy)));
-});
-/** Returns the owner trail as of time `at`. Periods that began later are dropped, and a period that was ongoing at that time has no end. */
-var getOwnerTrailAsOf = (items, at) => at === void 0 ? items : items.filter((item) => hasBegun(item, at) !== "no").map((item) => reopenIfNotEnded(item, at));
-/** Returns the owner trail of a room's state. If the state is compacted, the trail is complete only from the end of its snapshot. */
-var getOwnerTrailItems = ({ facts, snapshot, emptied }, asOf = {}) => readOwnerTrail(facts.map(toOwnerTrailEntry), asOf, getInitialLifecycle({
-	snapshot,
-	emptied
-})).items;
-/**
-* Finds the owner changes in one broadcast that were recorded after a newer change.
-* @param spanStarts The events that start an owner's period. They count as changes regardless of their type.
-*/
-var findLateChanges = (placed, spanStarts) => {
-	const late = /* @__PURE__ */ new Set();
-	let lowestLaterRevision = 1e400;
-	for (const placedFact of placed.toReversed()) {
-		const { type, revision } = placedFact.fact;
-		if (type !== "OwnerChanged" && !spanStarts.has(placedFact)) continue;
-		if (lowestLaterRevision < revision) late.add(placedFact);
-		lowestLaterRevision = Math.min(lowestLaterRevision, revision);
-	}
-	return late;
-};
-/**
-* The placeholder actor for an inferred owner. For example, a change from Anna to Ben shows that Anna was the owner, but not who made her
-* the owner.
-*/
-var unknownActor = {
-	kind: "system",
-	id: "unknown"
-};
-var toTrailItem = (life, span, isLate) => {
-	const { value: to, from, since, sinceWithin, until, untilWithin, link, reportedBy } = span;
-	const { timeSource, occurredAfter, claimedAt, source, imported, eventId, recordedAt, revision } = reportedBy.fact;
-	const isInferred = link === "inferred";
-	const { actor, operationId, attribution } = isInferred ? { actor: unknownActor } : reportedBy.fact;
-	return {
-		life,
-		from,
-		to,
-		since,
-		sinceWithin,
-		until,
-		untilWithin,
-		timeSource,
-		occurredAfter,
-		claimedAt,
-		actor,
-		source,
-		imported,
-		operationId,
-		attribution,
-		eventId,
-		recordedAt,
-		revision,
-		link,
-		late: !isInferred && isLate
-	};
-};
-var findGaps = (items) => findUncertainOwnershipPeriods(items).flatMap(({ gap }) => gap ?? []);
-var hasBegun = ({ since, sinceWithin }, at) => hasPassed(since, sinceWithin, at) ?? "yes";
-var hasEnded = ({ until, untilWithin }, at) => hasPassed(until, untilWithin, at) ?? "no";
-/**
-* Checks whether a moment is at or before `at`. The moment is given either exactly (`time`) or as a range (`bounds`). Returns undefined if
-* both are missing.
-*/
-var hasPassed = (time, bounds, at) => {
-	if (time !== null) return time <= at ? "yes" : "no";
-	if (!bounds) return;
-	if (bounds.by <= at) return "yes";
-	return isWithinBounds(at, bounds) ? "maybe" : "no";
-};
-/** Removes the end of a period that had not yet ended at `at`. */
-var reopenIfNotEnded = (item, at) => {
-	if (hasEnded(item, at) !== "no") return item;
-	const { untilWithin: _, ...rest } = item;
-	return {
-		...rest,
-		until: null
-	};
-};
-/** Formats time bounds for display, such as "unknown between … and …". */
-var describeTimeBounds = ({ after, by }) => after === null ? `unknown before ${by}` : `unknown between ${after} and ${by}`;
-/** Returns the uncertain periods of an owner trail in chronological order. */
-var findUncertainOwnershipPeriods = (items) => items.flatMap((item, index) => {
-	const { life, to, sinceWithin, untilWithin, eventId } = item;
-	const caveats = [];
-	if (sinceWithin) {
-		const previous = items[index - 1]?.life === life ? items[index - 1] : void 0;
-		const owners = previous === void 0 ? `${to} by then` : `${previous.to} or ${to}, or somebody in between whom nobody reported`;
-		const text = `Life ${life}: owner ${describeTimeBounds(sinceWithin)}: ${owners}.`;
-		const gap = previous && isAfterUnreportedChange(item, previous) ? {
-			life,
-			expected: previous.to,
-			found: to,
-			eventId
-		} : void 0;
-		caveats.push({
-			bounds: sinceWithin,
-			note: {
-				eventId,
-				text
-			},
-			gap
-		});
-	}
-	const isLastOfLife = items[index + 1]?.life !== life;
-	if (untilWithin && isLastOfLife) caveats.push({
-		bounds: untilWithin,
-		note: {
-			eventId,
-			text: `Life ${life}: end of the room ${describeTimeBounds(untilWithin)}.`
-		}
-	});
-	return caveats;
-});
-// libs/room/src/coverage.ts
-var briefRestartMs = 6e4;
-/** Returns true for a clean restart of under a minute. Texts for people leave these out. */
-var isBriefRestart = ({ from, to, cleanStop }) => cleanStop === true && toMs(to) - toMs(from) < briefRestartMs;
-var toMs = (time) => typeof time === "string" ? Date.parse(time) : time ?? 1e400;
-// libs/audit/src/export/verify/report/comparison.ts
-var describeMarks = ({ marks = [] }, { say }) => marks.map((mark) => say("remark", { remark: { code: `mark-${mark}` } }));
-/** Says what the older checkpoint vouches for. The verdict must have a comparison. */
-var describeComparison = (verdict, wording, maxRooms) => {
-	const { say, format } = wording;
-	const comparison = verdict.comparison;
-	const { isEnclosed, size, rewritten, backdated } = comparison;
-	const warnings = [isEnclosed && say("enclosed-checkpoint"), size === verdict.checkpoint.size && say("same-checkpoint")];
-	const paragraphs = [
-		rewritten + backdated > 0 && say("compare-reports"),
-		...verdict.notes.filter(({ code }) => code === "continues").map(format),
-		!isEnclosed && say("own-checkpoint"),
-		verdict.filtered && say("comparison-filtered")
-	];
-	return {
-		title: say("title-comparison"),
-		items: [...warnings, ...describeCounts(comparison, wording, maxRooms)].filter((line) => line !== false),
-		paragraphs: paragraphs.filter((line) => line !== false)
-	};
-};
-var countEvents = (count) => ({
-	code: count === 1 ? "one-event-was" : "events-were",
-	values: { count }
-});
-var describeCounts = (comparison, { say, formatTime }, maxRooms) => {
-	const { unchanged, rewritten, rewrittenRooms, emptied, newestEmptiedAt } = comparison;
-	const { added, earliestAddedAt, backdated, backdatedRooms, coveredUntil } = comparison;
-	const withRooms = (sentence, roomIds) => {
-		const values = {
-			sentence,
-			rooms: [...roomIds].slice(0, maxRooms).join(", "),
-			count: roomIds.size - maxRooms
-		};
-		return roomIds.size === 0 ? sentence : say(values.count > 0 ? "in-many-rooms" : "in-rooms", values);
-	};
-	const addedSentence = say("added-events", { eventsWere: countEvents(added) });
-	return [
-		unchanged > 0 && say("unchanged-events", { eventsWere: countEvents(unchanged) }),
-		rewritten > 0 && withRooms(say("rewritten-events", { eventsWere: countEvents(rewritten) }), rewrittenRooms),
-		emptied > 0 && say("emptied-events", {
-			eventsWere: countEvents(emptied),
-			time: newestEmptiedAt ? formatTime(newestEmptiedAt) : "–"
-		}),
-		added > 0 && (earliestAddedAt ? say("earliest-fact", {
-			sentence: addedSentence,
-			time: formatTime(earliestAddedAt)
-		}) : addedSentence),
-		backdated > 0 && withRooms(say("backdated-facts", {
-			count: backdated,
-			time: formatTime(coveredUntil)
-		}), backdatedRooms)
-	];
-};
-// libs/audit/src/export/verify/report/owner-table.ts
-var columnTitles = [
-	"column-time",
-	"column-room",
-	"column-from",
-	"column-to",
-	"column-by",
-	"column-remarks"
-];
-var buildOwnerTable = (changes, wording) => ({
-	columns: columnTitles.map((code) => wording.say(code)),
-	rows: changes.map((change) => buildRow(change, wording))
-});
-var buildRow = (change, wording) => {
-	const { at, sinceWithin, roomId, from, lastKnownOwner, to, request, imported } = change;
-	const { say, formatTime, formatBounds } = wording;
-	const remarks = [
-		...describeMarks(change, wording),
-		sinceWithin && say("unreported"),
-		imported && say("imported"),
-		request?.reason && say("reason", { reason: request.reason }),
-		request?.reason === null && say("reason-erased")
-	];
-	return [
-		sinceWithin ? formatBounds(sinceWithin) : formatTime(at),
-		roomId,
-		from ?? (lastKnownOwner === void 0 ? say("unknown") : say("last-known", { owner: lastKnownOwner })),
-		to,
-		describeAuthor(change, wording),
-		remarks.filter(Boolean).join(" ")
-	];
-};
-var getOperator = ({ actor }) => actor?.kind === "system" ? void 0 : actor?.id;
-var describeAuthor = (change, { say }) => {
-	if (!change.request) return getOperator(change) ?? say("unknown");
-	const { onBehalfOf } = change.request.requestedBy;
-	const id = formatCredential(change.request.requestedBy);
-	const requester = onBehalfOf === void 0 ? id : say("on-behalf-of", {
-		id,
-		onBehalfOf
-	});
-	return say(change.attribution === "ambiguous" ? "probably-requested-by" : "requested-by", { requester });
-};
-/** Except for `remarks`, the names match those of `GET /v1/owner-changes?format=csv`, so that an auditor can compare the two files. */
-var csvColumns = {
-	at: ({ at }) => at,
-	roomId: ({ roomId }) => roomId,
-	from: ({ from }) => from,
-	to: ({ to }) => to,
-	lastKnownOwner: ({ lastKnownOwner }) => lastKnownOwner,
-	sinceAfter: ({ sinceWithin }) => sinceWithin?.after,
-	sinceBy: ({ sinceWithin }) => sinceWithin?.by,
-	actorId: getOperator,
-	requestedBy: ({ request }) => request?.requestedBy.id,
-	onBehalfOf: ({ request }) => request?.requestedBy.onBehalfOf,
-	attribution: ({ attribution }) => attribution,
-	reason: ({ request }) => formatReasonCell(toStatedReason(request?.reason)),
-	imported: ({ imported }) => imported ?? false,
-	eventId: ({ eventId }) => eventId,
-	requestedByName: ({ request }) => request?.requestedBy.name,
-	remarks: ({ marks }) => marks?.map((mark) => englishMessages[`mark-${mark}`]).join("; ")
-};
-/** Formats owner changes for a spreadsheet. Times are in UTC. */
-var formatOwnerChangesCsv = (changes) => {
-	const rows = changes.map((change) => Object.values(csvColumns).map((readCell) => readCell(change)));
-	return `\uFEFF${[Object.keys(csvColumns), ...rows].map(formatCsvRow).join("")}`;
-};
-// libs/audit/src/export/verify/report/relevance.ts
-var overlapsPeriod = (gap, { from, to }) => (!from || gap.to === null || gap.to > from) && (!to || gap.from <= to);
-/** Returns the time in which a missed callback matters. For one room, that excludes the time before its creation and after its end. */
-var getRelevantPeriod = ({ filter, statement, ownerChanges }) => {
-	const { from = filter.from, to = filter.to } = statement.owners ?? ownerChanges?.trailPeriod ?? {};
-	return {
-		from,
-		to
-	};
-};
-var splitGaps = (verdict) => {
-	const period = getRelevantPeriod(verdict);
-	const gaps = verdict.statement.gaps ?? [];
-	return {
-		relevant: gaps.filter((gap) => overlapsPeriod(gap, period)),
-		unrelated: gaps.filter((gap) => !overlapsPeriod(gap, period))
-	};
-};
-/**
-* Returns the notes on restores that were acknowledged before the relevant period, or that lost only a later time. A restore without a gap
-* of its own may have lost anything, so it stays relevant.
-*/
-var listUnrelatedRestores = (verdict) => {
-	const from = getRelevantPeriod(verdict).from ?? "";
-	const { relevant, unrelated } = splitGaps(verdict);
-	if (relevant.some(({ cause }) => cause === "restored")) return [];
-	const laterLosses = unrelated.filter((gap) => gap.cause === "restored" && gap.from > from);
-	const restores = verdict.notes.filter(({ code }) => code === "restored" || code === "restored-without");
-	const times = restores.map(({ values }) => values["restore"].values["date"]);
-	const hasLaterLoss = (index) => laterLosses.some((loss) => overlapsPeriod(loss, {
-		from: times[index - 1],
-		to: times[index]
-	}));
-	return restores.filter((_, index) => times[index] < from || hasLaterLoss(index));
-};
-// libs/audit/src/export/verify/report/caveats.ts
-var proofNoteCodes = [
-	"filtered",
-	"whole-room",
-	"sealed",
-	"continues"
-];
-var gapCauses = [
-	"not-running",
-	"not-arriving",
-	"declared",
-	"rejecting",
-	"restored",
-	"instance-silent"
-];
-/** True if a note of the verdict only explains what was proven. Every other note says that something may be missing. */
-var isProofNote = ({ code }) => proofNoteCodes.includes(code);
-var describeGap = ({ from, to, cause, resolution }, { say, formatTime }) => {
-	const knownCause = gapCauses.find((name) => name === cause);
-	const values = {
-		from: formatTime(from),
-		to: to === null ? say("export-time") : formatTime(to),
-		cause: knownCause ? say(`cause-${knownCause}`) : cause
-	};
-	if (!resolution) return say("gap", values);
-	const { at, by, reason } = resolution;
-	return say("resolved-gap", {
-		...values,
-		time: formatTime(at),
-		person: by ? formatCredential(by) : "–",
-		reason: reason ?? "–"
-	});
-};
-/** Lists every known reason why a verified export may not tell the whole story. */
-var listCaveats = (verdict, wording) => {
-	const { statement, filter, notes, ownerChanges } = verdict;
-	const { say, format, formatTime } = wording;
-	const { coverageSince, expiredBefore, createdAt, otherNotes } = statement;
-	const gaps = splitGaps(verdict).relevant;
-	const unrelatedRestores = listUnrelatedRestores(verdict);
-	const caveats = gaps.filter((gap) => !isBriefRestart(gap)).map((gap) => describeGap(gap, wording));
-	if (expiredBefore !== void 0) caveats.unshift(say("expired", { time: formatTime(expiredBefore) }));
-	if (gaps.some(isBriefRestart)) caveats.push(say("brief-restarts", { count: gaps.filter(isBriefRestart).length }));
-	if (coverageSince === void 0) caveats.push(say("no-statement"));
-	else if ((getRelevantPeriod(verdict).from ?? "") < coverageSince) caveats.push(say("before-coverage", { time: formatTime(coverageSince) }));
-	if (createdAt !== void 0 && createdAt < (filter.to ?? "")) caveats.push(say("period-not-over"));
-	const unreportedCount = ownerChanges?.changes?.filter(({ sinceWithin }) => sinceWithin).length;
-	if (unreportedCount) caveats.push(say("unreported-changes", { count: unreportedCount }));
-	if (ownerChanges?.limitation) caveats.push(format(ownerChanges.limitation));
-	return [
-		...caveats,
-		...notes.filter((note) => !isProofNote(note) && !unrelatedRestores.includes(note)).map(format),
-		...otherNotes.map((note) => translateRoomNote(note, wording))
-	];
-};
-/** Matches the notes of `findUncertainOwnershipPeriods`, which every release writes in English. */
-var roomNotePattern = /^Life (\d+): (owner|end of the room) unknown (?:before|between (\S+Z) and) (\S+Z)[:.]/;
-var translateRoomNote = (note, { say, formatBounds }) => {
-	const [, life, subject, after = null, by] = roomNotePattern.exec(note) ?? [];
-	if (life === void 0 || by === void 0) return say("ledger-note", { note });
-	return say(subject === "owner" ? "owner-unknown" : "end-unknown", {
-		life,
-		when: formatBounds({
-			after,
-			by
-		})
-	});
-};
-// libs/audit/src/export/verify/report/owners.ts
-/** Says who owned the room, with one item per ownership. Both lists are empty unless the export is of one room. */
-var describeOwners = (verdict, wording) => {
-	const { filter, statement, ownerChanges } = verdict;
-	const { say } = wording;
-	const ownerships = ownerChanges?.owners ?? [];
-	const gaps = statement.gaps?.filter((gap) => !isBriefRestart(gap) && !gap.resolution) ?? [];
-	const items = ownerships.map((ownership) => [describeOwnership(ownership, gaps, wording), ...describeMarks(ownership, wording)].join(" "));
-	if (!statement.owners) return {
-		items,
-		paragraphs: []
-	};
-	return {
-		items,
-		paragraphs: [...ownerships.map(getLatestEnd).some((end) => end === void 0 || end > (filter.from ?? "")) ? [] : [say("no-owner")], say("stated-owners")]
-	};
-};
-var getLatestEnd = ({ until, untilWithin }) => until ?? untilWithin?.by;
-var describeOwnership = (ownership, gaps, { say, formatTime, formatBounds }) => {
-	const { account: owner, since, sinceWithin, until, untilWithin } = ownership;
-	const start = since === null ? say("some-time", { when: formatBounds(sinceWithin) }) : formatTime(since);
-	const end = untilWithin ? say("some-time", { when: formatBounds(untilWithin) }) : until && formatTime(until);
-	const sentence = end === null ? say("owner-since", {
-		owner,
-		start
-	}) : say("owner-period", {
-		owner,
-		start,
-		end
-	});
-	const period = {
-		from: since ?? sinceWithin.after,
-		to: getLatestEnd(ownership)
-	};
-	return gaps.some((gap) => overlapsPeriod(gap, period)) ? say("owner-in-gap", { sentence }) : sentence;
-};
-// libs/audit/src/export/verify/report/wording.ts
-var messageCatalogs = {
-	en: englishMessages,
-	zh: {
-		line: "第 {line} 行",
-		"line-of-event": "第 {line} 行（事件 {eventId}）",
-		"checkpoint-in-line": "第 {line} 行的检查点",
-		"older-checkpoint": "旧检查点",
-		"seal-in-line": "第 {line} 行的封签",
-		"content-altered": "{where}被改动：内容与其哈希值不符。",
-		"spelling-altered": "{where}被改动：格式与账本生成的不同。",
-		emptied: "{where}被改动：内容被移除，却没有相应的删除记录。",
-		"event-altered": "{where}被改动：账本在此位置记录的是另一个事件。",
-		"event-inserted": "{where}是插入的：账本在此位置记录的是另一个事件。",
-		"event-moved": "{where}被移动：账本在此位置记录的是另一个事件。",
-		"event-removed": "第 {line} 行之前删除了一个事件：导出中的第 {number} 个事件。",
-		"place-altered": "{where}被移动：其索引不大于上一行的索引。",
-		"other-revision": "{where}是 {stream} 的第 {revision} 号修订，此处应为第 {expected} 号。",
-		"other-filter": "{where}不符合此导出的筛选条件：该行或第 1 行的筛选条件被改动。",
-		"proof-altered": "{where}被改动：其叶子、索引和证明与已签名的根哈希不符。",
-		"proof-missing": "{where}缺少索引或证明。",
-		"proof-added": "{where}带有索引或证明，而只有经过筛选的导出才有。",
-		"no-event": "{where}无法作为事件读取：{why}。",
-		"no-first-line": "{where}无法作为导出的首行读取：{why}。",
-		"is-first-line": "这是一个首行",
-		"is-no-json": "不是 UTF-8 编码的 JSON 对象",
-		"is-invalid": "字段 {field} 无效",
-		"is-unusual": "格式与账本生成的不同",
-		"first-line-removed": "{where}是一个事件：导出的首行被删除。",
-		"first-line-altered": "{where}被改动：各字段对导出是否经过筛选说法不一。",
-		"other-version": "{where}表明导出格式为版本 {version}；本验证器仅支持版本 {readable}。",
-		"cut-off": "缺少末行：文件在第 {line} 行之后被截断，或末行被改动。",
-		"lines-after-the-last": "{where}位于导出的末行之后。",
-		"other-number": "{where}称有 {said} 个事件，实际有 {events} 个。",
-		"other-size": "{where}的大小与第 {last} 行的检查点不同：其中之一被改动。",
-		"other-origin": "{where}的来源与第 {last} 行的检查点不同：其中之一被改动。",
-		"other-root": "这些事件与检查点的根哈希不符。",
-		"list-altered": "{where}被改动：其中的叶子哈希列表与账本写出的不同。",
-		"seal-missing": "{where}没有封签，导出中的事件可能已被移除。",
-		"seal-lost": "{where}的封签被去除，导出中的事件可能已被移除。",
-		"not-as-sealed": "文件与封签不符：末行之前的内容被改动，例如第 1 行的筛选条件。",
-		"no-checkpoint": "{what}不是有效的检查点。",
-		"other-ledger": "{what}属于账本 {origin}；提供的公钥属于 {given}。",
-		"signature-altered": "{what}被改动：签名不符。",
-		"other-key": "{what}不是由提供的密钥（{keys}）签名的。",
-		"older-of-another": "旧检查点属于另一个账本：{origin}。",
-		"events-lost": "旧检查点有 {older} 个事件，而此导出生成时只有 {size} 个：账本丢失了事件。",
-		"events-rewritten": "前 {older} 个事件与旧检查点不符。",
-		"not-compared": "未比较两个检查点：此导出经过筛选，且没有针对旧检查点的一致性证明。请使用 consistentWith={older} 重新导出。",
-		"lost-in-restore": "{problem}原因：旧检查点来自恢复时丢失的那部分日志。{restore}。",
-		"maybe-lost-in-restore": "{problem}旧检查点可能来自恢复时丢失的那部分日志。{restore}。",
-		"loss-unacknowledged": "账本中有事件丢失，且尚无管理员确认：{range}。",
-		restore: "账本曾被恢复（第 {number} 次恢复，由 {by} 于 {date} 确认，理由为“{reason}”）",
-		"revision-range": "{stream} 的修订 {from} 至 {to}",
-		"whole-stream": "{stream} 的全部事件",
-		verified: "已验证：{events} 个事件。这是账本 {origin} 的完整内容，导出时账本共有 {size} 个事件。",
-		"verified-filtered": "已验证：账本 {origin} 中的 {events} 个事件，导出时账本共有 {size} 个事件。",
-		root: "根哈希：{root}",
-		filter: "筛选条件：{filter}",
-		unsealed: "警告：没有封签。尽管如此，事件仍由根哈希证明。",
-		"unsealed-filtered": "警告：没有封签。筛选条件可能已被改动，事件也可能已被移除。",
-		filtered: "此导出经过筛选：每个事件都已证明在账本中，但不能证明没有其他事件符合筛选条件。",
-		"whole-room": "该房间的修订号从 0 到 {last} 连续无缺；不能证明其后没有更多修订。",
-		sealed: "带有封签：账本保证这是它按此筛选条件找到的全部事件。",
-		erased: "{date} 删除了 {count} 个事件的内容。",
-		"erased-before": "{date} 之前删除了 {count} 个事件的内容。",
-		continues: "它是有 {older} 个事件的旧检查点的延续。",
-		restored: "{restore}。",
-		"restored-without": "{restore}。账本不再是其已签名的、有 {size} 个事件的检查点的延续。",
-		"lost-permanently": "警告：{range}已永久丢失。第 {number} 次恢复记录了这一丢失。",
-		"more-lost-permanently": "警告：另有 {count} 段事件已永久丢失。第 {number} 次恢复记录了这一丢失。",
-		"room-with-gaps": "警告：导出中缺少该房间的部分修订，因为存储已将其移除。",
-		"loss-elsewhere": "警告：账本丢失了其他流的事件，已停止签名。此导出截止于此前的最后一个检查点。",
-		fingerprint: "公钥指纹（SHA-256）：{fingerprint}",
-		"compare-fingerprint": "请将该指纹与您通过其他渠道获得的指纹进行比对。随导出文件附带的公钥本身不能证明任何事情。",
-		"title-comparison": "旧检查点能证明什么",
-		"no-comparison": "没有旧检查点，本报告只反映账本今天签名的内容，无法显示过去的记录是否有变。",
-		"own-checkpoint": "该检查点由您提供。",
-		"enclosed-checkpoint": "警告：旧检查点是此文件附带的，在与您自己的检查点比对之前不能证明任何事情。请用您保存的 checkpoint.txt 重新验证。",
-		"same-checkpoint": "该检查点与此导出一样新。除非它是您在以前的审计中保存的，否则不能说明过去的情况。",
-		"one-event-was": "1 个事件",
-		"events-were": "{count} 个事件",
-		"unchanged-events": "{eventsWere}没有变化。",
-		"rewritten-events": "{eventsWere}在您的检查点之后被改写，检查点不能证明其内容。",
-		"emptied-events": "{eventsWere}在您的检查点之后被清空，其中最新的记录于 {time}。请与保留期限比对。",
-		"added-events": "检查点之后新增了 {eventsWere}。",
-		"earliest-fact": "{sentence}其中最早的事实所报时间为 {time}。请与上次审计的时间比对。",
-		"backdated-facts": "新增的事实中有 {count} 个是补记的：所报时间早于 {time}，而账本此前已记录到该时刻。",
-		"in-rooms": "{sentence}房间：{rooms}",
-		"in-many-rooms": "{sentence}房间：{rooms}，另有 {count} 个。加上 --all-owner-changes 可全部列出。",
-		"compare-reports": "抹除、迟到的回调和导入都可能改变过去的记录，伪造也是如此。请将下列各行与上次的报告比对，留意消失的行，并索取抹除申请或导入文件。",
-		"comparison-filtered": "以上数字只涉及此文件中的事件。是否有事件被移出筛选范围，只有完整记录才能显示。",
-		"mark-rewritten": "在您的检查点之后被改写",
-		"mark-added": "在您的检查点之后补记",
-		remark: "{remark}。",
-		"more-marked-rows": "……另有 {count} 项，其中 {marked} 项标有变动。加上 --all-owner-changes 可全部列出。",
-		"title-scope": "此文件的范围",
-		"all-rooms": "房间：全部",
-		"one-room": "房间：{roomId}",
-		"one-account": "仅限与此账号有关的事件：{account}",
-		period: "时段：自 {from} 至 {to}（{zone}）",
-		"first-record": "第一条记录",
-		"export-time": "导出之时",
-		created: "导出时间：{time}",
-		"time-before": "{by} 之前",
-		"time-between": "{after} 与 {by} 之间",
-		"some-time": "{when}的某一时刻",
-		"title-key": "签名者",
-		"title-details": "技术细节",
-		"coverage-since": "运行情况自 {time} 起有记录。",
-		"stated-changes": "没有回调上报的变更来自账本的签名声明。如需核实，请索取相应房间的全部事件。",
-		"title-caveats": "可能缺失的内容",
-		"no-caveats": "账本未发现任何缺失。",
-		"unrelated-gaps": "房间创建之前或结束之后另有 {count} 处缺口，其间只可能漏记同一房间 ID 的其他直播。详见技术细节。",
-		"unrelated-restores": "另有 {count} 次备份恢复，只涉及其他时间。详见技术细节。",
-		"selection-basis": "每个事件都在账本签名的日志中；至于筛选时没有遗漏事件，则以账本自身的声明为据。",
-		"caveats-basis": "账本通过服务商发来的消息（即回调）得知变更。它无法判断服务商是否发出了全部回调，也无法判断网络是否丢失了回调。",
-		expired: "{time} 之前的记录可能已按保留策略过期。已过期的房主变更不会列出。",
-		"resolved-gap": "已核销的记录缺口：自 {from} 至 {to}，{cause}。{person} 于 {time} 声明记录完整。原因：{reason}",
-		gap: "记录缺口：自 {from} 至 {to}，{cause}。其间的变更可能缺失。",
-		"cause-not-running": "账本未运行",
-		"cause-not-arriving": "回调未送达账本",
-		"cause-declared": "管理员申报了一次中断",
-		"cause-rejecting": "账本拒收了回调",
-		"cause-restored": "恢复备份时丢失了这段记录",
-		"cause-instance-silent": "账本的一个实例失去联系",
-		"brief-restarts": "不足一分钟的正常重启共 {count} 次，其间可能漏收回调。",
-		"before-coverage": "账本自 {time} 起记录自身的停机时间，此前是否有遗漏无从得知。",
-		"no-statement": "此文件没有关于停机或保留策略的签名声明，因此无法得知该时段是否完整。",
-		"period-not-over": "导出此文件时，该时段尚未结束。",
-		"unreported-changes": "没有回调上报的房主变更：{count} 次。其确切时间未知，其间可能还有其他房主。",
-		"some-owner-changes": "只能借助此文件之外的事件才能发现的房主变更未列出。",
-		"too-many-owners": "涉及房主的事件超过 {limit} 个，因此未列出房主变更。如需查看，请导出单个房间或更短的时段。",
-		"owner-unknown": "第 {life} 场直播：{when}的房主未知。",
-		"end-unknown": "第 {life} 场直播在 {when}结束，确切时间未知。",
-		"ledger-note": "账本附注：{note}",
-		"title-owners": "历任房主",
-		"owner-period": "{owner}：自 {start} 至 {end}。",
-		"owner-since": "{owner}：自 {start} 起，此文件中没有更晚的变更。",
-		"owner-in-gap": "{sentence}其间可能漏收回调，因此可能还有其他房主。",
-		"no-owner": "在所请求的时段内，账本没有任何房主的记录。",
-		"stated-owners": "本节来自账本的签名声明。如需核实，请索取该房间不限时段的全部事件。",
-		"title-changes": "房主变更：{count} 次",
-		"more-owner-changes": "……另有 {count} 项。加上 --all-owner-changes 可全部列出。",
-		"column-time": "时间",
-		"column-room": "房间",
-		"column-from": "原房主",
-		"column-to": "新房主",
-		"column-by": "操作者",
-		"column-remarks": "备注",
-		unknown: "未知",
-		"last-known": "{owner}（最后已知）",
-		"requested-by": "凭据 {requester}",
-		"probably-requested-by": "可能是凭据 {requester}",
-		"on-behalf-of": "{id}（代表 {onBehalfOf}）",
-		reason: "原因：“{reason}”",
-		"reason-erased": "原因已被抹除。",
-		unreported: "没有回调上报此变更。",
-		imported: "从文件导入。",
-		"one-wrong": "未通过验证：发现 1 个问题。",
-		"not-verified": "未通过验证：发现 {count} 个问题。",
-		more: "……另有 {count} 个。",
-		"invalid-key": "无法使用该公钥。需要 PEM 或校验串（名称+编号+密钥）。",
-		"invalid-rotations": "密钥轮换声明无效。请使用 GET /v1/audit/public-keys 的响应。",
-		"no-key": "缺少账本的公钥。请提供公钥（命令行中为 --key），或使用完整的证据包 ZIP 文件。",
-		"invalid-checkpoint": "无法读取旧检查点。请提供其完整内容，包括签名行。",
-		"no-export": "其中没有导出文件。请使用证据包 ZIP 文件或 .ndjson 文件。",
-		"several-exports": "其中有多个导出文件。请解压后逐个验证。",
-		"damaged-archive": "{file} 已损坏或不完整。请重新获取该文件。",
-		"unsupported-archive": "{file} 设有密码，或其压缩方式在此无法打开。请先解压，再验证解压出的文件。",
-		"other-archive": "{file} 是 {format} 格式的压缩包，此处只能打开 ZIP 文件。请先解压，再验证解压出的文件。",
-		"cannot-run": "验证程序无法在此运行。请使用新版浏览器，或 Node 20 及以上版本。（{why}）",
-		unreadable: "无法读取 {file}。请重新选择文件。",
-		"not-an-export": "{file} 不是 NDJSON 导出。CSV 等其他格式无法验证。请重新导出为 NDJSON。"
-	}
-};
-/** Formats the texts of a report in one language and time zone. */
-var createWording = (language, requestedZone = "UTC") => {
-	const zone = isKnownZone(requestedZone) ? requestedZone : "UTC";
-	const format = (message) => formatVerifierMessage(message, messageCatalogs[language]);
-	const say = (code, values) => format({
-		code,
-		values
-	});
-	const formatTime = (time) => zone === "UTC" ? time : formatLocalTime(Date.parse(time), zone);
-	const formatBounds = ({ after, by }) => after === null ? say("time-before", { by: formatTime(by) }) : say("time-between", {
-		after: formatTime(after),
-		by: formatTime(by)
-	});
-	return {
-		zone,
-		format,
-		say,
-		formatTime,
-		formatBounds
-	};
-};
-/** The auditor's computer may know fewer zones than the service does. */
-var isKnownZone = (zone) => {
-	try {
-		getUtcOffsetMs(0, zone);
-		return true;
-	} catch {
-		return false;
-	}
-};
-/** Returns a time such as `2026-07-01 00:00:00 +07:00`. The offset tells apart the two hours at the end of daylight saving time. */
-var formatLocalTime = (unixMs, zone) => {
-	const offsetMs = getUtcOffsetMs(unixMs, zone);
-	return `${new Date(unixMs + offsetMs).toISOString().replace(/T(.{8}).*/, " $1")} ${offsetMs < 0 ? "-" : "+"}${new Date(Math.abs(offsetMs)).toISOString().slice(11, 16)}`;
-};
-// libs/audit/src/export/verify/report/report.ts
-/** @param maxRows Limits the lists of owners, owner changes, and rooms. */
-var buildReport = (verdict, language, maxRows = 1e400) => {
-	const wording = createWording(language, verdict.statement.zone);
-	const { say, format } = wording;
-	const { ok, checkpoint, findings, count, events, filtered, fingerprint } = verdict;
-	if (!ok || !checkpoint) {
-		const paragraphs = count > findings.length ? [say("more", { count: count - findings.length })] : [];
-		return {
-			headline: say(count === 1 ? "one-wrong" : "not-verified", { count }),
-			sections: [{
-				kind: "problems",
-				items: findings.map(({ sentence }) => format(sentence)),
-				paragraphs
-			}]
-		};
-	}
-	return {
-		headline: say(filtered ? "verified-filtered" : "verified", {
-			events,
-			origin: checkpoint.origin,
-			size: checkpoint.size
-		}),
-		sections: [
-			...buildComparisonSection(verdict, wording, maxRows),
-			...buildOwnersSection(verdict, wording, maxRows),
-			{
-				kind: "scope",
-				title: say("title-scope"),
-				paragraphs: describeScope(verdict, wording)
-			},
-			buildCaveatsSection(verdict, wording),
-			{
-				kind: "key",
-				title: say("title-key"),
-				paragraphs: [say("fingerprint", { fingerprint }), say("compare-fingerprint")]
-			},
-			...buildChangesSection(verdict, wording, maxRows),
-			{
-				kind: "details",
-				title: say("title-details"),
-				paragraphs: listDetails(verdict, wording)
-			}
-		]
-	};
-};
-var buildComparisonSection = (verdict, wording, maxRows) => verdict.comparison ? [{
-	kind: "comparison",
-	...describeComparison(verdict, wording, maxRows)
-}] : [];
-var describeScope = ({ filter, statement, comparison }, { say, formatTime, zone }) => {
-	const { roomId, from, to, account = filter.subject } = filter;
-	const period = {
-		from: from ? formatTime(from) : say("first-record"),
-		to: to ? formatTime(to) : say("export-time"),
-		zone
-	};
-	return [
-		roomId === void 0 ? say("all-rooms") : say("one-room", { roomId }),
-		account && say("one-account", { account }),
-		say("period", period),
-		statement.createdAt && say("created", { time: formatTime(statement.createdAt) }),
-		comparison ? void 0 : say("no-comparison")
-	].filter((line) => line !== void 0);
-};
-var describeOmitted = (rows, maxRows, { say }) => {
-	const omitted = rows.slice(maxRows);
-	const marked = omitted.filter(({ marks }) => marks?.length).length;
-	return omitted.length > 0 ? [say(marked > 0 ? "more-marked-rows" : "more-owner-changes", {
-		count: omitted.length,
-		marked
-	})] : [];
-};
-var buildOwnersSection = (verdict, wording, maxRows) => {
-	const owners = describeOwners(verdict, wording);
-	const items = owners.items.slice(0, maxRows);
-	const paragraphs = [...describeOmitted(verdict.ownerChanges?.owners ?? [], maxRows, wording), ...owners.paragraphs];
-	return items.length + paragraphs.length > 0 ? [{
-		kind: "owners",
-		title: wording.say("title-owners"),
-		items,
-		paragraphs
-	}] : [];
-};
-var buildCaveatsSection = (verdict, wording) => {
-	const { say } = wording;
-	const items = listCaveats(verdict, wording);
-	const gaps = splitGaps(verdict).unrelated.filter((gap) => !isBriefRestart(gap)).length;
-	const restores = listUnrelatedRestores(verdict).length;
-	const paragraphs = [
-		items.length === 0 && say("no-caveats"),
-		gaps > 0 && say("unrelated-gaps", { count: gaps }),
-		restores > 0 && say("unrelated-restores", { count: restores }),
-		verdict.notes.some(({ code }) => code === "sealed") && say("selection-basis"),
-		say("caveats-basis")
-	];
-	return {
-		kind: "caveats",
-		title: say("title-caveats"),
-		items,
-		paragraphs: paragraphs.filter((line) => line !== false)
-	};
-};
-var buildChangesSection = ({ ownerChanges }, wording, maxRows) => {
-	const changes = ownerChanges?.changes;
-	if (!changes) return [];
-	return [{
-		kind: "changes",
-		title: wording.say("title-changes", { count: changes.length }),
-		table: changes.length > 0 ? buildOwnerTable(changes.slice(0, maxRows), wording) : void 0,
-		paragraphs: describeOmitted(changes, maxRows, wording)
-	}];
-};
-var listDetails = (verdict, wording) => {
-	const { checkpoint, filtered, filter, notes, statement } = verdict;
-	const { relevant, unrelated } = splitGaps(verdict);
-	const { say, format } = wording;
-	return [
-		say("root", { root: toBase64(checkpoint.root) }),
-		filtered && say("filter", { filter: JSON.stringify(filter) }),
-		...notes.filter((note) => isProofNote(note) && note.code !== "continues").map(format),
-		statement.unreportedChanges && say("stated-changes"),
-		statement.coverageSince && say("coverage-since", { time: statement.coverageSince }),
-		...[...relevant.filter(isBriefRestart), ...unrelated].map((gap) => describeGap(gap, wording)),
-		...listUnrelatedRestores(verdict).map(format)
-	].filter((line) => typeof line === "string");
-};
 // libs/audit/src/base64.ts
 /**
 * Decodes only canonical base64 (RFC 4648 §4): padded, without line breaks, and with no stray trailing bits. A lenient decoder maps
@@ -3103,298 +1031,1362 @@ var parseRestoreRecord = (event) => {
 var isMissingEventList = (value) => Array.isArray(value) && value.every((range) => typeof range?.stream === "string" && Number.isSafeInteger(range.from) && (range.to === null || Number.isSafeInteger(range.to)));
 /** Returns true if the record lists every event of the range as missing. */
 var isRangeRecordedAsMissing = ({ missingEvents }, { stream, from, to }) => missingEvents.some((listed) => listed.stream === stream && listed.from <= from && (listed.to ?? 1e400) >= (to ?? 1e400));
-// libs/audit/src/export/format.ts
-/** The format versions that the verifier supports. Exports use version 2 if the ledger has had an erasure, and version 1 otherwise. */
-var supportedExportVersions = [1, 2];
-/** Formats an event's line, without the line break. The output is deterministic, so a change to any byte can be detected. */
-var formatExportRow = (row) => {
-	const { leaf, salt, erasure, content, index, proof } = row;
-	const saltOrErasure = erasure === void 0 ? `"salt":${JSON.stringify(salt)}` : `"erasure":${JSON.stringify(erasure)}`;
-	const indexAndProof = index === void 0 ? "" : `,"index":${index},"proof":${JSON.stringify(proof)}`;
-	return `{"leaf":${JSON.stringify(leaf)},${saltOrErasure},"content":${content}${indexAndProof}}`;
+// libs/audit/src/export/statement.ts
+/** These prefixes are a released format. See docs/reference/export-format.md. */
+var prefixes = {
+	coverageSince: "Coverage recorded since: ",
+	gaps: "Coverage gap: ",
+	resolutions: "Coverage gap resolved: ",
+	expiredBefore: "Records may have expired before: ",
+	zone: "Time zone: ",
+	createdAt: "Created at: ",
+	unreportedChanges: "Unreported owner changes: ",
+	owners: "Owners of the room: "
 };
-/**
-* Formats the text that is signed to seal an export. The signature covers the whole file, including its filter. The second line of the
-* text is not a number, so a seal cannot be mistaken for a checkpoint.
-*
-* @param linesHash The SHA-256 hash of every byte before the last line.
-* @param hints The decoded `leaves` field of the last line.
-*/
-var formatSealBody = ({ origin, size }, events, linesHash, hints) => [
-	origin,
-	`export 1 of ${size} leaves`,
-	`events ${events}`,
-	`sha256 ${toBase64(linesHash)}`,
-	formatLeafDigestLine(hints)
-].join("\n");
-var formatLeafDigestLine = (hints) => `leaves ${toBase64(sha256(hints))}\n`;
-/** The length in bytes of a truncated leaf hash (a "hint"). The last line of an export lists one for each event. */
-var hintSize = 4;
-/** Collects the first four bytes of each leaf hash, so memory use is only four bytes per event. */
-var createLeafHashPrefixCollector = () => {
-	let buffer = new Uint8Array(1024 * hintSize);
-	let length = 0;
-	return {
-		add: (leafHash) => {
-			if (length === buffer.length) {
-				const larger = new Uint8Array(buffer.length * 2);
-				larger.set(buffer);
-				buffer = larger;
-			}
-			buffer.set(leafHash.subarray(0, hintSize), length);
-			length += hintSize;
-		},
-		count: () => length / hintSize,
-		bytes: () => buffer.subarray(0, length)
-	};
-};
-/**
-* Finds the first difference between the truncated leaf hashes in an export's last line and the hashes computed from its events.
-* @returns The zero-based index and the kind of change, or undefined if the lists are equal.
-*/
-var findFirstLeafDifference = (listed, found) => {
-	if (areBytesEqual(listed, found)) return;
-	const [expected, actual] = [toUint32Array(listed), toUint32Array(found)];
-	const mismatchIndex = expected.findIndex((hint, index) => hint !== actual[index]);
-	const index = mismatchIndex < 0 ? expected.length : mismatchIndex;
-	const [missing, extra] = [expected[index], actual[index]];
-	const isMissing = missing !== void 0 && !actual.includes(missing);
-	const isExtra = extra !== void 0 && (!expected.includes(extra) || actual.indexOf(extra) !== actual.lastIndexOf(extra));
-	if (isMissing) return {
-		index,
-		kind: isExtra ? "altered" : "removed"
-	};
-	return {
-		index,
-		kind: isExtra ? "inserted" : "moved"
-	};
-};
-/** Converts each four-byte hash prefix to a number for easy comparison. */
-var toUint32Array = (hints) => new Uint32Array(new Uint8Array(hints).buffer, 0, Math.floor(hints.length / hintSize));
-// libs/audit/src/export/verify/parse-line.ts
-/**
-* Parses one line of an export. The line must match either the ledger's own formatting or the output of `JSON.stringify` for the parsed
-* value. If other formatting were accepted, someone could change bytes in the line without being detected.
-*/
-var parseExportLine = (bytes) => {
-	const text = decodeUtf8(bytes) ?? "";
-	const fields = tryParseJson(text);
-	if (!isObject(fields)) return {
-		is: "unreadable",
-		why: { code: "is-no-json" }
-	};
-	const is = "roomLedgerExport" in fields ? "head" : "checkpoint" in fields ? "end" : "row";
-	const invalid = findInvalidField(fields, {
-		head: headFields,
-		row: rowFields,
-		end: endFields
-	}[is]);
-	if (invalid !== void 0) return {
-		is: "unreadable",
-		why: {
-			code: "is-invalid",
-			values: { field: JSON.stringify(invalid) }
-		}
-	};
-	if (is === "row") {
-		const row = fields;
-		const expected = toMerkleLeaf(row.salt ? {
-			...row.content,
-			metadata: {
-				...row.content.metadata,
-				salt: row.salt
-			}
-		} : row.content);
+var cleanStopSuffix = " after a clean stop";
+/** Reads the notes of a sealed export. `otherNotes` are those that are not part of the statement. */
+var parseStatement = (notes) => {
+	const read = (prefix) => notes.filter((note) => note.startsWith(prefix)).map((note) => note.slice(prefix.length));
+	const resolvedGaps = read(prefixes.resolutions).map((value) => tryParseJson(value));
+	const resolutions = new Map(resolvedGaps.map((gap) => [`${gap?.from} (${gap?.cause})`, gap?.resolution]));
+	const parseGap = (value) => {
+		const [from = "", , to = "", cause = ""] = value.split(" ");
 		return {
-			is,
-			row,
-			content: expected.content,
-			flaw: findRowFlaw(row, expected, text)
+			from,
+			to: to === "open" ? null : to,
+			cause: cause.slice(1, -1),
+			cleanStop: value.endsWith(cleanStopSuffix) || void 0,
+			resolution: resolutions.get(`${from} ${cause}`)
 		};
-	}
-	if (!matchesStringified(fields, text)) return {
-		is: "unreadable",
-		why: { code: "is-unusual" }
-	};
-	return is === "head" ? {
-		is,
-		head: fields
-	} : {
-		is,
-		end: fields
-	};
-};
-/** Returns undefined for an event that has no effect on any room. Content that has not been verified yet may have any shape. */
-var parseRoomEvent = (content) => {
-	const { stream } = content;
-	return stream.startsWith("room-") && findRoomEventDefect(parseRoomStreamName(stream), content) === void 0 ? content : void 0;
-};
-var linePrefixes = [
-	"{\"roomLedgerExport\":",
-	"{\"leaf\":",
-	"{\"checkpoint\":"
-];
-/** Returns true if the line starts like a line of an export, even if it is cut off within the first few characters. */
-var looksLikeExportLine = (bytes) => {
-	const text = String.fromCharCode(...bytes.subarray(0, 20));
-	return text !== "" && linePrefixes.some((prefix) => text.startsWith(prefix) || prefix.startsWith(text));
-};
-/** @param expected The leaf computed from this row's content and salt. */
-var findRowFlaw = (row, expected, text) => {
-	const { leaf, salt, erasure, content, index, proof } = row;
-	if (text === formatExportRow({
-		...expected,
-		index,
-		proof
-	})) return;
-	const expectedSalt = expected.erasure === void 0 ? expected.salt : void 0;
-	if (expected.leaf !== leaf || expected.erasure !== erasure || expectedSalt !== salt) return "content-altered";
-	return expected.content === toCanonicalJson(content) && matchesStringified(row, text) ? void 0 : "spelling-altered";
-};
-var matchesStringified = (fields, text) => {
-	try {
-		return JSON.stringify(fields) === text;
-	} catch {
-		return false;
-	}
-};
-/** Returns the name of the first field that is missing, is unknown, or has the wrong type. */
-var findInvalidField = (fields, checks) => [...Object.keys(checks), ...Object.keys(fields)].find((name) => !Object.hasOwn(checks, name) || !checks[name](fields[name]));
-var isObject = (value) => typeof value === "object" && value !== null && !Array.isArray(value);
-/** Arrays are accepted because other programs can store an array as an event's data or metadata. */
-var isObjectOrArray = (value) => typeof value === "object" && value !== null;
-var isString = (value) => typeof value === "string";
-var isCount = (value) => Number.isSafeInteger(value) && value >= 0;
-var isBoolean = (value) => typeof value === "boolean";
-var optional = (check) => (value) => value === void 0 || check(value);
-var optionalString = optional(isString);
-var isStrings = (value) => Array.isArray(value) && value.every(isString);
-var optionalStrings = optional(isStrings);
-var filterFields = {
-	roomId: optionalString,
-	account: optionalString,
-	subject: optionalString,
-	from: optionalString,
-	to: optionalString,
-	types: optionalStrings
-};
-var eventFields = {
-	id: isString,
-	stream: isString,
-	revision: isCount,
-	type: isString,
-	data: isObjectOrArray,
-	metadata: isObjectOrArray
-};
-var headFields = {
-	roomLedgerExport: isCount,
-	filtered: isBoolean,
-	filter: (value) => isObject(value) && findInvalidField(value, filterFields) === void 0,
-	size: optional(isCount),
-	origin: optionalString,
-	sealed: optional(isBoolean),
-	notes: optionalStrings,
-	consistentWith: optional((value) => isObject(value) && findInvalidField(value, {
-		size: isCount,
-		proof: isStrings
-	}) === void 0),
-	missingEvents: optional(isMissingEventList)
-};
-var rowFields = {
-	leaf: isString,
-	salt: optionalString,
-	erasure: optionalString,
-	content: (value) => isObject(value) && findInvalidField(value, eventFields) === void 0,
-	index: optional(isCount),
-	proof: optionalStrings
-};
-var endFields = {
-	checkpoint: isString,
-	events: isCount,
-	leaves: optionalString,
-	seal: optionalString
-};
-// libs/audit/src/export/verify/trust.ts
-/**
-* Creates a lookup that trusts the given key and its successors, as established by signed key rotation statements.
-* @param key A verifier string or PEM. A PEM key has no name, so it is trusted for any origin unless `name` is provided.
-* @param statements Signed rotation statements, in any order. Statements by untrusted keys are ignored.
-*/
-var createTrustedKeyLookup = (key, statements = [], name) => {
-	const isNameless = name === void 0 && key.trim().startsWith("-----BEGIN");
-	const parsed = parseNoteVerifier(key, isNameless ? "any" : name);
-	if (!parsed.ok) return parsed;
-	const trust = (origin) => {
-		const first = isNameless ? parseNoteVerifier(key, origin) : parsed;
-		return first.ok ? collectTrustedKeys(first.verifier, statements).map(({ verifier }) => verifier) : [];
 	};
 	return {
-		ok: true,
-		trust
+		coverageSince: read(prefixes.coverageSince)[0],
+		gaps: read(prefixes.gaps).map(parseGap),
+		expiredBefore: read(prefixes.expiredBefore)[0],
+		zone: read(prefixes.zone)[0],
+		createdAt: read(prefixes.createdAt)[0],
+		unreportedChanges: tryParseJson(read(prefixes.unreportedChanges)[0] ?? ""),
+		owners: tryParseJson(read(prefixes.owners)[0] ?? ""),
+		otherNotes: notes.filter((note) => !Object.values(prefixes).some((prefix) => note.startsWith(prefix)))
 	};
 };
-/** Extracts the rotation statements from a `GET /v1/audit/public-keys` response. Returns undefined for any other text. */
-var parseRotationStatements = (response) => {
-	const parsed = tryParseJson(response);
-	const items = isObject(parsed) ? parsed["items"] : void 0;
-	if (!Array.isArray(items) || !items.every(isObject)) return;
-	return items.map(({ statement }) => statement).filter((statement) => typeof statement === "string");
-};
+// libs/audit/src/export/verify/messages.ts
 /**
-* Verifies a checkpoint against the trusted keys.
-* @param what Names the checkpoint in error messages.
-* @returns The parsed checkpoint and any problem found. An untrusted checkpoint is returned too, so that other checks can run.
+* The verifier's messages in English. `{name}` is a placeholder for a value. A translation has the same codes, but does not have to use
+* every placeholder.
 */
-var verifyTrustedCheckpoint = (note, trust, what) => {
-	const checkpoint = parseUnverifiedCheckpoint(note);
-	const withFlaw = (kind, code, values) => ({
-		checkpoint,
-		flaw: {
+var englishMessages = {
+	line: "Line {line}",
+	"line-of-event": "Line {line} (event {eventId})",
+	"checkpoint-in-line": "The checkpoint on line {line}",
+	"older-checkpoint": "The older checkpoint",
+	"seal-in-line": "The seal on line {line}",
+	restore: "The ledger was restored (restore {number}, acknowledged by {by} on {date}, with the reason \"{reason}\")",
+	"revision-range": "revisions {from} to {to} of {stream}",
+	"whole-stream": "all events of {stream}",
+	"content-altered": "{where} was altered: its content does not match its hash.",
+	"spelling-altered": "{where} was altered: its formatting differs from the ledger's.",
+	emptied: "{where} was altered: its content was removed without a recorded erasure.",
+	"event-altered": "{where} was altered: the ledger has a different event at this position.",
+	"event-inserted": "{where} was inserted: the ledger has a different event at this position.",
+	"event-moved": "{where} was moved: the ledger has a different event at this position.",
+	"event-removed": "An event was removed before line {line} (event {number} of the export).",
+	"place-altered": "{where} was moved: its index is not greater than the previous line's.",
+	"other-revision": "{where} is revision {revision} of {stream}, but revision {expected} was expected.",
+	"other-filter": "{where} does not match the export's filter: either this line or the filter on line 1 was altered.",
+	"proof-altered": "{where} was altered: its leaf, index, and proof do not match the signed root hash.",
+	"proof-missing": "{where} is missing its index or proof.",
+	"proof-added": "{where} has an index or proof, which only a filtered export should have.",
+	"no-event": "{where} cannot be read as an event: {why}.",
+	"no-first-line": "{where} cannot be read as an export header: {why}.",
+	"is-first-line": "it is an export header",
+	"is-no-json": "it is not a JSON object in UTF-8",
+	"is-invalid": "the field {field} is invalid",
+	"is-unusual": "its formatting differs from the ledger's",
+	"first-line-removed": "{where} is an event: the first line of the export was removed.",
+	"first-line-altered": "{where} was altered: its fields disagree about whether the export is filtered.",
+	"other-version": "{where} declares export format version {version}, but this verifier supports only versions {readable}.",
+	"cut-off": "The last line is missing: the file was cut off after line {line}, or that line was altered.",
+	"lines-after-the-last": "{where} appears after the last line of the export.",
+	"other-number": "{where} declares {said} events, but the file contains {events}.",
+	"other-size": "{where} and the checkpoint on line {last} have different sizes: one of them was altered.",
+	"other-origin": "{where} and the checkpoint on line {last} have different origins: one of them was altered.",
+	"other-root": "The events do not match the checkpoint's root hash.",
+	"list-altered": "{where} was altered: its list of leaf hashes differs from the list that the ledger wrote.",
+	"seal-missing": "{where} has no seal, so events may have been removed from the export.",
+	"seal-lost": "{where} has lost its seal, so events may have been removed from the export.",
+	"not-as-sealed": "The file does not match its seal: something before the last line was altered, such as the filter on line 1.",
+	"no-checkpoint": "{what} is not a valid checkpoint.",
+	"other-ledger": "{what} belongs to the ledger {origin}, but the provided key belongs to {given}.",
+	"signature-altered": "{what} was altered: its signature does not match.",
+	"other-key": "{what} is not signed by the provided key ({keys}).",
+	"older-of-another": "The older checkpoint belongs to another ledger: {origin}.",
+	"events-lost": "The older checkpoint covers {older} events, but the ledger had only {size} when this export was made: events were lost.",
+	"events-rewritten": "The first {older} events do not match the older checkpoint.",
+	"not-compared": "The verifier did not compare the checkpoints: this filtered export has no consistency proof for the older checkpoint. Export again with consistentWith={older}.",
+	"lost-in-restore": "{problem} Cause: the older checkpoint is from the part of the log that was lost in a restore. {restore}.",
+	"maybe-lost-in-restore": "{problem} The older checkpoint may be from a part of the log that was lost in a restore. {restore}.",
+	"loss-unacknowledged": "Events are missing from the ledger, and no administrator has acknowledged the loss: {range}.",
+	verified: "Verified: {events} events. This is the complete ledger {origin}, which had {size} events at the time of the export.",
+	"verified-filtered": "Verified: {events} events from the ledger {origin}, which had {size} events at the time of the export.",
+	root: "Root hash: {root}",
+	filter: "Filter: {filter}",
+	unsealed: "Warning: the export is not sealed. Its events were still verified against the signed root hash.",
+	"unsealed-filtered": "Warning: the export is not sealed. Its filter may have been changed, and events may have been removed.",
+	filtered: "The export is filtered. Each event is proven to be in the ledger, but there is no proof that all matching events are included.",
+	"whole-room": "The room's revisions run from 0 to {last} without gaps. There is no proof that the room has no later revisions.",
+	sealed: "The export is sealed: the ledger has signed a statement that it found no other events matching this filter.",
+	erased: "{count} events were erased on {date}.",
+	"erased-before": "{count} events were erased before {date}.",
+	"expired-events": "In all, {count} events were emptied, which is how the retention policy removes them.",
+	continues: "The export is consistent with the older checkpoint, which covers {older} events.",
+	restored: "{restore}.",
+	"restored-without": "{restore}. The ledger is no longer consistent with its signed checkpoint of {size} events.",
+	"lost-permanently": "Warning: {range} are permanently missing. The loss is documented in restore {number}.",
+	"more-lost-permanently": "Warning: {count} more ranges of events are permanently missing. The loss is documented in restore {number}.",
+	"room-with-gaps": "Warning: some revisions of this room are missing from the export, because the store removed them.",
+	"loss-elsewhere": "Warning: the ledger has lost events in other streams and has stopped signing. This export ends at the last signed checkpoint.",
+	fingerprint: "Key fingerprint (SHA-256): {fingerprint}",
+	"compare-fingerprint": "Compare the fingerprint with one that you obtained separately. A key that came with the export proves nothing by itself.",
+	"title-comparison": "Changes since your last audit",
+	"changes-to-review": "{sentence} There are changes to review.",
+	"no-comparison": "Without an older checkpoint, this report shows only what the ledger signs today. It cannot show whether the past was changed.",
+	"own-checkpoint": "You provided that checkpoint.",
+	"enclosed-checkpoint": "Warning: the older checkpoint came with this file. It proves nothing until it is compared with your own. Verify again with the ZIP file or the checkpoint.txt that you kept.",
+	"same-checkpoint": "This checkpoint is as new as the export itself. Unless you kept it from an earlier audit, it says nothing about the past.",
+	"one-event-was": "1 event was",
+	"events-were": "{count} events were",
+	"unchanged-events": "{eventsWere} left unchanged.",
+	"rewritten-events": "{eventsWere} rewritten since your checkpoint, so it does not vouch for that content.",
+	"emptied-events": "{eventsWere} emptied since your checkpoint. The newest was recorded at {time}. Compare that with the retention period.",
+	"added-events": "{eventsWere} added after the checkpoint.",
+	"earliest-fact": "{sentence} The earliest added fact is dated {time}. Compare that with the time of your last audit.",
+	"backdated-facts": "Added facts that are backdated: {count}. They are dated before {time}, which the record had already reached.",
+	"in-rooms": "{sentence} Rooms: {rooms}",
+	"in-many-rooms": "{sentence} Rooms: {rooms}, and {count} more. Add --all-owner-changes to list them all.",
+	"compare-reports": "An erasure, a late callback, or an import can change the past, and so can a forgery. To tell them apart, verify against an earlier export of these events (--earlier). Otherwise, compare the rows below with your earlier report, look for rows that are gone, and ask for the erasure request or the import.",
+	"comparison-filtered": "These counts cover only the events in this file. Only the whole record can show that an event was moved out of this selection.",
+	"mark-rewritten": "Rewritten since your checkpoint",
+	"mark-added": "Added since your checkpoint",
+	remark: "{remark}.",
+	"more-marked-rows": "… and {count} more, including {marked} marked as changed. Add --all-owner-changes to list them all.",
+	"line-in-room": "Room {roomId}, line {line}",
+	"line-in-stream": "Stream {stream}, line {line}",
+	absent: "absent",
+	"field-changed": "{where}: {field} was {before} and is now {after}.",
+	"not-an-erasure": "{change} Neither an erasure nor retention can make this change.",
+	"placeholder-shared": "{change} A placeholder stands for one account, but {placeholder} also replaced another. {other}",
+	"placeholder-reused": "{change} A placeholder stands for one account, and the earlier export already has {placeholder}.",
+	"id-misplaced": "{change} The new ID repeats another or reorders simultaneous events, which an erasure never does.",
+	"forgery-advice": "Not verified, although the ledger signed both files: its past was changed between them. Keep both files as evidence.",
+	"in-earlier-export": "The earlier export does not verify, so nothing was compared. {problem}",
+	"earlier-of-another": "The earlier export belongs to another ledger: {earlierOrigin}. The new one belongs to {origin}.",
+	"unrelated-keys": "The two files are signed by different keys. Either one belongs to another ledger, or the statement of a key rotation is missing (--rotations).",
+	"files-swapped": "The files seem to be swapped: the earlier export is newer, with a log of {older} events against {size}. If their order is right, the ledger has lost events.",
+	"other-filters": "The two files have different filters, and only the events in both can be compared. Earlier: {earlier}. New: {current}.",
+	"whole-record": "the whole record",
+	"earlier-not-an-export": "The earlier file is not an NDJSON export or an evidence ZIP file. If it is a checkpoint, pass it as --checkpoint.",
+	"checkpoint-and-earlier": "The earlier export has another checkpoint than --checkpoint. Pass one of the two at a time.",
+	"own-export": "That checkpoint is from your earlier export. Each event that both files contain was compared.",
+	"one-event": "1 event",
+	"many-events": "{count} events",
+	"shortened-list": "{list}, and {count} more (add --all-owner-changes to list them all)",
+	erasure: "Erasure: {placeholder} replaced {people}, which changed {events}.",
+	"erasure-places": "{sentence} It also removed text or callback details where no field names that account: {places}",
+	removal: "Erasure {erasureId} removed a name, text, or callback details from {events}, and left no placeholder. People named there: {people}.",
+	"removal-places": "{sentence} Rooms or streams: {places}",
+	"ask-for-requests": "Ask the operators for the request of each person above.",
+	"names-erased-people": "This report names erased people, as your earlier export does. Protect both as personal data.",
+	"left-out-events": "{eventsWere} not compared: the new file's filter leaves out that part of the earlier export. Ask for the whole record.",
+	"title-backdated": "Backdated facts: {count}",
+	"column-event": "Event",
+	"column-accounts": "Accounts",
+	"ask-for-imports": "Ask the operators for the imported file, or for the cause of the delay.",
+	"title-scope": "What this file covers",
+	"all-rooms": "Rooms: all",
+	"one-room": "Room: {roomId}",
+	"one-account": "Only events about the account: {account}",
+	period: "Period: from {from} until {to} ({zone})",
+	"first-record": "the first record",
+	"export-time": "the time of the export",
+	created: "Exported: {time}",
+	"time-before": "before {by}",
+	"time-between": "between {after} and {by}",
+	"some-time": "some time {when}",
+	"title-key": "Who signed this file",
+	"title-details": "Technical details",
+	"coverage-since": "Coverage is recorded since {time}.",
+	"stated-changes": "Changes that no callback reported come from the ledger's signed statement. To check one, ask for all events of its room.",
+	"title-caveats": "What may be missing",
+	"no-caveats": "Nothing that the ledger knows of.",
+	"unrelated-gaps": "Gaps before the room was created or after it ended: {count}. They could hide only another use of its ID. See the technical details.",
+	"unrelated-restores": "Restores from a backup that concern other times: {count}. See the technical details.",
+	"selection-basis": "Each event is in the log that the ledger signed. That none was left out of this selection rests on the ledger's own word.",
+	"caveats-basis": "The ledger learns of changes from the vendor's messages, called callbacks. It cannot tell whether the vendor sent them all, or whether the network lost any.",
+	expired: "Records from before {time} may have expired under the retention policy. Expired owner changes are not listed.",
+	"resolved-gap": "Resolved coverage gap from {from} until {to}: {cause}. On {time}, {person} stated that the record is complete. Reason: {reason}",
+	gap: "Coverage gap from {from} until {to}: {cause}. Changes in that time may be missing.",
+	"cause-not-running": "the ledger was not running",
+	"cause-not-arriving": "callbacks did not reach the ledger",
+	"cause-declared": "an administrator reported an outage",
+	"cause-rejecting": "the ledger rejected callbacks",
+	"cause-restored": "a restore from a backup lost this period",
+	"cause-instance-silent": "one of the ledger's instances stopped reporting",
+	"brief-restarts": "Orderly restarts of under a minute, in which a callback could have been missed: {count}.",
+	"before-coverage": "The ledger has tracked its own downtime since {time}. Whether it missed anything before then is unknown.",
+	"no-statement": "This file has no signed statement on downtime or retention, so it is unknown whether the period is complete.",
+	"period-not-over": "The period had not ended when this file was exported.",
+	"unreported-changes": "Owner changes that no callback reported: {count}. Their exact times are unknown, and there may have been other owners in between.",
+	"some-owner-changes": "An owner change is not listed if only events outside this file reveal it.",
+	"too-many-owners": "The owner changes are not listed, because more than {limit} events name an owner. Export one room or a shorter period to read them.",
+	"owner-unknown": "Broadcast {life}: owner unknown {when}.",
+	"end-unknown": "Broadcast {life} ended at an unknown time {when}.",
+	"ledger-note": "Note from the ledger: {note}",
+	"title-owners": "Who owned the room",
+	"title-marked-owners": "Ownerships to review",
+	"owner-of-room": "Room {roomId}: {sentence}",
+	"owner-period": "{owner}, from {start} until {end}.",
+	"owner-since": "{owner}, from {start}. This file shows no later change.",
+	"owner-in-gap": "{sentence} Callbacks may have been missed in this time, so there may have been other owners.",
+	"no-owner": "The ledger knows of no owner in the requested period.",
+	"stated-owners": "This section is the ledger's signed statement. To check it, ask for all events of the room, without a period.",
+	"title-changes": "Owner changes: {count}",
+	"more-owner-changes": "… and {count} more. Add --all-owner-changes to list them all.",
+	"column-time": "Time",
+	"column-room": "Room",
+	"column-from": "Previous owner",
+	"column-to": "New owner",
+	"column-by": "Changed by",
+	"column-remarks": "Remarks",
+	unknown: "Unknown",
+	"last-known": "{owner} (last known)",
+	"requested-by": "Credential {requester}",
+	"probably-requested-by": "Probably credential {requester}",
+	"on-behalf-of": "{id} for {onBehalfOf}",
+	reason: "Reason: \"{reason}\"",
+	"reason-erased": "The reason was erased.",
+	unreported: "No callback reported this change.",
+	imported: "Imported from a file.",
+	"one-wrong": "NOT VERIFIED: 1 problem was found.",
+	"not-verified": "NOT VERIFIED: {count} problems were found.",
+	more: "… and {count} more.",
+	"invalid-key": "The key cannot be used: {why}.",
+	"invalid-rotations": "The rotation statements are invalid. Use the response of GET /v1/audit/public-keys.",
+	"no-key": "The ledger's public key is missing. Provide the key (--key on the command line), or use the whole evidence ZIP file.",
+	"invalid-checkpoint": "The older checkpoint cannot be read. Provide the original file, or a UTF-8 copy with the signature on one line and no other text. On the command line, pass an earlier export as --earlier.",
+	"no-export": "None of these files is an export. Use an evidence ZIP file, or a file that ends in .ndjson.",
+	"several-exports": "These files contain several exports. Extract them, and verify one at a time.",
+	"damaged-archive": "{file} is damaged or incomplete. Get the file again.",
+	"unsupported-archive": "{file} has a password, or is packed in a way that cannot be opened here. Extract it, and verify the extracted files.",
+	"other-archive": "{file} is packed with {format}, and only ZIP files can be opened here. Extract it, and verify the extracted files.",
+	"cannot-run": "The verifier cannot run here. Use a current browser, or Node 20 or later. ({why})",
+	unreadable: "{file} cannot be read. Choose it again.",
+	"not-an-export": "{file} is not an NDJSON export. Other formats, such as CSV, cannot be verified. Export the events again as NDJSON."
+};
+/** @param catalog The messages of the target language. Defaults to English. */
+var formatVerifierMessage = ({ code, values = {} }, catalog = englishMessages) => catalog[code].replaceAll(/\{(\w+)\}/g, (_, name) => {
+	const value = values[name];
+	return typeof value === "object" ? formatVerifierMessage(value, catalog) : String(value);
+});
+// libs/audit/src/export/verify/findings.ts
+/** Findings beyond this limit are counted but not stored. */
+var maxFindings = 100;
+var createFindingCollector = () => {
+	const findings = [];
+	let count = 0;
+	const add = (kind, sentence, location = {}) => {
+		count += 1;
+		if (findings.length < maxFindings) findings.push({
 			kind,
-			sentence: {
+			...location,
+			sentence,
+			message: formatVerifierMessage(sentence)
+		});
+	};
+	return {
+		add,
+		/** @param code The code of a message that has a `{where}` placeholder. */
+		addLine: (kind, line, code, values, eventId) => {
+			const where = eventId === void 0 ? {
+				code: "line",
+				values: { line }
+			} : {
+				code: "line-of-event",
+				values: {
+					line,
+					eventId
+				}
+			};
+			add(kind, {
 				code,
 				values: {
 					...values,
-					what
+					where
 				}
-			}
+			}, {
+				line,
+				eventId
+			});
+		},
+		/** Adds the findings of another collector. */
+		addAll: (other, reword = (sentence) => sentence) => {
+			const listed = other.list();
+			listed.forEach(({ kind, sentence, line, eventId }) => add(kind, reword(sentence), {
+				line,
+				eventId
+			}));
+			count += other.count() - listed.length;
+		},
+		hasLine: (line) => findings.some((finding) => finding.line === line),
+		count: () => count,
+		/** Returns the findings sorted by line number. Findings about the whole file come last. */
+		list: () => findings.toSorted((a, b) => (a.line ?? 1e400) - (b.line ?? 1e400) || 0)
+	};
+};
+// libs/audit/src/export/verify/input-file.ts
+/** Verification could not run. This says nothing about whether the export is genuine. */
+var CannotVerifyError = class extends Error {
+	name = "CannotVerifyError";
+	sentence;
+	constructor(code, values) {
+		super(formatVerifierMessage({
+			code,
+			values
+		}));
+		this.sentence = {
+			code,
+			values
+		};
+	}
+};
+/** Explains any error that kept verification from running. */
+var describeFailure = (error) => error instanceof CannotVerifyError ? error.sentence : {
+	code: "cannot-run",
+	values: { why: String(error) }
+};
+/** Yields the bytes from `start` up to `end`. */
+async function* sliceChunks(chunks, start, end = 1e400) {
+	let offset = 0;
+	for await (const chunk of chunks) {
+		if (offset + chunk.length > start) yield chunk.subarray(Math.max(0, start - offset), end - offset);
+		offset += chunk.length;
+		if (offset >= end) return;
+	}
+}
+/** Returns fewer than `length` bytes if the file ends first. */
+var readBytes = async (file, start, length) => {
+	const chunks = [];
+	for await (const chunk of sliceChunks(file.read(start), 0, length)) chunks.push(chunk);
+	return joinBytes(chunks);
+};
+// libs/room/src/events.ts
+/** The ID is always shown, because a name need not be unique and some issuers let people choose it. */
+var formatCredential = ({ id, name = id }) => name === id ? id : `${name} (${id})`;
+/** @param reason As in a request event: null if it was erased, and undefined if none was given. */
+var toStatedReason = (reason) => {
+	if (reason === void 0) return {};
+	return reason === null ? { reasonErased: true } : { reason };
+};
+/** Formats a reason for a CSV file, in which an empty cell means that none was given. */
+var formatReasonCell = ({ reason, reasonErased }) => reasonErased ? "[erased]" : reason;
+/** True if the callback came from an imported file instead of the vendor. It accepts stored events and their in-memory form. */
+var isImported = ({ metadata, backfilled }) => backfilled?.isImported ?? metadata.callback?.receivedFrom === "import";
+// libs/room/src/fact-types.ts
+var factTraits = {
+	RoomCreated: {
+		subject: "ownership",
+		rank: 0
+	},
+	RoomUpdated: {
+		subject: "info",
+		rank: 2
+	},
+	OwnerChanged: {
+		subject: "ownership",
+		rank: 3
+	},
+	RoomDestroyed: {
+		subject: "ownership",
+		rank: 5
+	},
+	RoomMetadataSet: {
+		subject: "metadata",
+		rank: 1
+	},
+	RoomMetadataDeleted: {
+		subject: "metadata",
+		rank: 1
+	},
+	RoomAdminsChanged: {
+		subject: "members",
+		rank: 1
+	},
+	RoomObserved: {
+		subject: "ownership",
+		rank: 4
+	}
+};
+var traitsByType = new Map(Object.entries(factTraits));
+var factTypes = Object.keys(factTraits);
+var isFact = (event) => traitsByType.has(event.type);
+/** An event that is not a fact ranks after all facts. */
+var getFactRank = (type) => traitsByType.get(type)?.rank ?? 9;
+var selectFactTypes = (...subjects) => new Set(factTypes.filter((type) => subjects.includes(factTraits[type].subject)));
+/** The facts that can name an owner. */
+var ownerFactTypes = selectFactTypes("ownership");
+// libs/room/src/field-checks.ts
+var isObject$1 = (value) => typeof value === "object" && value !== null && !Array.isArray(value);
+var isString$1 = (value) => typeof value === "string";
+var isNumber = (value) => typeof value === "number";
+var isBoolean$1 = (value) => typeof value === "boolean";
+/** The form that the ledger writes. Every read checks several times per event, and matching is much faster than parsing. */
+var usualTimePattern = /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|[12]\d|3[01])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d\.\d{3}Z$/;
+var isTime = (value) => typeof value === "string" && (usualTimePattern.test(value) || /^[+-]?\d{4,6}-\d\d-\d\dT/.test(value) && !Number.isNaN(Date.parse(value)));
+var optional$2 = (check) => (value) => value === void 0 || check(value);
+var oneOf$1 = (...values) => (value) => values.includes(value);
+var arrayOf$1 = (check) => (value) => Array.isArray(value) && value.every(check);
+var findInvalidField$1 = (fields, checks) => checks.find(([name, check]) => !check(fields[name]))?.[0];
+/** Unknown fields are allowed, because a newer release may add them. */
+var objectWith = (checksByName) => {
+	const checks = Object.entries(checksByName);
+	return (value) => isObject$1(value) && findInvalidField$1(value, checks) === void 0;
+};
+var optionalString$1 = optional$2(isString$1);
+/** Accepts a string or `null`, because erased text is stored as `null`. */
+var isText = (value) => value === null || isString$1(value);
+// libs/room/src/field-rules.ts
+/** The building blocks of `event-rules.ts`. A rule says which values a field accepts, and whether it can hold personal data. */
+var number = { check: isNumber };
+var boolean = { check: isBoolean$1 };
+var string = (kind) => ({
+	kind,
+	check: isString$1
+});
+var stringOrNull = (kind) => ({
+	kind,
+	check: isText,
+	isNullable: true
+});
+var oneOf = (...values) => ({
+	kind: "other",
+	check: oneOf$1(...values)
+});
+/** An object whose keys and values users choose. */
+var dictionary = {
+	kind: "free-text",
+	check: (value) => isObject$1(value) && Object.values(value).every(isText)
+};
+var optional$1 = (rule) => ({
+	...rule,
+	check: optional$2(rule.check),
+	isOptional: true
+});
+var arrayOf = (rule) => ({
+	...rule,
+	check: arrayOf$1(rule.check)
+});
+var listChecks = (fields) => Object.entries(fields).map(([name, { check }]) => [name, check]);
+var object = (fields) => ({
+	fields,
+	check: objectWith(Object.fromEntries(listChecks(fields)))
+});
+// libs/room/src/event-rules.ts
+var roomId = string("room");
+var account = string("account");
+var impersonal = string("other");
+var roomInfoRules = {
+	roomName: optional$1(stringOrNull("appearance")),
+	maxMemberCount: optional$1(number),
+	isMessageDisabled: optional$1(boolean),
+	coverUrl: optional$1(stringOrNull("appearance")),
+	category: optional$1(arrayOf(number)),
+	activityStatus: optional$1(number),
+	isPublicVisible: optional$1(boolean),
+	takeSeatMode: optional$1(impersonal),
+	notice: optional$1(stringOrNull("appearance")),
+	roomType: optional$1(impersonal),
+	seatTemplate: optional$1(impersonal),
+	isSeatEnabled: optional$1(boolean),
+	maxSeatCount: optional$1(number),
+	customInfo: optional$1(stringOrNull("free-text")),
+	backgroundUrl: optional$1(stringOrNull("text")),
+	isUnlimitedRoomEnabled: optional$1(boolean)
+};
+var info = object(roomInfoRules);
+var statistics = object({
+	totalViewers: optional$1(number),
+	totalGiftsSent: optional$1(number),
+	totalGiftCoins: optional$1(number),
+	totalUniqueGiftSenders: optional$1(number),
+	totalLikesReceived: optional$1(number)
+});
+var vendor = object({
+	requestId: optional$1(impersonal),
+	errorCode: optional$1(number),
+	errorInfo: optional$1(stringOrNull("text"))
+});
+var requestedBy = object({
+	kind: impersonal,
+	id: impersonal,
+	name: optional$1(string("requester-name")),
+	onBehalfOf: optional$1(account)
+});
+var request = {
+	operationId: impersonal,
+	roomId,
+	parameters: object({
+		...roomInfoRules,
+		owner: optional$1(account),
+		newOwner: optional$1(account),
+		isCloudRecordEnabled: optional$1(boolean)
+	}),
+	reason: optional$1(stringOrNull("free-text")),
+	requestedBy
+};
+var roomEventRules = {
+	RoomCreated: {
+		roomId,
+		owner: optional$1(account),
+		info
+	},
+	RoomUpdated: {
+		roomId,
+		info
+	},
+	OwnerChanged: {
+		roomId,
+		from: optional$1(account),
+		to: account
+	},
+	RoomDestroyed: {
+		roomId,
+		cause: stringOrNull("other"),
+		statistics: optional$1(statistics),
+		lastInfo: optional$1(object({
+			...roomInfoRules,
+			owner: optional$1(account),
+			viewCount: optional$1(number)
+		}))
+	},
+	RoomMetadataSet: {
+		roomId,
+		entries: dictionary
+	},
+	RoomMetadataDeleted: {
+		roomId,
+		keys: arrayOf(string("text"))
+	},
+	RoomAdminsChanged: {
+		roomId,
+		change: oneOf("add", "delete"),
+		admins: arrayOf(account)
+	},
+	RoomObserved: {
+		roomId,
+		exists: boolean,
+		owner: optional$1(account),
+		info: optional$1(info)
+	},
+	RoomCreationRequested: request,
+	RoomUpdateRequested: request,
+	OwnerChangeRequested: request,
+	RoomDestructionRequested: request,
+	RequestAccepted: {
+		operationId: impersonal,
+		vendor,
+		statistics: optional$1(statistics)
+	},
+	RequestRejected: {
+		operationId: impersonal,
+		vendor,
+		cause: optional$1(impersonal)
+	},
+	RequestUnresolved: {
+		operationId: impersonal,
+		cause: impersonal,
+		vendor: optional$1(vendor)
+	},
+	SubjectErased: {
+		erasureId: impersonal,
+		cursors: optional$1(arrayOf(impersonal))
+	},
+	LivesEmptied: { erasureId: impersonal },
+	AnomalyReviewed: {
+		eventId: impersonal,
+		kinds: arrayOf(impersonal),
+		note: stringOrNull("free-text"),
+		requestedBy
+	}
+};
+var onAirEventRules = {
+	SeatsChanged: {
+		roomId,
+		seats: arrayOf(object({
+			index: number,
+			account: stringOrNull("account")
+		}))
+	},
+	PresenceChanged: {
+		roomId,
+		accounts: arrayOf(account),
+		online: boolean,
+		cause: stringOrNull("other")
+	}
+};
+var rulesByType = new Map(Object.entries({
+	...roomEventRules,
+	...onAirEventRules
+}));
+/** Returns the rules for an event's `data`, or undefined if events of this type do not belong to a room. */
+var findEventRules = (type) => rulesByType.get(type);
+var accountFieldsByFactType = new Map(factTypes.map((type) => [type, Object.entries(findEventRules(type)).flatMap(([name, { kind }]) => kind === "account" ? [name] : [])]));
+/** Lists the accounts at the top level of a fact's data. The data need not be valid, and other events have no such accounts. */
+var listAccountsOfFact = ({ type, data }) => (accountFieldsByFactType.get(type) ?? []).flatMap((name) => isObject$1(data) ? data[name] : []).filter((value) => typeof value === "string");
+// libs/room/src/lost-lives.ts
+/** Two reports that a room ended count as the same event if they are at most this far apart. The tolerance allows for clock skew. */
+var sameEndToleranceMs = 6e4;
+var isMuchLater = (time, earlier) => Date.parse(time) - Date.parse(earlier) > sameEndToleranceMs;
+/**
+* True if this event is a second destroy callback, and therefore proves that the room was re-created. For example, a room that is destroyed
+* at 10:00 and again at 11:00 must have been created in between. The callback must have an `EventTime`. Without one, it could simply be a
+* delayed report of the first destruction.
+* @param endedAt When the room was previously destroyed, or undefined if compaction has removed that event.
+*/
+var provesRoomWasRecreated = ({ type, source, timeSource, occurredAt }, endedAt) => {
+	return type === "RoomDestroyed" && source === "callback" && timeSource === "eventTime" && (endedAt === void 0 || isMuchLater(occurredAt, endedAt));
+};
+/**
+* Finds the first event of a broadcast whose create callback was lost. Such a broadcast is detected when a second destroy callback arrives.
+* @param start The index of the first event after the room was previously destroyed.
+* @returns The event's index, or undefined if there is no second destroy callback. The search stops at a `RoomCreated` event, or at a
+* reconciliation check that found the room.
+*/
+var findStartOfUnreportedLife = (sorted, start, endedAt) => {
+	for (let index = start; index < sorted.length; index += 1) {
+		const { summary } = sorted[index];
+		if (summary.type === "RoomCreated" || summary.type === "RoomObserved" && summary.exists !== false) return;
+		if (provesRoomWasRecreated(summary, endedAt)) return findFirstFact(sorted, start, index);
+	}
+};
+/**
+* Returns the index of the first event of a re-created room. It scans backward from the second destroy callback, and stops at the last
+* event that shows that the room did not exist.
+*/
+var findFirstFact = (sorted, start, destroyIndex) => {
+	const destroyedAt = sorted[destroyIndex].summary.occurredAt;
+	let first = destroyIndex;
+	for (let index = destroyIndex - 1; index >= start; index -= 1) {
+		const { type, exists, occurredAt } = sorted[index].summary;
+		if (type === "RoomDestroyed" || exists === false && isMuchLater(destroyedAt, occurredAt)) break;
+		if (exists !== false) first = index;
+	}
+	return first;
+};
+/** True if a vendor timestamp is not too old and not too far in the future. Both arguments are RFC 3339 UTC with milliseconds. */
+var isPlausibleTime = (claimedAt, receivedAt) => claimedAt >= "2015-01-01T00:00:00.000Z" && (claimedAt <= receivedAt || Date.parse(claimedAt) - Date.parse(receivedAt) <= 6e4);
+/** Replaces an implausible vendor timestamp with the event's recording time, and preserves the original in `claimedAt`. */
+var withPlausibleTime = (times) => {
+	const { occurredAt, timeSource, recordedAt } = times;
+	if (!(timeSource === "eventTime" || timeSource === "createTime") || isPlausibleTime(occurredAt, recordedAt)) return times;
+	return {
+		...times,
+		occurredAt: recordedAt,
+		timeSource: "received",
+		claimedAt: occurredAt
+	};
+};
+/** Returns the previous and current owner that an event reports. For `RoomObserved`, also returns whether the room exists. */
+var getReportedOwners = ({ data }) => {
+	const { from, to, owner, lastInfo, exists } = data;
+	return {
+		from,
+		to: to ?? owner ?? lastInfo?.owner,
+		exists
+	};
+};
+var summarizeFact = (fact) => {
+	const { occurredAt, occurredAfter, timeSource, source } = fact.metadata;
+	const { from, to, exists } = getReportedOwners(fact);
+	return {
+		eventId: fact.id,
+		type: fact.type,
+		occurredAt,
+		occurredAfter,
+		timeSource,
+		source,
+		from,
+		to,
+		exists
+	};
+};
+var getFactSortKey = ({ id: eventId, type, metadata: { occurredAt } }) => ({
+	eventId,
+	type,
+	occurredAt
+});
+/** Orders events by time, then by type, then by ID. All timestamps have the same RFC 3339 UTC format, so they compare as strings. */
+var compareFacts = (a, b) => compareStrings(a.occurredAt, b.occurredAt) || getFactRank(a.type) - getFactRank(b.type) || compareStrings(a.eventId, b.eventId);
+/** Returns the later of two timestamps, which must have the same format. */
+var maxTimestamp = (a, b) => a > b ? a : b;
+var addMilliseconds = (time, ms) => new Date(Date.parse(time) + ms).toISOString();
+/** Compares strings by UTF-16 code unit, so that the order does not depend on the locale. */
+var compareStrings = (a, b) => a < b ? -1 : a > b ? 1 : 0;
+/** The lifecycle state of a room before its first event. */
+var initialLifecycle = {
+	life: 0,
+	isOpen: false
+};
+/**
+* Creates the timeline entry for an event, and assigns the event to a broadcast based only on earlier events. This function cannot detect a
+* lost create callback, because that requires later events. `buildRoomTimeline` handles that case.
+*/
+var createNextTimelineEntry = ({ life, isOpen }, fact, summary, at = summary.occurredAt) => {
+	const { type, exists } = summary;
+	const foundNoRoom = type === "RoomObserved" && exists === false;
+	const beginsLife = type === "RoomCreated" || !foundNoRoom && (life === 0 || type === "RoomObserved" && !isOpen);
+	return {
+		fact,
+		summary,
+		at,
+		life: beginsLife ? life + 1 : life,
+		beginsLife,
+		afterDestroy: !beginsLife && !isOpen && !foundNoRoom
+	};
+};
+/**
+* Sorts events chronologically and assigns each event to a broadcast (from the room's creation to its destruction). Four cases need
+* special handling:
+*
+* - Owner changes in the same millisecond are chained together. For example, "Anna to Ben" comes before "Ben to Carla".
+* - Some creation times have no milliseconds. If an open room has a `RoomCreated` event at 10:00:05 and a `RoomDestroyed` event at
+*   10:00:05.300, the room ID was reused immediately. `RoomCreated` is moved after `RoomDestroyed` and gets the same timestamp.
+* - A check that finds a room re-created at 10:00:05 dates its own `RoomDestroyed` 10:00:04.999. If the callback then reports
+*   10:00:05.300, the check's event is moved after the callback's, so that the exact time ends the broadcast.
+* - If a room is destroyed a second time long after the first, a create callback was lost. The events in between belong to the re-created
+*   room.
+*
+* @param initial The room's lifecycle state before the first event.
+*/
+var buildRoomTimeline = (facts, summarize, initial = initialLifecycle) => {
+	return [...iterateRoomTimeline([...facts].map((fact) => ({
+		fact,
+		summary: summarize(fact)
+	})), initial)];
+};
+/** Yields the entries of `buildRoomTimeline` one at a time, so that the caller can pause during a long timeline. */
+function* iterateRoomTimeline(facts, initial = initialLifecycle) {
+	const { sorted, replacedDestroys } = setAsideReplacedDestroys(facts.toSorted((a, b) => compareFacts(a.summary, b.summary)));
+	const deferredCreates = [];
+	let lifecycle = initial;
+	let { owner } = initial;
+	let lostLifeStart = initial.life > 0 && !initial.isOpen ? findStartOfUnreportedLife(sorted, 0, initial.endedAt) : void 0;
+	const place = ({ fact, summary }, at, beginsLostLife = false) => {
+		const next = beginsLostLife ? {
+			fact,
+			summary,
+			at,
+			life: lifecycle.life + 1,
+			beginsLife: true,
+			afterDestroy: false
+		} : createNextTimelineEntry(lifecycle, fact, summary, at);
+		const isOpen = (next.beginsLife || lifecycle.isOpen) && summary.type !== "RoomDestroyed";
+		const previousOwner = next.beginsLife ? void 0 : owner;
+		owner = isOpen ? summary.to ?? previousOwner : void 0;
+		lifecycle = {
+			life: next.life,
+			isOpen
+		};
+		return next;
+	};
+	const mustDefer = (index, create) => lifecycle.isOpen && isDestroyedWithinSecond(sorted, index, create.summary);
+	for (let index = 0; index < sorted.length; index += 1) {
+		reorderTiedOwnerChanges(sorted, index, owner, lifecycle);
+		const next = sorted[index];
+		const { type, occurredAt } = next.summary;
+		if (isCreateEventWithoutMilliseconds(next.summary) && mustDefer(index, next)) {
+			deferredCreates.push(next);
+			continue;
+		}
+		const placed = place(next, occurredAt, index === lostLifeStart);
+		yield placed;
+		if (type !== "RoomDestroyed") continue;
+		if (replacedDestroys.has(next)) yield place(replacedDestroys.get(next), occurredAt);
+		while (deferredCreates[0] && !mustDefer(index, deferredCreates[0])) yield place(deferredCreates.shift(), occurredAt);
+		if (!lifecycle.isOpen && !placed.afterDestroy) lostLifeStart = findStartOfUnreportedLife(sorted, index + 1, occurredAt);
+	}
+}
+/**
+* True for a `RoomCreated` event whose timestamp is only precise to the second. This is inferred from a timestamp that ends in `.000`,
+* which is rare for a timestamp with millisecond precision.
+*/
+var isCreateEventWithoutMilliseconds = ({ type, timeSource, occurredAt }) => type === "RoomCreated" && timeSource === "createTime" && occurredAt.endsWith(".000Z");
+/** True for a `RoomDestroyed` event that came from a reconciliation check rather than a callback. */
+var isDestroyEventFromReconciliation = ({ type, source }) => type === "RoomDestroyed" && source === "reconciliation";
+/** True for the `RoomDestroyed` event that a check dates just before the next life's `CreateTime`. It can be up to a second too early. */
+var isDestroyBeforeWholeSecond = (summary) => isDestroyEventFromReconciliation(summary) && summary.occurredAt.endsWith(".999Z");
+/** Removes each destroy of a check that a destroy callback replaces. `replacedDestroys` has it under that callback. */
+var setAsideReplacedDestroys = (entries) => {
+	const sorted = [];
+	const replacedDestroys = /* @__PURE__ */ new Map();
+	for (const [index, entry] of entries.entries()) {
+		const callback = isDestroyBeforeWholeSecond(entry.summary) ? findDestroyCallbackAfter(entries, index) : void 0;
+		if (callback) replacedDestroys.set(callback, entry);
+		else sorted.push(entry);
+	}
+	return {
+		sorted,
+		replacedDestroys
+	};
+};
+/** Returns the destroy callback that follows the event at `index` within a second, unless the next life is known to have begun first. */
+var findDestroyCallbackAfter = (sorted, index) => {
+	const limit = addMilliseconds(sorted[index].summary.occurredAt, 1e3);
+	for (let next = index + 1; sorted[next] && sorted[next].summary.occurredAt <= limit; next += 1) {
+		const { summary } = sorted[next];
+		if (summary.type === "RoomDestroyed") return isDestroyEventFromReconciliation(summary) ? void 0 : sorted[next];
+		if (summary.exists === true || summary.type === "RoomCreated" && !isCreateEventWithoutMilliseconds(summary)) return;
+	}
+};
+/**
+* Returns the earliest possible time of a change, which is the last time at which the old value was known to be current. For example, if a
+* callback set the old value at 10:00 and a reconciliation check still saw it at 10:30, the result is 10:30.
+* @param reportedAt The time of the last event that reported the old value.
+*/
+var getEarliestChangeTime = ({ source, occurredAt, occurredAfter }, reportedAt) => {
+	if (source !== "reconciliation" || occurredAfter === void 0 || occurredAfter > occurredAt) return reportedAt;
+	return maxTimestamp(reportedAt, occurredAfter);
+};
+var isDestroyedWithinSecond = (sorted, index, create) => {
+	const endOfSecond = new Date(Date.parse(create.occurredAt) + 1e3).toISOString();
+	for (let next = index + 1; sorted[next] && sorted[next].summary.occurredAt < endOfSecond; next += 1) {
+		const { summary } = sorted[next];
+		if (summary.type === "RoomDestroyed") return true;
+		if (summary.type === "RoomCreated" && !isCreateEventWithoutMilliseconds(summary)) return false;
+	}
+	return false;
+};
+/**
+* Reorders the simultaneous owner changes that start at `index` so that they form a chain. For example, "Anna to Ben" is placed before "Ben
+* to Carla". The array is modified in place.
+*/
+var reorderTiedOwnerChanges = (sorted, index, owner, { life, isOpen }) => {
+	const { type, occurredAt } = sorted[index].summary;
+	const isTied = (entry) => entry?.summary.type === type && entry.summary.occurredAt === occurredAt;
+	if (type !== "OwnerChanged" || !isTied(sorted[index + 1]) || isTied(sorted[index - 1])) return;
+	let end = index + 2;
+	while (isTied(sorted[end])) end += 1;
+	const finalOwners = findExpectedFinalOwners(sorted, end, isOpen || life === 0);
+	sorted.splice(index, end - index, ...orderAsChain(sorted.slice(index, end), owner, finalOwners));
+};
+/**
+* Returns the accounts that may have owned the room after a group of simultaneous owner changes, based on the next event that reports an
+* owner. For example, if the next change is from Carla to Dora, the group must have ended with Carla. If several changes come next at the
+* same time, each of their previous owners is a candidate.
+*
+* Events after the room's destruction are ignored, so that they cannot change its last owner.
+*/
+var findExpectedFinalOwners = (sorted, start, isOpen) => {
+	const isDeferred = (index, { summary }) => isOpen && isCreateEventWithoutMilliseconds(summary) && isDestroyedWithinSecond(sorted, index, summary);
+	const nextIndex = sorted.findIndex((entry, index) => index >= start && (entry.summary.to !== void 0 || entry.summary.type === "RoomCreated" || entry.summary.type === "RoomDestroyed") && !isDeferred(index, entry));
+	const next = sorted[nextIndex]?.summary;
+	if (!next || next.type === "RoomCreated") return [];
+	if (next.type !== "OwnerChanged") return next.to === void 0 ? [] : [next.to];
+	const owners = [];
+	for (let index = nextIndex; sorted[index]?.summary.type === next.type && sorted[index]?.summary.occurredAt === next.occurredAt; index += 1) owners.push(sorted[index].summary.from);
+	return owners;
+};
+/**
+* The maximum number of simultaneous owner changes for which all permutations are tried. In practice, the vendor never reaches this limit.
+*/
+var maxExhaustiveChainLength = 8;
+/**
+* Orders simultaneous owner changes into a chain with as few gaps as possible. For example, "Anna to Ben" followed by "Ben to Carla" has no
+* gap. If several orderings have the same number of gaps, the one whose gaps come latest is chosen. Remaining ties keep the input order.
+* @param owner The owner before the changes, if known.
+* @param finalOwners The possible owners after the last change, according to later events. The list is empty if they are unknown.
+*/
+var orderAsChain = (tied, owner, finalOwners) => {
+	if (tied.length > maxExhaustiveChainLength) return orderAsChainGreedily(tied, owner);
+	const cache = /* @__PURE__ */ new Map();
+	const findBestChain = (remaining, previousOwner) => {
+		if (remaining.length === 0) return {
+			order: [],
+			gaps: finalOwners.length > 0 && finalOwners.every((from) => isGap(previousOwner, from)) ? 1 : 0
+		};
+		const key = JSON.stringify([remaining, previousOwner]);
+		const cached = cache.get(key);
+		if (cached) return cached;
+		const [best] = remaining.map((next) => {
+			const { from, to } = tied[next].summary;
+			const leadingGap = isGap(previousOwner, from) ? 1 : 0;
+			const others = remaining.filter((index) => index !== next);
+			const rest = findBestChain(others, to);
+			return {
+				order: [next, ...rest.order],
+				leadingGap,
+				gaps: leadingGap + rest.gaps
+			};
+		}).toSorted((a, b) => a.gaps - b.gaps || a.leadingGap - b.leadingGap);
+		cache.set(key, best);
+		return best;
+	};
+	return findBestChain([...tied.keys()], owner).order.map((index) => tied[index]);
+};
+/** Orders simultaneous owner changes by always taking the first change that starts from the current owner, without looking ahead. */
+var orderAsChainGreedily = (tied, owner) => {
+	const remaining = [...tied];
+	const ordered = [];
+	while (remaining.length > 0) {
+		const previousOwner = ordered.length === 0 ? owner : ordered.at(-1).summary.to;
+		const next = remaining.findIndex(({ summary }) => !isGap(previousOwner, summary.from));
+		ordered.push(...remaining.splice(Math.max(0, next), 1));
+	}
+	return ordered;
+};
+/** True if a change reports a previous owner other than the known owner. If either is unknown, there is no gap. */
+var isGap = (owner, from) => owner !== void 0 && from !== void 0 && owner !== from;
+// libs/room/src/on-air/events.ts
+var onAirEventTypes = ["SeatsChanged", "PresenceChanged"];
+var isOnAirEventType = (type) => onAirEventTypes.some((name) => name === type);
+var onAirStreamPrefix = "onAir-";
+var toOnAirStreamName = (roomId) => `${onAirStreamPrefix}${roomId}`;
+/** Extracts the room ID from the name of an on-air stream. */
+var parseOnAirStreamName = (stream) => stream.slice(6);
+var roomStreamPrefix = `room-`;
+var toRoomStreamName = (roomId) => `${roomStreamPrefix}${roomId}`;
+/** Extracts the room ID from the name of a room stream. */
+var parseRoomStreamName = (stream) => stream.slice(roomStreamPrefix.length);
+// libs/room/src/per-room-streams.ts
+/** A room has up to two streams: `room-{roomId}` and `onAir-{roomId}`. */
+var perRoomStreamPrefixes = [roomStreamPrefix, onAirStreamPrefix];
+/** Returns the ID of the room that a stream belongs to, if any. */
+var getRoomIdOfStream = (stream) => {
+	const prefix = perRoomStreamPrefixes.find((candidate) => stream.startsWith(candidate));
+	return prefix === void 0 ? void 0 : stream.slice(prefix.length);
+};
+/** Returns the room's lifecycle state (its broadcast number and whether it was open) just before the first event in `RoomState.facts`. */
+var getInitialLifecycle = ({ snapshot, emptied }) => snapshot?.from ?? emptied ?? initialLifecycle;
+// libs/room/src/validate-event.ts
+var toChecksByType = (rulesByType) => new Map(Object.entries(rulesByType).map(([type, rules]) => [type, listChecks(rules)]));
+var roomDataChecks = toChecksByType(roomEventRules);
+var onAirDataChecks = toChecksByType(onAirEventRules);
+var metadataChecks = Object.entries({
+	schema: (value) => Number.isInteger(value) && value >= 1,
+	occurredAt: isTime,
+	recordedAt: isTime,
+	source: isString$1,
+	timeSource: isString$1,
+	actor: objectWith({
+		kind: isString$1,
+		id: isString$1
+	}),
+	occurredAfter: optional$2(isTime),
+	claimedAt: optionalString$1,
+	operationId: optionalString$1,
+	callback: optional$2(objectWith({
+		command: isString$1,
+		body: isString$1,
+		receivedAt: optional$2(isTime)
+	}))
+});
+/** The checks for the metadata fields that remain after the retention policy has deleted an event's content. */
+var emptiedMetadataChecks = Object.entries({
+	recordedAt: isTime,
+	erasure: objectWith({
+		id: isString$1,
+		commitment: isString$1
+	})
+});
+/**
+* Checks that an event has the metadata fields that all releases write to audited streams.
+* @returns A description of the problem, or undefined if the metadata is valid. The description never includes event content.
+*/
+var findMetadataDefect = ({ type, metadata }) => {
+	const field = findInvalidField$1(metadata, type === "Emptied" ? emptiedMetadataChecks : metadataChecks);
+	return field === void 0 ? void 0 : `metadata.${field} is missing or invalid`;
+};
+/**
+* Checks whether an event in a room's stream could have been written by the ledger. Events that fail this check are ignored, so it must
+* accept everything that any release has written.
+* @returns A description of the problem, or undefined if the event is valid. The description never includes event content.
+*/
+var findRoomEventDefect = (roomId, event) => findDefect(roomId, event, roomDataChecks);
+/** Works like `findRoomEventDefect`, for a room's on-air stream. */
+var findOnAirEventDefect = (roomId, event) => findDefect(roomId, event, onAirDataChecks);
+var findDefect = (roomId, event, dataChecksByType) => {
+	const metadataDefect = findMetadataDefect(event);
+	const { schema, erasure } = event.metadata;
+	if (metadataDefect !== void 0 || Number(schema) > 1 || event.type === "Emptied") return metadataDefect;
+	const checks = dataChecksByType.get(event.type);
+	if (!checks) return "the event type is unknown";
+	const data = event.data;
+	const field = findInvalidField$1(data, checks);
+	if (field !== void 0) return `data.${field} is missing or invalid`;
+	const { roomId: roomIdInData = roomId } = data;
+	const isRenamed = erasure !== void 0 && [roomId, String(roomIdInData)].some((id) => id.includes("erased:"));
+	return roomIdInData !== roomId && !isRenamed ? "data.roomId names another room" : void 0;
+};
+// libs/room/src/evidence.ts
+/** Compares two field values, which are scalars or short lists of integers. */
+var isSameValue = (a, b) => Array.isArray(a) && Array.isArray(b) ? a.length === b.length && a.every((value, i) => value === b[i]) : a === b;
+// libs/room/src/room.ts
+/** Two instances of an earlier release could both store an event, under the same ID. Only the copy that was recorded first counts. */
+var keepFirstCopies = (events) => {
+	const firstCopies = /* @__PURE__ */ new Map();
+	for (const event of events) if (event.revision < (firstCopies.get(event.id)?.revision ?? 1e400)) firstCopies.set(event.id, event);
+	return firstCopies.size === events.length ? events : [...firstCopies.values()];
+};
+/**
+* Converts an event to its compact in-memory form, and corrects an implausible timestamp. Metadata that the domain does not read is
+* dropped, because it would use most of the memory (especially the callback body). All results have the same object shape, which speeds up
+* property access.
+*/
+var toInMemoryFact = ({ id, type, data, revision, metadata }) => {
+	const { source, actor, operationId, attribution, occurredAfter, erasure, callback } = metadata;
+	const { occurredAt, recordedAt, timeSource, claimedAt } = withPlausibleTime(metadata);
+	const { receivedAt, receivedFrom } = callback ?? {};
+	const isImported = receivedFrom === "import";
+	return {
+		id,
+		type,
+		data,
+		revision,
+		metadata: {
+			occurredAt,
+			recordedAt,
+			timeSource,
+			claimedAt,
+			occurredAfter,
+			source,
+			actor,
+			operationId,
+			attribution,
+			erasure
+		},
+		knownByBytes: callback && callback.contentSha256 === void 0 || void 0,
+		backfilled: receivedAt !== void 0 || isImported ? {
+			receivedAt,
+			isImported
+		} : void 0
+	};
+};
+/**
+* Sorts events by the time they occurred and removes duplicates. Earlier releases deduplicated callbacks by their bytes, so a retry with
+* different formatting may be stored as a second event with its own ID. In that case, only the copy that was recorded first is kept.
+*/
+var sortAndDeduplicate = (facts) => {
+	const sorted = keepFirstCopies(facts).toSorted((a, b) => compareFacts(getFactSortKey(a), getFactSortKey(b)));
+	if (!sorted.some(({ knownByBytes }) => knownByBytes)) return sorted;
+	const laterCopies = [...Map.groupBy(sorted, getFactContentKey).values()].flatMap((copies) => copies.some(({ knownByBytes }) => knownByBytes) ? copies.toSorted((a, b) => a.revision - b.revision).slice(1) : []);
+	const duplicates = new Set(laterCopies);
+	return sorted.filter((fact) => !duplicates.has(fact));
+};
+/**
+* Returns a key that is the same for events with the same content. It is needed for older events whose IDs were derived from the
+* callback's raw bytes, because their duplicates can have different IDs.
+*/
+var getFactContentKey = ({ type, data, metadata }) => JSON.stringify([
+	type,
+	metadata.occurredAt,
+	data,
+	metadata.actor
+]);
+// libs/room/src/as-of.ts
+/** True if an event that was recorded at `recordedAt` passes the `knownAt` filter. */
+var matchesKnownAtFilter = (recordedAt, { knownAt }) => knownAt === void 0 || recordedAt <= knownAt;
+/** True if an event that occurred at `time` passes the `at` filter. */
+var matchesOccurredAtFilter = (time, { at }) => at === void 0 || time <= at;
+/** Groups sorted events by broadcast (from the room's creation to its destruction), and determines when each broadcast began and ended. */
+var groupByRoomLife = (placed) => {
+	const lives = [];
+	let lastAbsentAt = null;
+	for (const [life, facts] of Map.groupBy(placed, (placedFact) => placedFact.life)) {
+		const effective = facts.filter(({ summary, afterDestroy }) => !afterDestroy && summary.exists !== false);
+		if (effective.length === 0) continue;
+		const { summary, at } = effective[0];
+		const previous = lives.at(-1);
+		if (previous && !previous.end) lives[lives.length - 1] = {
+			...previous,
+			end: endBetween(previous.placed.at(-1).at, at)
+		};
+		lives.push({
+			life,
+			placed: effective,
+			earliestStart: summary.type === "RoomCreated" ? at : lastAbsentAt,
+			end: getLifeEnd(effective)
+		});
+		lastAbsentAt = facts.findLast((fact) => fact.summary.type === "RoomDestroyed" || fact.summary.exists === false)?.at ?? null;
+	}
+	return lives;
+};
+var endBetween = (after, by) => after < by ? { untilWithin: {
+	after,
+	by
+} } : { until: by };
+var getLifeEnd = (effective) => {
+	const { summary, at } = effective.at(-1);
+	if (summary.type !== "RoomDestroyed") return;
+	if (!isDestroyEventFromReconciliation(summary)) return { until: at };
+	const previous = effective.at(-2);
+	return { untilWithin: {
+		after: previous ? getEarliestChangeTime(summary, previous.at) : null,
+		by: at
+	} };
+};
+/** Returns the known owners of a room during one broadcast, each with the interval in which they owned it. */
+var getOwnerPeriodsInLife = (life) => buildFieldValuePeriods(life, ({ summary }) => summary.to);
+/**
+* Splits a broadcast into intervals in which a field had a single value.
+* @param getValue Returns the value that an event reports for the field, if any.
+*/
+var buildFieldValuePeriods = ({ placed, earliestStart, end }, getValue) => {
+	const spans = [];
+	/** The last time at which the field's most recent value was confirmed. */
+	let lastKnownAt = earliestStart;
+	for (const reportedBy of placed) {
+		const value = getValue(reportedBy);
+		if (value === void 0) continue;
+		const { summary, at } = reportedBy;
+		const isChange = hasExactChangeTime(summary);
+		const reportedFrom = isChange ? summary.from : void 0;
+		const latest = spans.at(-1);
+		if (latest && !isChange && isSameValue(value, latest.value)) {
+			lastKnownAt = at;
+			continue;
+		}
+		if (latest && reportedFrom !== void 0 && isSameValue(value, latest.value) && explainsCheck(reportedBy, reportedFrom, latest, spans.at(-2))) {
+			spans.pop();
+			lastKnownAt = latest.sinceWithin?.after ?? null;
+		}
+		const previous = spans.at(-1);
+		if (previous && lastKnownAt !== null && isReconciledChangeFrom(summary, previous.value)) lastKnownAt = getEarliestChangeTime(summary, lastKnownAt);
+		const bounds = {
+			after: lastKnownAt,
+			by: at
+		};
+		const isGap = reportedFrom !== void 0 && !(previous && isSameValue(reportedFrom, previous.value));
+		const isChangeMissing = isGap || !isChange;
+		if (previous) setSpanEnd(previous, isChangeMissing ? { untilWithin: bounds } : { until: at });
+		if (isGap) spans.push({
+			value: reportedFrom,
+			from: null,
+			since: null,
+			sinceWithin: bounds,
+			until: at,
+			untilWithin: void 0,
+			link: "inferred",
+			reportedBy
+		});
+		spans.push({
+			value,
+			from: reportedFrom ?? (isChange && previous ? previous.value : null),
+			since: isChange ? at : null,
+			sinceWithin: isChange ? void 0 : bounds,
+			until: null,
+			untilWithin: void 0,
+			link: getLink(summary, previous === void 0, isChangeMissing),
+			reportedBy
+		});
+		lastKnownAt = at;
+	}
+	const last = spans.at(-1);
+	if (end && last) setSpanEnd(last, end);
+	return spans;
+};
+var getLink = ({ type }, isFirst, isChangeMissing) => {
+	if (type === "RoomDestroyed") return "inferred";
+	if (isFirst) return "first";
+	return isChangeMissing ? "gap" : "continuous";
+};
+/** True if an unreported change occurred between a span and the previous span of the same broadcast. */
+var isAfterUnreportedChange = ({ link, from }, previous) => previous !== void 0 && (link === "inferred" || link === "gap" && from === null);
+/**
+* True if an event gives the exact time of a change. A reconciliation check or a `RoomDestroyed` event shows only that a value had changed
+* by the time of the event.
+*/
+var hasExactChangeTime = ({ type, source }) => type !== "RoomDestroyed" && type !== "RoomObserved" && source !== "reconciliation";
+/**
+* True if a reconciliation check found this change. For an owner change, the check must also have recorded `value` as the previous owner.
+* For example, suppose that a check recorded a change from Anna to Carla, and a late callback then reveals that Ben owned the room in
+* between. If `value` is Ben, the result is false.
+*/
+var isReconciledChangeFrom = ({ type, source, from }, value) => source === "reconciliation" && (type === "RoomUpdated" || type === "OwnerChanged" && from === value);
+/**
+* True if a callback reports a change that a reconciliation check has just found. For example, if the vendor's clock is ahead of ours, a
+* check at 10:00:00 can see a new owner whose callback is timestamped 10:00:02.
+*/
+var explainsCheck = ({ at }, reportedFrom, { reportedBy: check }, spanBeforeCheck) => !hasExactChangeTime(check.summary) && check.summary.type !== "RoomDestroyed" && (!spanBeforeCheck || isSameValue(reportedFrom, spanBeforeCheck.value)) && Date.parse(at) - Date.parse(check.at) <= 6e4;
+/** Sets the end of a span in place, overwriting the existing end if there is one. */
+var setSpanEnd = (span, end) => {
+	span.until = "until" in end ? end.until : null;
+	span.untilWithin = "until" in end ? void 0 : end.untilWithin;
+};
+/** True if `at` is strictly between the bounds. The bounds are excluded because the room's state is known at those two times. */
+var isWithinBounds = (at, { after, by }) => (after === null || after < at) && at < by;
+// libs/room/src/owner-trail.ts
+/** Builds the owner trail, which is the chronological list of a room's owners, from the entries of the `owner-trail` projection. */
+/** Converts a stored event to the entry that the `owner-trail` projection would emit for it. */
+var toOwnerTrailEntry = (fact) => {
+	const { occurredAfter, claimedAt, recordedAt, actor, operationId, attribution } = fact.metadata;
+	const { revision } = fact;
+	const cause = fact.type === "RoomDestroyed" ? { cause: fact.data.cause } : {};
+	const imported = isImported(fact) || void 0;
+	return {
+		...summarizeFact(fact),
+		revision,
+		occurredAfter,
+		claimedAt,
+		recordedAt,
+		actor,
+		operationId,
+		attribution,
+		imported,
+		...cause
+	};
+};
+/**
+* Builds a room's owner trail in chronological order, regardless of the order in which the events were recorded.
+* @param asOf If `at` is set, periods that began after that time are left out, and a period that was ongoing at that time has no end.
+* @param initial The room's lifecycle state before the first entry.
+*/
+var readOwnerTrail = (entries, asOf = {}, initial) => {
+	const items = getOwnerTrailAsOf(buildTrailItems(groupByRoomLife(buildRoomTimeline([...entries].filter(({ recordedAt }) => matchesKnownAtFilter(recordedAt, asOf)).map(withPlausibleTime), (entry) => entry, initial)), asOf.at), asOf.at);
+	const gaps = findGaps(items);
+	return {
+		items,
+		continuous: gaps.length === 0,
+		gaps
+	};
+};
+/**
+* Returns one owner trail item for each ownership period in the given broadcasts.
+* @param at If set, owner changes after this time are ignored when computing each item's `late` flag.
+*/
+var buildTrailItems = (lives, at) => lives.flatMap((life) => {
+	const spans = getOwnerPeriodsInLife(life);
+	const lateChanges = findLateChanges(life.placed.filter((placed) => matchesOccurredAtFilter(placed.at, { at })), new Set(spans.map(({ reportedBy }) => reportedBy)));
+	return spans.map((span) => toTrailItem(life.life, span, lateChanges.has(span.reportedBy)));
+});
+/** Returns the owner trail as of time `at`. Periods that began later are dropped, and a period that was ongoing at that time has no end. */
+var getOwnerTrailAsOf = (items, at) => at === void 0 ? items : items.filter((item) => hasBegun(item, at) !== "no").map((item) => reopenIfNotEnded(item, at));
+/** Returns the owner trail of a room's state. If the state is compacted, the trail is complete only from the end of its snapshot. */
+var getOwnerTrailItems = ({ facts, snapshot, emptied }, asOf = {}) => readOwnerTrail(facts.map(toOwnerTrailEntry), asOf, getInitialLifecycle({
+	snapshot,
+	emptied
+})).items;
+/**
+* Finds the owner changes in one broadcast that were recorded after a newer change.
+* @param spanStarts The events that start an owner's period. They count as changes regardless of their type.
+*/
+var findLateChanges = (placed, spanStarts) => {
+	const late = /* @__PURE__ */ new Set();
+	let lowestLaterRevision = 1e400;
+	for (const placedFact of placed.toReversed()) {
+		const { type, revision } = placedFact.fact;
+		if (type !== "OwnerChanged" && !spanStarts.has(placedFact)) continue;
+		if (lowestLaterRevision < revision) late.add(placedFact);
+		lowestLaterRevision = Math.min(lowestLaterRevision, revision);
+	}
+	return late;
+};
+/**
+* The placeholder actor for an inferred owner. For example, a change from Anna to Ben shows that Anna was the owner, but not who made her
+* the owner.
+*/
+var unknownActor = {
+	kind: "system",
+	id: "unknown"
+};
+var toTrailItem = (life, span, isLate) => {
+	const { value: to, from, since, sinceWithin, until, untilWithin, link, reportedBy } = span;
+	const { timeSource, occurredAfter, claimedAt, source, imported, eventId, recordedAt, revision } = reportedBy.fact;
+	const isInferred = link === "inferred";
+	const { actor, operationId, attribution } = isInferred ? { actor: unknownActor } : reportedBy.fact;
+	return {
+		life,
+		from,
+		to,
+		since,
+		sinceWithin,
+		until,
+		untilWithin,
+		timeSource,
+		occurredAfter,
+		claimedAt,
+		actor,
+		source,
+		imported,
+		operationId,
+		attribution,
+		eventId,
+		recordedAt,
+		revision,
+		link,
+		late: !isInferred && isLate
+	};
+};
+var findGaps = (items) => findUncertainOwnershipPeriods(items).flatMap(({ gap }) => gap ?? []);
+var hasBegun = ({ since, sinceWithin }, at) => hasPassed(since, sinceWithin, at) ?? "yes";
+var hasEnded = ({ until, untilWithin }, at) => hasPassed(until, untilWithin, at) ?? "no";
+/**
+* Checks whether a moment is at or before `at`. The moment is given either exactly (`time`) or as a range (`bounds`). Returns undefined if
+* both are missing.
+*/
+var hasPassed = (time, bounds, at) => {
+	if (time !== null) return time <= at ? "yes" : "no";
+	if (!bounds) return;
+	if (bounds.by <= at) return "yes";
+	return isWithinBounds(at, bounds) ? "maybe" : "no";
+};
+/** Removes the end of a period that had not yet ended at `at`. */
+var reopenIfNotEnded = (item, at) => {
+	if (hasEnded(item, at) !== "no") return item;
+	const { untilWithin: _, ...rest } = item;
+	return {
+		...rest,
+		until: null
+	};
+};
+/** Formats time bounds for display, such as "unknown between … and …". */
+var describeTimeBounds = ({ after, by }) => after === null ? `unknown before ${by}` : `unknown between ${after} and ${by}`;
+/** Returns the uncertain periods of an owner trail in chronological order. */
+var findUncertainOwnershipPeriods = (items) => items.flatMap((item, index) => {
+	const { life, to, sinceWithin, untilWithin, eventId } = item;
+	const caveats = [];
+	if (sinceWithin) {
+		const previous = items[index - 1]?.life === life ? items[index - 1] : void 0;
+		const owners = previous === void 0 ? `${to} by then` : `${previous.to} or ${to}, or somebody in between whom nobody reported`;
+		const text = `Life ${life}: owner ${describeTimeBounds(sinceWithin)}: ${owners}.`;
+		const gap = previous && isAfterUnreportedChange(item, previous) ? {
+			life,
+			expected: previous.to,
+			found: to,
+			eventId
+		} : void 0;
+		caveats.push({
+			bounds: sinceWithin,
+			note: {
+				eventId,
+				text
+			},
+			gap
+		});
+	}
+	const isLastOfLife = items[index + 1]?.life !== life;
+	if (untilWithin && isLastOfLife) caveats.push({
+		bounds: untilWithin,
+		note: {
+			eventId,
+			text: `Life ${life}: end of the room ${describeTimeBounds(untilWithin)}.`
 		}
 	});
-	if (!checkpoint) return withFlaw("key", "no-checkpoint");
-	const { origin } = checkpoint;
-	const trusted = trust(origin);
-	const ledgerKeys = trusted.filter(({ name }) => name === origin);
-	if (ledgerKeys.length === 0) return withFlaw("origin", "other-ledger", {
-		origin,
-		given: trusted[0]?.name ?? "?"
-	});
-	const verified = verifyCheckpoint(note, ledgerKeys);
-	if (verified.ok) return {
-		checkpoint,
-		flaw: void 0
-	};
-	if (verified.problem !== "no-known-key") return withFlaw("key", "signature-altered");
-	return withFlaw("key", "other-key", { keys: ledgerKeys.map(({ keyId }) => keyId).join(", ") });
-};
-// libs/audit/src/export/verify/polyfills.ts
-/** Adds the built-in functions that Node 20 and Firefox ESR 115 lack. */
-var installPolyfills = () => {
-	Map.groupBy ??= groupBy;
-	String.prototype.isWellFormed ??= isWellFormed;
-};
-function isWellFormed() {
-	return !/\p{Surrogate}/u.test(this);
-}
-var groupBy = (items, getKey) => {
-	const groups = /* @__PURE__ */ new Map();
-	for (const [index, item] of [...items].entries()) {
-		const key = getKey(item, index);
-		const group = groups.get(key) ?? [];
-		group.push(item);
-		groups.set(key, group);
-	}
-	return groups;
-};
+	return caveats;
+});
+// libs/room/src/coverage.ts
+var briefRestartMs = 6e4;
+/** Returns true for a clean restart of under a minute. Texts for people leave these out. */
+var isBriefRestart = ({ from, to, cleanStop }) => cleanStop === true && toMs(to) - toMs(from) < briefRestartMs;
+var toMs = (time) => typeof time === "string" ? Date.parse(time) : time ?? 1e400;
 // libs/audit/src/export/filter.ts
 var hasExportFilter = (filter) => Object.values(filter).some((value) => value !== void 0);
 /** Returns true if `roomId` is the only filter. In that case, the export must contain the room's revisions without gaps. */
@@ -3482,397 +2474,129 @@ var createExportSelector = (filter) => {
 		lacksRecordOf: (erasureId) => hasRecordByErasureId.get(erasureId) === false
 	};
 };
-// libs/audit/src/export/statement.ts
-/** These prefixes are a released format. See docs/reference/export-format.md. */
-var prefixes = {
-	coverageSince: "Coverage recorded since: ",
-	gaps: "Coverage gap: ",
-	resolutions: "Coverage gap resolved: ",
-	expiredBefore: "Records may have expired before: ",
-	zone: "Time zone: ",
-	createdAt: "Created at: ",
-	unreportedChanges: "Unreported owner changes: ",
-	owners: "Owners of the room: "
-};
-var cleanStopSuffix = " after a clean stop";
-/** Reads the notes of a sealed export. `otherNotes` are those that are not part of the statement. */
-var parseStatement = (notes) => {
-	const read = (prefix) => notes.filter((note) => note.startsWith(prefix)).map((note) => note.slice(prefix.length));
-	const resolvedGaps = read(prefixes.resolutions).map((value) => tryParseJson(value));
-	const resolutions = new Map(resolvedGaps.map((gap) => [`${gap?.from} (${gap?.cause})`, gap?.resolution]));
-	const parseGap = (value) => {
-		const [from = "", , to = "", cause = ""] = value.split(" ");
-		return {
-			from,
-			to: to === "open" ? null : to,
-			cause: cause.slice(1, -1),
-			cleanStop: value.endsWith(cleanStopSuffix) || void 0,
-			resolution: resolutions.get(`${from} ${cause}`)
-		};
-	};
-	return {
-		coverageSince: read(prefixes.coverageSince)[0],
-		gaps: read(prefixes.gaps).map(parseGap),
-		expiredBefore: read(prefixes.expiredBefore)[0],
-		zone: read(prefixes.zone)[0],
-		createdAt: read(prefixes.createdAt)[0],
-		unreportedChanges: tryParseJson(read(prefixes.unreportedChanges)[0] ?? ""),
-		owners: tryParseJson(read(prefixes.owners)[0] ?? ""),
-		otherNotes: notes.filter((note) => !Object.values(prefixes).some((prefix) => note.startsWith(prefix)))
-	};
-};
-// libs/audit/src/export/verify/check-footer.ts
-/**
-* Verifies the scanned export against its footer (the last line).
-* @returns The footer's checkpoint, even if it is untrusted, or undefined if there is none.
-*/
-var checkExportFooter = (findings, scan, trust, allowUnsealed) => {
-	const { head, end, lastLine, events } = scan;
-	if (!end) {
-		findings.add("truncated", {
-			code: "cut-off",
-			values: { line: lastLine }
-		});
-		return;
-	}
-	if (end.events !== events) findings.addLine("contradiction", lastLine, "other-number", {
-		said: end.events,
-		events
-	});
-	if (end.seal === void 0 && !allowUnsealed) findings.addLine("unsealed", lastLine, head?.sealed ? "seal-lost" : "seal-missing");
-	const { checkpoint, flaw } = verifyTrustedCheckpoint(end.checkpoint, trust, {
-		code: "checkpoint-in-line",
-		values: { line: lastLine }
-	});
-	if (flaw) findings.add(flaw.kind, flaw.sentence, { line: lastLine });
-	if (!checkpoint) return;
-	for (const name of ["size", "origin"]) if (head?.[name] !== void 0 && head[name] !== checkpoint[name]) findings.addLine("contradiction", 1, `other-${name}`, { last: lastLine });
-	if (!head?.filtered && !areBytesEqual(scan.root, checkpoint.root)) findings.add("root", { code: "other-root" });
-	const unproven = head?.filtered && head.size === checkpoint.size && scan.proofs.findFirstUnproven(checkpoint.root);
-	if (unproven && !findings.hasLine(unproven.line)) findings.addLine("proof", unproven.line, "proof-altered", {}, unproven.eventId);
-	const matchesSeal = checkSeal(findings, {
-		...scan,
-		end
-	}, checkpoint, trust(checkpoint.origin));
-	for (const line of scan.erasures.withoutRecord()) if (!findings.hasLine(line)) findings.addLine("altered", line, "emptied");
-	if (!matchesSeal && findings.count() === 0) findings.add("altered", { code: "not-as-sealed" });
-	return checkpoint;
+// libs/audit/src/export/format.ts
+/** The format versions that the verifier supports. Exports use version 2 if the ledger has had an erasure, and version 1 otherwise. */
+var supportedExportVersions = [1, 2];
+/** Formats an event's line, without the line break. The output is deterministic, so a change to any byte can be detected. */
+var formatExportRow = (row) => {
+	const { leaf, salt, erasure, content, index, proof } = row;
+	const saltOrErasure = erasure === void 0 ? `"salt":${JSON.stringify(salt)}` : `"erasure":${JSON.stringify(erasure)}`;
+	const indexAndProof = index === void 0 ? "" : `,"index":${index},"proof":${JSON.stringify(proof)}`;
+	return `{"leaf":${JSON.stringify(leaf)},${saltOrErasure},"content":${content}${indexAndProof}}`;
 };
 /**
-* Verifies the export's seal (signature), if present. Also reports the first event that does not match the footer's leaf hashes.
-* @param trusted The keys that may sign the seal.
-* @returns False if the seal has a valid signature but covers different content.
+* Formats the text that is signed to seal an export. The signature covers the whole file, including its filter. The second line of the
+* text is not a number, so a seal cannot be mistaken for a checkpoint.
+*
+* @param linesHash The SHA-256 hash of every byte before the last line.
+* @param hints The decoded `leaves` field of the last line.
 */
-var checkSeal = (findings, { head, end, lastLine, events, lines, hints, root }, checkpoint, trusted) => {
-	const seal = end.seal === void 0 ? void 0 : verifyNote(end.seal, trusted);
-	if (seal && !seal.ok) {
-		const code = seal.problem === "no-known-key" ? "other-key" : "signature-altered";
-		const what = {
-			code: "seal-in-line",
-			values: { line: lastLine }
-		};
-		findings.add("key", {
-			code,
-			values: {
-				what,
-				keys: trusted.map(({ keyId }) => keyId).join(", ")
-			}
-		}, { line: lastLine });
-	}
-	const listed = decodeStrictBase64(end.leaves ?? "");
-	const difference = end.leaves === void 0 || !listed ? void 0 : findFirstLeafDifference(listed, hints);
-	const matchesRoot = !head?.filtered && areBytesEqual(root, checkpoint.root);
-	if (!listed || (seal?.ok ? !seal.body.endsWith(formatLeafDigestLine(listed)) : difference !== void 0 && matchesRoot)) findings.addLine("altered", lastLine, "list-altered");
-	else if (difference) {
-		const { kind, index } = difference;
-		const line = lastLine - events + index;
-		if (kind === "removed") findings.add(kind, {
-			code: "event-removed",
-			values: {
-				line,
-				number: index + 1
-			}
-		}, { line });
-		else if (kind !== "altered" || !findings.hasLine(line)) findings.addLine(kind, line, `event-${kind}`);
-	}
-	return !seal?.ok || seal.body === formatSealBody(checkpoint, events, lines, hints);
-};
-// libs/audit/src/export/verify/findings.ts
-/** Findings beyond this limit are counted but not stored. */
-var maxFindings = 100;
-var createFindingCollector = () => {
-	const findings = [];
-	let count = 0;
-	const add = (kind, sentence, location = {}) => {
-		count += 1;
-		if (findings.length < maxFindings) findings.push({
-			kind,
-			...location,
-			sentence,
-			message: formatVerifierMessage(sentence)
-		});
-	};
+var formatSealBody = ({ origin, size }, events, linesHash, hints) => [
+	origin,
+	`export 1 of ${size} leaves`,
+	`events ${events}`,
+	`sha256 ${toBase64(linesHash)}`,
+	formatLeafDigestLine(hints)
+].join("\n");
+var formatLeafDigestLine = (hints) => `leaves ${toBase64(sha256(hints))}\n`;
+/** The length in bytes of a truncated leaf hash (a "hint"). The last line of an export lists one for each event. */
+var hintSize = 4;
+/** Collects the first four bytes of each leaf hash, so memory use is only four bytes per event. */
+var createLeafHashPrefixCollector = () => {
+	let buffer = new Uint8Array(1024 * hintSize);
+	let length = 0;
 	return {
-		add,
-		/** @param code The code of a message that has a `{where}` placeholder. */
-		addLine: (kind, line, code, values, eventId) => {
-			const where = eventId === void 0 ? {
-				code: "line",
-				values: { line }
-			} : {
-				code: "line-of-event",
-				values: {
-					line,
-					eventId
-				}
-			};
-			add(kind, {
-				code,
-				values: {
-					...values,
-					where
-				}
-			}, {
-				line,
-				eventId
-			});
+		add: (leafHash) => {
+			if (length === buffer.length) {
+				const larger = new Uint8Array(buffer.length * 2);
+				larger.set(buffer);
+				buffer = larger;
+			}
+			buffer.set(leafHash.subarray(0, hintSize), length);
+			length += hintSize;
 		},
-		hasLine: (line) => findings.some((finding) => finding.line === line),
-		count: () => count,
-		/** Returns the findings sorted by line number. Findings about the whole file come last. */
-		list: () => findings.toSorted((a, b) => (a.line ?? 1e400) - (b.line ?? 1e400) || 0)
+		count: () => length / hintSize,
+		bytes: () => buffer.subarray(0, length)
 	};
 };
-// libs/audit/src/export/verify/restores.ts
-/** The maximum number of missing event ranges to list individually for each restore in the verification report. */
-var maxNamedRanges = 20;
-/** Returns true if the restore record accounts for this range of missing events. */
-var isAcknowledgedGap = (gap, restore) => {
-	return restore.omittedRanges > 0 || restore.isErased && restore.skippedRevisions > 0 || isRangeRecordedAsMissing(restore, gap);
-};
-var describeRange = ({ stream, from, to }) => to === null ? {
-	code: "whole-stream",
-	values: { stream }
-} : {
-	code: "revision-range",
-	values: {
-		stream,
-		from,
-		to
-	}
-};
-var describeRestore = ({ number, requestedBy, recordedAt, reason = "(erased)" }) => ({
-	code: "restore",
-	values: {
-		number,
-		by: formatCredential(requestedBy),
-		date: recordedAt,
-		reason
-	}
-});
 /**
-* Extends a checkpoint mismatch message with the restore that may have caused the mismatch. Returns the message unchanged if no restore
-* could have affected a checkpoint of that size.
+* Finds the first difference between the truncated leaf hashes in an export's last line and the hashes computed from its events.
+* @returns The zero-based index and the kind of change, or undefined if the lists are equal.
 */
-var explainMismatchWithRestore = (problem, olderSize, restores) => {
-	const candidates = restores.filter(({ intactSize }) => intactSize < olderSize);
-	const cause = candidates.find(({ checkpoint }) => olderSize <= (checkpoint?.size ?? 1e400));
-	const restore = cause ?? candidates.at(-1);
-	if (!restore) return problem;
+var findFirstLeafDifference = (listed, found) => {
+	if (areBytesEqual(listed, found)) return;
+	const [expected, actual] = [toUint32Array(listed), toUint32Array(found)];
+	const mismatchIndex = expected.findIndex((hint, index) => hint !== actual[index]);
+	const index = mismatchIndex < 0 ? expected.length : mismatchIndex;
+	const [missing, extra] = [expected[index], actual[index]];
+	const isMissing = missing !== void 0 && !actual.includes(missing);
+	const isExtra = extra !== void 0 && (!expected.includes(extra) || actual.indexOf(extra) !== actual.lastIndexOf(extra));
+	if (isMissing) return {
+		index,
+		kind: isExtra ? "altered" : "removed"
+	};
 	return {
-		code: cause ? "lost-in-restore" : "maybe-lost-in-restore",
-		values: {
-			problem,
-			restore: describeRestore(restore)
-		}
+		index,
+		kind: isExtra ? "inserted" : "moved"
 	};
 };
-/**
-* Extends the message that says an older checkpoint could not be compared, by naming the restore in which that checkpoint may have been
-* lost. The loss is certain only if the restore record names that exact checkpoint, because a checkpoint of a similar size may have been
-* signed after the restore.
-*/
-var addRestoreAsPossibleCause = (problem, older, restores) => {
-	const cause = restores.find(({ checkpoint }) => checkpoint?.root === toBase64(older.root));
-	const restore = cause ?? restores.find(({ intactSize, checkpoint }) => intactSize < older.size && older.size <= (checkpoint?.size ?? 1e400));
-	if (!restore) return problem;
-	return {
-		code: cause ? "lost-in-restore" : "maybe-lost-in-restore",
-		values: {
-			problem,
-			restore: describeRestore(restore)
-		}
-	};
-};
-/**
-* Builds the report messages for each restore and for the events that are permanently missing.
-* @param roomStream The stream of the exported room, if any. That room's missing events are listed first.
-*/
-var buildRestoreNotes = (restores, roomStream) => restores.flatMap((restore, index) => {
-	const { number, checkpoint, missingEvents, omittedRanges } = restore;
-	const previous = restores[index - 1];
-	const newRanges = missingEvents.filter((range) => !previous || !isRangeRecordedAsMissing(previous, range)).toSorted((a, b) => Number(b.stream === roomStream) - Number(a.stream === roomStream));
-	const notes = [{
-		code: checkpoint ? "restored-without" : "restored",
-		values: {
-			restore: describeRestore(restore),
-			size: checkpoint?.size ?? 0
-		}
-	}];
-	for (const range of newRanges.slice(0, maxNamedRanges)) notes.push({
-		code: "lost-permanently",
-		values: {
-			range: describeRange(range),
-			number
-		}
-	});
-	const unnamedCount = Math.max(0, newRanges.length - maxNamedRanges) + omittedRanges;
-	if (unnamedCount > 0) notes.push({
-		code: "more-lost-permanently",
-		values: {
-			count: unnamedCount,
-			number
-		}
-	});
-	return notes;
-});
-// libs/audit/src/export/verify/comparison/compare-checkpoint.ts
-/** The header is line 1. */
-var firstEventLine = 2;
-var noProof = -1;
-var toTimestamp = (unixMs) => Number.isFinite(unixMs) ? new Date(unixMs).toISOString() : void 0;
-/** The result is meaningful only for a verified export, whose covered events come first. It keeps two numbers for each of them. */
-var CheckpointComparer = class {
-	#size;
-	/** For each covered event, the offset of the event whose leaf binds its content: its own, or that of its erasure record. */
-	#proofOffsets = [];
-	/** For each covered event, its recording time if it is emptied, and otherwise NaN. */
-	#emptiedTimes = [];
-	#erasedRoomsByOffset = /* @__PURE__ */ new Map();
-	#backdatedRooms = /* @__PURE__ */ new Set();
-	#coveredUntilMs = -1e400;
-	#earliestAddedMs = 1e400;
-	#added = 0;
-	#backdated = 0;
-	/** @param size The number of leaves that the older checkpoint covers. */
-	constructor(size) {
-		this.#size = size;
-	}
-	/** Call this for each event, in order. */
-	add(line, row) {
-		if ((row.index ?? line - firstEventLine) < this.#size) this.#addCovered(row);
-		else this.#addUncovered(row);
-	}
-	/** Notes that the record on `recordLine` lists the content of an earlier, erased event. */
-	addProof(erasedLine, recordLine) {
-		if (!this.#isAdded(recordLine)) this.#proofOffsets[erasedLine - firstEventLine] = recordLine - firstEventLine;
-	}
-	finish() {
-		const counts = {
-			unchanged: 0,
-			rewritten: 0,
-			emptied: 0
-		};
-		const unchangedFlags = new Uint8Array(this.#proofOffsets.length);
-		let newestEmptiedMs = -1e400;
-		for (let offset = unchangedFlags.length - 1; offset >= 0; offset -= 1) {
-			const [proofOffset, emptiedMs] = [this.#proofOffsets[offset], this.#emptiedTimes[offset]];
-			if (proofOffset === offset || proofOffset !== noProof && unchangedFlags[proofOffset] === 1) {
-				unchangedFlags[offset] = 1;
-				counts.unchanged += 1;
-			} else if (Number.isNaN(emptiedMs)) counts.rewritten += 1;
-			else {
-				counts.emptied += 1;
-				newestEmptiedMs = Math.max(newestEmptiedMs, emptiedMs);
-			}
-		}
-		const rewrittenRooms = [...this.#erasedRoomsByOffset].filter(([offset]) => unchangedFlags[offset] === 0).map(([, roomId]) => roomId);
-		return {
-			summary: {
-				...counts,
-				added: this.#added,
-				rewrittenRooms: new Set(rewrittenRooms),
-				newestEmptiedAt: toTimestamp(newestEmptiedMs),
-				earliestAddedAt: toTimestamp(this.#earliestAddedMs),
-				backdated: this.#backdated,
-				backdatedRooms: this.#backdatedRooms,
-				coveredUntil: toTimestamp(this.#coveredUntilMs)
-			},
-			isAdded: (line) => this.#isAdded(line),
-			isUnchanged: (line) => unchangedFlags[line - firstEventLine] === 1,
-			isBackdated: (occurredAt) => this.#isBackdated(occurredAt)
-		};
-	}
-	#addCovered({ erasure, content: { stream, type, metadata } }) {
-		const offset = this.#proofOffsets.length;
-		const { recordedAt } = metadata;
-		const recordedMs = typeof recordedAt === "string" && Date.parse(recordedAt) || -1e400;
-		this.#coveredUntilMs = Math.max(this.#coveredUntilMs, recordedMs);
-		this.#proofOffsets.push(erasure === void 0 ? offset : noProof);
-		this.#emptiedTimes.push(type === "Emptied" ? recordedMs : NaN);
-		const roomId = erasure !== void 0 && type !== "Emptied" ? getRoomIdOfStream(stream) : void 0;
-		if (roomId !== void 0) this.#erasedRoomsByOffset.set(offset, roomId);
-	}
-	#addUncovered({ content }) {
-		this.#added += 1;
-		const event = parseRoomEvent(content);
-		if (!event || !isFact(event)) return;
-		const { occurredAt } = withPlausibleTime(event.metadata);
-		if (Date.parse(occurredAt) < this.#earliestAddedMs) this.#earliestAddedMs = Date.parse(occurredAt);
-		if (this.#isBackdated(occurredAt)) {
-			this.#backdated += 1;
-			this.#backdatedRooms.add(getRoomIdOfStream(content.stream));
-		}
-	}
-	#isAdded(line) {
-		return line - firstEventLine >= this.#proofOffsets.length;
-	}
-	/** The owner trail sorts times as strings, so a later time with a UTC offset can still land in the past. */
-	#isBackdated(occurredAt) {
-		return Date.parse(occurredAt) < this.#coveredUntilMs || occurredAt < (toTimestamp(this.#coveredUntilMs) ?? "");
-	}
-};
+/** Converts each four-byte hash prefix to a number for easy comparison. */
+var toUint32Array = (hints) => new Uint32Array(new Uint8Array(hints).buffer, 0, Math.floor(hints.length / hintSize));
 // libs/audit/src/export/verify/erasures.ts
 /**
 * Matches each erased event to the record of its erasure. That record comes later in the log, and contains a hash of the event's redacted
 * content.
 */
 var createErasureTracker = () => {
-	const lines = createErasedEventIndex();
+	const [erased, emptied] = [createErasedEventIndex(), createErasedEventIndex()];
+	let emptiedCount = 0;
 	/** The number of erased events, by the day on which the erasure was recorded. */
 	const countsByDay = /* @__PURE__ */ new Map();
 	return {
 		/** @param hash The SHA-256 hash of the event's content in canonical JSON. */
-		addErased: (line, hash) => lines.add(hash, line),
+		addErased: (line, hash, type) => (type === "Emptied" ? emptied : erased).add(hash, line),
 		/** Returns the lines of the erased events whose content this event is the first to list. */
 		addRecord: (content) => {
 			const record = parseErasureRecord(content);
 			if (!record) return [];
-			const erasedLines = record.remains.map((hash) => decodeStrictBase64(String(hash))).flatMap((hash) => hash?.length === 32 && lines.settle(hash) || []);
+			const hashes = record.remains.map((hash) => decodeStrictBase64(String(hash)));
+			const settle = (index) => hashes.flatMap((hash) => hash?.length === 32 && index.settle(hash) || []);
+			const [erasedLines, emptiedLines] = [settle(erased), settle(emptied)];
+			emptiedCount += emptiedLines.length;
 			const day = String(content.metadata["recordedAt"]).slice(0, 10);
 			if (erasedLines.length > 0) countsByDay.set(day, (countsByDay.get(day) ?? 0) + erasedLines.length);
-			return erasedLines;
+			return [...erasedLines, ...emptiedLines];
 		},
 		/** Returns the line numbers of erased events that have no erasure record, in ascending order. */
-		withoutRecord: () => lines.unsettled(),
-		/** Returns messages that say how many events were erased, and when. */
-		notes: () => {
+		withoutRecord: () => [...erased.unsettled(), ...emptied.unsettled()].toSorted((a, b) => a - b),
+		/**
+		* Returns messages that say how many events were erased and when, and how many were emptied.
+		* @param emptiedSince The number of emptied events that the comparison with an earlier audit reports instead.
+		*/
+		notes: (emptiedSince = 0) => {
 			const all = [...countsByDay].toSorted(([a], [b]) => a < b ? -1 : 1);
 			const [before, recent] = [all.slice(0, -10), all.slice(-10)];
 			const countBefore = before.reduce((sum, [, count]) => sum + count, 0);
-			return [...countBefore > 0 ? [{
-				code: "erased-before",
-				values: {
-					count: countBefore,
-					date: recent[0][0]
-				}
-			}] : [], ...recent.map(([date, count]) => ({
-				code: "erased",
-				values: {
-					count,
-					date
-				}
-			}))];
+			return [
+				...countBefore > 0 ? [{
+					code: "erased-before",
+					values: {
+						count: countBefore,
+						date: recent[0][0]
+					}
+				}] : [],
+				...recent.map(([date, count]) => ({
+					code: "erased",
+					values: {
+						count,
+						date
+					}
+				})),
+				...emptiedCount > emptiedSince ? [{
+					code: "expired-events",
+					values: { count: emptiedCount }
+				}] : []
+			];
 		}
 	};
 };
@@ -3926,6 +2650,156 @@ var createErasedEventIndex = () => {
 	};
 };
 var toWords = (hash) => new Uint32Array(new Uint8Array(hash).buffer);
+// libs/audit/src/export/verify/parse-line.ts
+/**
+* Parses one line of an export. The line must match either the ledger's own formatting or the output of `JSON.stringify` for the parsed
+* value. If other formatting were accepted, someone could change bytes in the line without being detected.
+*/
+var parseExportLine = (bytes) => {
+	const text = decodeUtf8(bytes) ?? "";
+	const fields = tryParseJson(text);
+	if (!isObject(fields)) return {
+		is: "unreadable",
+		why: { code: "is-no-json" }
+	};
+	const is = "roomLedgerExport" in fields ? "head" : "checkpoint" in fields ? "end" : "row";
+	const invalid = findInvalidField(fields, {
+		head: headFields,
+		row: rowFields,
+		end: endFields
+	}[is]);
+	if (invalid !== void 0) return {
+		is: "unreadable",
+		why: {
+			code: "is-invalid",
+			values: { field: JSON.stringify(invalid) }
+		}
+	};
+	if (is === "row") {
+		const row = fields;
+		const expected = toMerkleLeaf(row.salt ? {
+			...row.content,
+			metadata: {
+				...row.content.metadata,
+				salt: row.salt
+			}
+		} : row.content);
+		return {
+			is,
+			row,
+			content: expected.content,
+			flaw: findRowFlaw(row, expected, text)
+		};
+	}
+	if (!matchesStringified(fields, text)) return {
+		is: "unreadable",
+		why: { code: "is-unusual" }
+	};
+	return is === "head" ? {
+		is,
+		head: fields
+	} : {
+		is,
+		end: fields
+	};
+};
+/** Returns undefined for an event that has no effect on any room. Content that has not been verified yet may have any shape. */
+var parseRoomEvent = (content) => {
+	const { stream } = content;
+	return stream.startsWith("room-") && findRoomEventDefect(parseRoomStreamName(stream), content) === void 0 ? content : void 0;
+};
+/** Returns the event if it is a fact, a seat event, or a presence event that the ledger would use. */
+var parseReportedEvent = (content) => {
+	const { stream, type } = content;
+	if (stream.startsWith("onAir-")) return isOnAirEventType(type) && findOnAirEventDefect(parseOnAirStreamName(stream), content) === void 0 ? content : void 0;
+	const event = parseRoomEvent(content);
+	return event && isFact(event) ? event : void 0;
+};
+var linePrefixes = [
+	"{\"roomLedgerExport\":",
+	"{\"leaf\":",
+	"{\"checkpoint\":"
+];
+/** Returns true if the line starts like a line of an export, even if it is cut off within the first few characters. */
+var looksLikeExportLine = (bytes) => {
+	const text = String.fromCharCode(...bytes.subarray(0, 20));
+	return text !== "" && linePrefixes.some((prefix) => text.startsWith(prefix) || prefix.startsWith(text));
+};
+/** @param expected The leaf computed from this row's content and salt. */
+var findRowFlaw = (row, expected, text) => {
+	const { leaf, salt, erasure, content, index, proof } = row;
+	if (text === formatExportRow({
+		...expected,
+		index,
+		proof
+	})) return;
+	const expectedSalt = expected.erasure === void 0 ? expected.salt : void 0;
+	if (expected.leaf !== leaf || expected.erasure !== erasure || expectedSalt !== salt) return "content-altered";
+	return expected.content === toCanonicalJson(content) && matchesStringified(row, text) ? void 0 : "spelling-altered";
+};
+var matchesStringified = (fields, text) => {
+	try {
+		return JSON.stringify(fields) === text;
+	} catch {
+		return false;
+	}
+};
+/** Returns the name of the first field that is missing, is unknown, or has the wrong type. */
+var findInvalidField = (fields, checks) => [...Object.keys(checks), ...Object.keys(fields)].find((name) => !Object.hasOwn(checks, name) || !checks[name](fields[name]));
+var isObject = (value) => typeof value === "object" && value !== null && !Array.isArray(value);
+/** Arrays are accepted because other programs can store an array as an event's data or metadata. */
+var isObjectOrArray = (value) => typeof value === "object" && value !== null;
+var isString = (value) => typeof value === "string";
+var isCount = (value) => Number.isSafeInteger(value) && value >= 0;
+var isBoolean = (value) => typeof value === "boolean";
+var optional = (check) => (value) => value === void 0 || check(value);
+var optionalString = optional(isString);
+var isStrings = (value) => Array.isArray(value) && value.every(isString);
+var optionalStrings = optional(isStrings);
+var filterFields = {
+	roomId: optionalString,
+	account: optionalString,
+	subject: optionalString,
+	from: optionalString,
+	to: optionalString,
+	types: optionalStrings
+};
+var eventFields = {
+	id: isString,
+	stream: isString,
+	revision: isCount,
+	type: isString,
+	data: isObjectOrArray,
+	metadata: isObjectOrArray
+};
+var headFields = {
+	roomLedgerExport: isCount,
+	filtered: isBoolean,
+	filter: (value) => isObject(value) && findInvalidField(value, filterFields) === void 0,
+	size: optional(isCount),
+	origin: optionalString,
+	sealed: optional(isBoolean),
+	notes: optionalStrings,
+	consistentWith: optional((value) => isObject(value) && findInvalidField(value, {
+		size: isCount,
+		proof: isStrings
+	}) === void 0),
+	missingEvents: optional(isMissingEventList)
+};
+var rowFields = {
+	leaf: isString,
+	salt: optionalString,
+	erasure: optionalString,
+	content: (value) => isObject(value) && findInvalidField(value, eventFields) === void 0,
+	index: optional(isCount),
+	proof: optionalStrings
+};
+var endFields = {
+	checkpoint: isString,
+	events: isCount,
+	leaves: optionalString,
+	seal: optionalString
+};
 // libs/audit/src/export/verify/comparison/row-marks.ts
 var rowMarks = ["rewritten", "added"];
 var listBounds = (bounds) => bounds ? [bounds.after, bounds.by] : [];
@@ -4037,7 +2911,18 @@ var createOwnerChangeCollector = (maxEvents = defaultMaxEvents) => {
 			const context = comparison && createMarkerContext(comparison, filter);
 			const markers = new Map(context && rooms.map(({ roomId, facts }) => [roomId, createRowMarker(roomId, facts, context)]));
 			const isWholeRoom = filter.roomId !== void 0 && filter.to === void 0 && hasWholeTrails(filter);
+			const listMarkedOwners = ({ roomId, facts }) => getOwnerTrailItems({ facts }).map((item) => ({
+				...item,
+				roomId,
+				account: item.to
+			})).map((ownership) => ({
+				...ownership,
+				marks: markers.get(roomId).markOwnership(ownership)
+			})).filter(({ marks }) => marks.length > 0);
+			const { uncomparedRooms, backdatedRooms, backdatedFacts } = comparison?.summary ?? {};
+			const changedRooms = rooms.filter(({ roomId }) => uncomparedRooms?.has(roomId) || !backdatedFacts?.length && backdatedRooms?.has(roomId));
 			return {
+				markedOwners: filter.roomId === void 0 && hasConsecutiveFacts(filter) ? changedRooms.flatMap(listMarkedOwners) : [],
 				changes: changes.toSorted((a, b) => compareStrings(a.at, b.at)).map((change) => ({
 					...change,
 					request: requestsByOperation.get(change.operationId)?.data,
@@ -4082,17 +2967,114 @@ var findChanges = (roomId, facts, filter) => {
 		} : [];
 	}));
 };
-// libs/audit/src/export/verify/scan-export.ts
+// libs/audit/src/export/verify/restores.ts
+/** The maximum number of missing event ranges to list individually for each restore in the verification report. */
+var maxNamedRanges = 20;
+/** Returns true if the restore record accounts for this range of missing events. */
+var isAcknowledgedGap = (gap, restore) => {
+	return restore.omittedRanges > 0 || restore.isErased && restore.skippedRevisions > 0 || isRangeRecordedAsMissing(restore, gap);
+};
+var describeRange = ({ stream, from, to }) => to === null ? {
+	code: "whole-stream",
+	values: { stream }
+} : {
+	code: "revision-range",
+	values: {
+		stream,
+		from,
+		to
+	}
+};
+var describeRestore = ({ number, requestedBy, recordedAt, reason = "(erased)" }) => ({
+	code: "restore",
+	values: {
+		number,
+		by: formatCredential(requestedBy),
+		date: recordedAt,
+		reason
+	}
+});
 /**
-* Reads every line once, and reports the problems that can be detected in a single line.
-* @param olderSize The tree size of an earlier checkpoint, if the user provided one to compare the export with.
+* Extends a checkpoint mismatch message with the restore that may have caused the mismatch. Returns the message unchanged if no restore
+* could have affected a checkpoint of that size.
 */
-var scanExport = async (lines, findings, olderSize) => {
+var explainMismatchWithRestore = (problem, olderSize, restores) => {
+	const candidates = restores.filter(({ intactSize }) => intactSize < olderSize);
+	const cause = candidates.find(({ checkpoint }) => olderSize <= (checkpoint?.size ?? 1e400));
+	const restore = cause ?? candidates.at(-1);
+	if (!restore) return problem;
+	return {
+		code: cause ? "lost-in-restore" : "maybe-lost-in-restore",
+		values: {
+			problem,
+			restore: describeRestore(restore)
+		}
+	};
+};
+/**
+* Extends the message that says an older checkpoint could not be compared, by naming the restore in which that checkpoint may have been
+* lost. The loss is certain only if the restore record names that exact checkpoint, because a checkpoint of a similar size may have been
+* signed after the restore.
+*/
+var addRestoreAsPossibleCause = (problem, older, restores) => {
+	const cause = restores.find(({ checkpoint }) => checkpoint?.root === toBase64(older.root));
+	const restore = cause ?? restores.find(({ intactSize, checkpoint }) => intactSize < older.size && older.size <= (checkpoint?.size ?? 1e400));
+	if (!restore) return problem;
+	return {
+		code: cause ? "lost-in-restore" : "maybe-lost-in-restore",
+		values: {
+			problem,
+			restore: describeRestore(restore)
+		}
+	};
+};
+/**
+* Builds the report messages for each restore and for the events that are permanently missing.
+* @param roomStream The stream of the exported room, if any. That room's missing events are listed first.
+*/
+var buildRestoreNotes = (restores, roomStream) => restores.flatMap((restore, index) => {
+	const { number, checkpoint, missingEvents, omittedRanges } = restore;
+	const previous = restores[index - 1];
+	const newRanges = missingEvents.filter((range) => !previous || !isRangeRecordedAsMissing(previous, range)).toSorted((a, b) => Number(b.stream === roomStream) - Number(a.stream === roomStream));
+	const notes = [{
+		code: checkpoint ? "restored-without" : "restored",
+		values: {
+			restore: describeRestore(restore),
+			size: checkpoint?.size ?? 0
+		}
+	}];
+	for (const range of newRanges.slice(0, maxNamedRanges)) notes.push({
+		code: "lost-permanently",
+		values: {
+			range: describeRange(range),
+			number
+		}
+	});
+	const unnamedCount = Math.max(0, newRanges.length - maxNamedRanges) + omittedRanges;
+	if (unnamedCount > 0) notes.push({
+		code: "more-lost-permanently",
+		values: {
+			count: unnamedCount,
+			number
+		}
+	});
+	return notes;
+});
+// libs/audit/src/export/verify/scan-export.ts
+/** Reads every line once, and reports the problems that can be detected in a single line. */
+var scanExport = async (lines, findings, options) => {
+	const rows = scanRows(lines, findings, options);
+	let step = await rows.next();
+	while (!step.done) step = await rows.next();
+	return step.value;
+};
+/** Works like `scanExport`, and yields each event on the way. An event is unverified until the whole file has been checked. */
+async function* scanRows(lines, findings, { comparer, listsOwners = true }) {
 	const hasher = createSha256Hasher();
 	const proofs = createProofTracker();
 	const erasures = createErasureTracker();
 	const ownerChanges = createOwnerChangeCollector();
-	const comparer = olderSize === void 0 ? void 0 : new CheckpointComparer(olderSize);
+	const olderSize = comparer?.size;
 	const hints = createLeafHashPrefixCollector();
 	const tree = createIncrementalTree();
 	let olderRoot = olderSize === 0 ? tree.root() : void 0;
@@ -4138,10 +3120,10 @@ var scanExport = async (lines, findings, olderSize) => {
 			});
 			else if (flaw) findings.addLine(flaw.kind, lastLine, flaw.code, flaw.values, row.content.id);
 			if (head?.filtered) proofs.add(lastLine, row, head.size);
-			if (row.erasure !== void 0) erasures.addErased(lastLine, sha256(line.content));
+			if (row.erasure !== void 0) erasures.addErased(lastLine, sha256(line.content), row.content.type);
 			comparer?.add(lastLine, row);
 			for (const erasedLine of erasures.addRecord(row.content)) comparer?.addProof(erasedLine, lastLine);
-			ownerChanges.add(row.content, lastLine);
+			if (listsOwners) ownerChanges.add(row.content, lastLine);
 			const restore = parseRestoreRecord(row.content);
 			if (restore) {
 				restores.push(restore);
@@ -4150,6 +3132,13 @@ var scanExport = async (lines, findings, olderSize) => {
 				gaps = remainingGaps;
 			}
 			if (row.content.stream === getRoomStream(head)) lastRoomRevision = row.content.revision;
+			yield {
+				head,
+				line: lastLine,
+				index: row.index ?? tree.size(),
+				row,
+				content: line.content
+			};
 		} else findings.addLine("altered", lastLine, "no-event", { why: line.is === "head" ? { code: "is-first-line" } : line.why });
 		const leafHash = line.is === "row" ? hashLeaf(line.row.leaf) : placeholderLeafHash;
 		hints.add(leafHash);
@@ -4180,7 +3169,7 @@ var scanExport = async (lines, findings, olderSize) => {
 		/** For a single-room export, the revision of the room's last event. */
 		lastRoomRevision
 	};
-};
+}
 /** Returns the stream of the room that the export is filtered by, if there is one. */
 var getRoomStream = (head) => head?.filter.roomId === void 0 ? void 0 : toRoomStreamName(head.filter.roomId);
 var checkHeader = (line, findings) => {
@@ -4266,6 +3255,311 @@ var createRowCheck = (head) => {
 		} : flaw;
 	};
 };
+// libs/audit/src/export/verify/trust.ts
+/**
+* Creates a lookup that trusts the given key and its successors, as established by signed key rotation statements.
+* @param key A verifier string or PEM. A PEM key has no name, so it is trusted for any origin unless `name` is provided.
+* @param statements Signed rotation statements, in any order. Statements by untrusted keys are ignored.
+*/
+var createTrustedKeyLookup = (key, statements = [], name) => {
+	const isNameless = name === void 0 && key.trim().startsWith("-----BEGIN");
+	const parsed = parseNoteVerifier(key, isNameless ? "any" : name);
+	if (!parsed.ok) return parsed;
+	const trust = (origin) => {
+		const first = isNameless ? parseNoteVerifier(key, origin) : parsed;
+		return first.ok ? collectTrustedKeys(first.verifier, statements).map(({ verifier }) => verifier) : [];
+	};
+	return {
+		ok: true,
+		trust
+	};
+};
+/**
+* Also trusts the listed keys that lead to a trusted key. Anyone can endorse a genuine key as their successor, so use this only for a file
+* that the auditor has kept, whose checkpoint must then be a part of a log that a trusted key signed.
+*/
+var withPredecessors = (trust, keys, statements) => (origin) => {
+	const trusted = trust(origin);
+	const linked = keys.map((key) => createTrustedKeyLookup(key, statements)).map((result) => result.ok ? result.trust(origin) : []).filter((chain) => chain.some(({ vkey }) => trusted.some((key) => key.vkey === vkey)));
+	return [...new Map([...trusted, ...linked.flat()].map((key) => [key.vkey, key])).values()];
+};
+/** Extracts the keys and the rotation statements from a `GET /v1/audit/public-keys` response. Returns undefined for any other text. */
+var parseRotations = (response) => {
+	const parsed = tryParseJson(response);
+	const items = isObject(parsed) ? parsed["items"] : void 0;
+	if (!Array.isArray(items) || !items.every(isObject)) return;
+	const listStrings = (field) => items.map((item) => item[field]).filter((value) => typeof value === "string");
+	return {
+		keys: listStrings("vkey"),
+		statements: listStrings("statement")
+	};
+};
+/**
+* Verifies a checkpoint against the trusted keys.
+* @param what Names the checkpoint in error messages.
+* @returns The parsed checkpoint and any problem found. An untrusted checkpoint is returned too, so that other checks can run.
+*/
+var verifyTrustedCheckpoint = (note, trust, what) => {
+	const checkpoint = parseUnverifiedCheckpoint(note);
+	const withFlaw = (kind, code, values) => ({
+		checkpoint,
+		flaw: {
+			kind,
+			sentence: {
+				code,
+				values: {
+					...values,
+					what
+				}
+			}
+		}
+	});
+	if (!checkpoint) return withFlaw("key", "no-checkpoint");
+	const { origin } = checkpoint;
+	const trusted = trust(origin);
+	const ledgerKeys = trusted.filter(({ name }) => name === origin);
+	if (ledgerKeys.length === 0) return withFlaw("origin", "other-ledger", {
+		origin,
+		given: trusted[0]?.name ?? "?"
+	});
+	const verified = verifyCheckpoint(note, ledgerKeys);
+	if (verified.ok) return {
+		checkpoint,
+		flaw: void 0
+	};
+	if (verified.problem !== "no-known-key") return withFlaw("key", "signature-altered");
+	return withFlaw("key", "other-key", { keys: ledgerKeys.map(({ keyId }) => keyId).join(", ") });
+};
+// libs/audit/src/export/verify/check-footer.ts
+/**
+* Verifies the scanned export against its footer (the last line).
+* @returns The footer's checkpoint, even if it is untrusted, or undefined if there is none.
+*/
+var checkExportFooter = (findings, scan, trust, allowUnsealed) => {
+	const { head, end, lastLine, events } = scan;
+	if (!end) {
+		findings.add("truncated", {
+			code: "cut-off",
+			values: { line: lastLine }
+		});
+		return;
+	}
+	if (end.events !== events) findings.addLine("contradiction", lastLine, "other-number", {
+		said: end.events,
+		events
+	});
+	if (end.seal === void 0 && !allowUnsealed) findings.addLine("unsealed", lastLine, head?.sealed ? "seal-lost" : "seal-missing");
+	const { checkpoint, flaw } = verifyTrustedCheckpoint(end.checkpoint, trust, {
+		code: "checkpoint-in-line",
+		values: { line: lastLine }
+	});
+	if (flaw) findings.add(flaw.kind, flaw.sentence, { line: lastLine });
+	if (!checkpoint) return;
+	for (const name of ["size", "origin"]) if (head?.[name] !== void 0 && head[name] !== checkpoint[name]) findings.addLine("contradiction", 1, `other-${name}`, { last: lastLine });
+	if (!head?.filtered && !areBytesEqual(scan.root, checkpoint.root)) findings.add("root", { code: "other-root" });
+	const unproven = head?.filtered && head.size === checkpoint.size && scan.proofs.findFirstUnproven(checkpoint.root);
+	if (unproven && !findings.hasLine(unproven.line)) findings.addLine("proof", unproven.line, "proof-altered", {}, unproven.eventId);
+	const matchesSeal = checkSeal(findings, {
+		...scan,
+		end
+	}, checkpoint, trust(checkpoint.origin));
+	for (const line of scan.erasures.withoutRecord()) if (!findings.hasLine(line)) findings.addLine("altered", line, "emptied");
+	if (!matchesSeal && findings.count() === 0) findings.add("altered", { code: "not-as-sealed" });
+	return checkpoint;
+};
+/**
+* Verifies the export's seal (signature), if present. Also reports the first event that does not match the footer's leaf hashes.
+* @param trusted The keys that may sign the seal.
+* @returns False if the seal has a valid signature but covers different content.
+*/
+var checkSeal = (findings, { head, end, lastLine, events, lines, hints, root }, checkpoint, trusted) => {
+	const seal = end.seal === void 0 ? void 0 : verifyNote(end.seal, trusted);
+	if (seal && !seal.ok) {
+		const code = seal.problem === "no-known-key" ? "other-key" : "signature-altered";
+		const what = {
+			code: "seal-in-line",
+			values: { line: lastLine }
+		};
+		findings.add("key", {
+			code,
+			values: {
+				what,
+				keys: trusted.map(({ keyId }) => keyId).join(", ")
+			}
+		}, { line: lastLine });
+	}
+	const listed = decodeStrictBase64(end.leaves ?? "");
+	const difference = end.leaves === void 0 || !listed ? void 0 : findFirstLeafDifference(listed, hints);
+	const matchesRoot = !head?.filtered && areBytesEqual(root, checkpoint.root);
+	if (!listed || (seal?.ok ? !seal.body.endsWith(formatLeafDigestLine(listed)) : difference !== void 0 && matchesRoot)) findings.addLine("altered", lastLine, "list-altered");
+	else if (difference) {
+		const { kind, index } = difference;
+		const line = lastLine - events + index;
+		if (kind === "removed") findings.add(kind, {
+			code: "event-removed",
+			values: {
+				line,
+				number: index + 1
+			}
+		}, { line });
+		else if (kind !== "altered" || !findings.hasLine(line)) findings.addLine(kind, line, `event-${kind}`);
+	}
+	return !seal?.ok || seal.body === formatSealBody(checkpoint, events, lines, hints);
+};
+/** For the ledger's own records, such as legal holds, and for the fields that `#room` calls impersonal. */
+var kindsByField = /* @__PURE__ */ new Map([
+	["data.account", "account"],
+	["data.roomId", "room"],
+	["data.reason", "free-text"],
+	["data.requestedBy.name", "requester-name"],
+	["data.requestedBy.onBehalfOf", "account"],
+	["data.eventId", "reference"],
+	["metadata.$causationId", "reference"],
+	["metadata.$correlationId", "reference"]
+]);
+var findRule = (type, [part, ...keys]) => {
+	let rule = part === "data" ? findEventRules(type)?.[keys[0]] : void 0;
+	for (const key of keys.slice(1)) rule = rule?.fields && !/^\d+$/.test(key) ? rule.fields[key] : rule;
+	return rule;
+};
+var getFieldKind = ({ type, metadata }, path) => {
+	const [field, parent] = [path.join("."), path.slice(0, 2).join(".")];
+	if (field === "metadata.actor.id") {
+		const kind = getField(metadata["actor"], "kind");
+		return kind === "account" || kind === "apiClient" && metadata["source"] === "callback" ? "account" : "other";
+	}
+	if (type === "AuditAccessed" && (parent === "data.query" || parent === "data.path")) return "logged";
+	return parent === "data.cursors" ? "cursor" : kindsByField.get(field) ?? findRule(type, path)?.kind ?? "other";
+};
+/** Lists the accounts in an event's data, and its actor if that is an account. */
+var listAccounts = (event) => {
+	const collect = (path, value) => {
+		if (typeof value === "string") return getFieldKind(event, path) === "account" ? [value] : [];
+		return typeof value === "object" && value !== null && path.length < 16 ? Object.entries(value).flatMap(([key, inner]) => collect([...path, key], inner)) : [];
+	};
+	return [...new Set(collect([], {
+		data: event.data,
+		metadata: { actor: event.metadata["actor"] }
+	}))];
+};
+// libs/audit/src/export/verify/comparison/compare-checkpoint.ts
+/** The header is line 1. */
+var firstEventLine = 2;
+var noProof = -1;
+/** The event differs from an earlier export, so no record can make it count as unchanged. */
+var differsFromExport = -2;
+var toTimestamp = (unixMs) => Number.isFinite(unixMs) ? new Date(unixMs).toISOString() : void 0;
+/** The result is meaningful only for a verified export, whose covered events come first. It keeps two numbers for each of them. */
+var CheckpointComparer = class {
+	size;
+	#backdatedFacts;
+	/** For each covered event, the offset of the event whose leaf binds its content: its own, or that of its erasure record. */
+	#proofOffsets = [];
+	/** For each covered event, its recording time if it is emptied, and otherwise NaN. */
+	#emptiedTimes = [];
+	#erasedRoomsByOffset = /* @__PURE__ */ new Map();
+	#backdatedRooms = /* @__PURE__ */ new Set();
+	#coveredUntilMs = -1e400;
+	#earliestAddedMs = 1e400;
+	#added = 0;
+	#backdated = 0;
+	/** @param size The number of leaves that the older checkpoint covers. */
+	constructor(size, { listsBackdated = false } = {}) {
+		this.size = size;
+		this.#backdatedFacts = listsBackdated ? [] : void 0;
+	}
+	/** Call this for each event, in order. */
+	add(line, row) {
+		if ((row.index ?? line - firstEventLine) < this.size) this.#addCovered(row);
+		else this.#addUncovered(row);
+	}
+	/** Notes that the record on `recordLine` lists the content of an earlier, erased event. */
+	addProof(erasedLine, recordLine) {
+		if (!this.#isAdded(recordLine) && this.#proofOffsets[erasedLine - firstEventLine] === noProof) this.#proofOffsets[erasedLine - firstEventLine] = recordLine - firstEventLine;
+	}
+	/** Notes how a covered event compares with an earlier export, which shows more than any record. */
+	addComparison(line, isIdentical) {
+		const offset = line - firstEventLine;
+		this.#proofOffsets[offset] = isIdentical ? offset : differsFromExport;
+	}
+	finish() {
+		const counts = {
+			unchanged: 0,
+			rewritten: 0,
+			uncompared: 0,
+			emptied: 0
+		};
+		const unchangedFlags = new Uint8Array(this.#proofOffsets.length);
+		let newestEmptiedMs = -1e400;
+		for (let offset = unchangedFlags.length - 1; offset >= 0; offset -= 1) {
+			const [proofOffset, emptiedMs] = [this.#proofOffsets[offset], this.#emptiedTimes[offset]];
+			if (proofOffset === offset || proofOffset >= 0 && unchangedFlags[proofOffset] === 1) {
+				unchangedFlags[offset] = 1;
+				counts.unchanged += 1;
+			} else if (Number.isNaN(emptiedMs)) {
+				counts.rewritten += 1;
+				counts.uncompared += Number(proofOffset !== differsFromExport);
+			} else {
+				counts.emptied += 1;
+				newestEmptiedMs = Math.max(newestEmptiedMs, emptiedMs);
+			}
+		}
+		const rewritten = [...this.#erasedRoomsByOffset].filter(([offset]) => unchangedFlags[offset] === 0);
+		const uncompared = rewritten.filter(([offset]) => this.#proofOffsets[offset] !== differsFromExport);
+		return {
+			summary: {
+				...counts,
+				added: this.#added,
+				rewrittenRooms: new Set(rewritten.map(([, roomId]) => roomId)),
+				uncomparedRooms: new Set(uncompared.map(([, roomId]) => roomId)),
+				newestEmptiedAt: toTimestamp(newestEmptiedMs),
+				earliestAddedAt: toTimestamp(this.#earliestAddedMs),
+				backdated: this.#backdated,
+				backdatedRooms: this.#backdatedRooms,
+				backdatedFacts: this.#backdatedFacts ?? [],
+				coveredUntil: toTimestamp(this.#coveredUntilMs)
+			},
+			isAdded: (line) => this.#isAdded(line),
+			isUnchanged: (line) => unchangedFlags[line - firstEventLine] === 1,
+			isBackdated: (occurredAt) => this.#isBackdated(occurredAt)
+		};
+	}
+	#addCovered({ erasure, content: { stream, type, metadata } }) {
+		const offset = this.#proofOffsets.length;
+		const { recordedAt } = metadata;
+		const recordedMs = typeof recordedAt === "string" && Date.parse(recordedAt) || -1e400;
+		this.#coveredUntilMs = Math.max(this.#coveredUntilMs, recordedMs);
+		this.#proofOffsets.push(erasure === void 0 ? offset : noProof);
+		this.#emptiedTimes.push(type === "Emptied" ? recordedMs : NaN);
+		const roomId = erasure !== void 0 && type !== "Emptied" ? getRoomIdOfStream(stream) : void 0;
+		if (roomId !== void 0) this.#erasedRoomsByOffset.set(offset, roomId);
+	}
+	#addUncovered({ content }) {
+		this.#added += 1;
+		const event = parseReportedEvent(content);
+		if (!event) return;
+		const { occurredAt } = isOnAirEventType(content.type) ? event.metadata : withPlausibleTime(event.metadata);
+		if (Date.parse(occurredAt) < this.#earliestAddedMs) this.#earliestAddedMs = Date.parse(occurredAt);
+		if (this.#isBackdated(occurredAt)) {
+			this.#backdated += 1;
+			const roomId = getRoomIdOfStream(content.stream);
+			this.#backdatedRooms.add(roomId);
+			this.#backdatedFacts?.push({
+				roomId,
+				occurredAt,
+				type: content.type,
+				accounts: listAccounts(content)
+			});
+		}
+	}
+	#isAdded(line) {
+		return line - firstEventLine >= this.#proofOffsets.length;
+	}
+	/** The owner trail sorts times as strings, so a later time with a UTC offset can still land in the past. */
+	#isBackdated(occurredAt) {
+		return Date.parse(occurredAt) < this.#coveredUntilMs || occurredAt < (toTimestamp(this.#coveredUntilMs) ?? "");
+	}
+};
 // libs/audit/src/export/verify/verify-export.ts
 /** Undoes what editors, email, and clipboards do to a signed checkpoint's line endings, spaces, and blank lines. */
 var normalizeNote = (note) => {
@@ -4283,13 +3577,27 @@ var verifyExport = async (lines, options) => {
 	const olderResult = old === void 0 ? void 0 : verifyTrustedCheckpoint(normalizeNote(old), trust, { code: "older-checkpoint" });
 	if (olderResult?.flaw) findings.add(olderResult.flaw.kind, olderResult.flaw.sentence);
 	const older = olderResult?.flaw ? void 0 : olderResult?.checkpoint;
-	const scan = await scanExport(lines, findings, older?.size);
+	const scan = await scanExport(lines, findings, { comparer: older && new CheckpointComparer(older.size) });
+	const checkpoint = checkWholeFile(findings, scan, trust, allowUnsealed);
+	if (checkpoint && older) checkContinuation(findings, scan, checkpoint, older);
+	return toVerdict(findings, scan, {
+		trust,
+		checkpoint,
+		older,
+		isOldEnclosed
+	});
+};
+/** Runs the checks that need the last line, and returns the file's checkpoint. */
+var checkWholeFile = (findings, scan, trust, allowUnsealed) => {
 	const checkpoint = checkExportFooter(findings, scan, trust, allowUnsealed);
 	for (const range of scan.head?.missingEvents ?? []) findings.add("missing", {
 		code: "loss-unacknowledged",
 		values: { range: describeRange(range) }
 	});
-	if (checkpoint && older) checkContinuation(findings, scan, checkpoint, older);
+	return checkpoint;
+};
+var toVerdict = (findings, scan, context) => {
+	const { trust, checkpoint, older, isOldEnclosed, earlier } = context;
 	const ok = findings.count() === 0;
 	const statement = parseStatement(ok && scan.end?.seal !== void 0 ? scan.head?.notes ?? [] : []);
 	const comparison = ok ? scan.comparer?.finish() : void 0;
@@ -4304,7 +3612,7 @@ var verifyExport = async (lines, options) => {
 		filter: scan.head?.filter ?? {},
 		filtered: scan.head?.filtered ?? false,
 		checkpoint,
-		notes: [...buildNotes(scan, older), ...scan.erasures.notes()],
+		notes: [...buildNotes(scan, older), ...scan.erasures.notes(comparison?.summary.emptied)],
 		/** Empty unless the export is verified and sealed. */
 		statement,
 		/** The fingerprint of the provided key. Its successors are not named, because anyone can endorse a genuine key as their successor. */
@@ -4316,7 +3624,9 @@ var verifyExport = async (lines, options) => {
 			...comparison.summary,
 			size: older.size,
 			isEnclosed: isOldEnclosed
-		}
+		},
+		/** Present only if the export was compared with an earlier export. */
+		earlier
 	};
 };
 var checkContinuation = (findings, scan, current, older) => {
@@ -4385,26 +3695,1767 @@ var buildFilterNotes = ({ end, hasAcknowledgedGaps, lastRoomRevision }, head) =>
 	if (end?.seal !== void 0) notes.push({ code: "sealed" });
 	return notes;
 };
+// libs/audit/src/export/verify/comparison/erasure-list.ts
+var byNumber = (a, b) => a.length - b.length || (a < b ? -1 : 1);
+var countEvents$1 = (traces) => [...traces].reduce((total, { count }) => total + count, 0);
+var listBodyAccounts = (event) => {
+	const values = ["metadata.callback.body", "data.response.body"].map((path) => getFieldAtPath(event, path)).flatMap((body) => typeof body === "string" ? readBodyValues(body) : []);
+	return [...new Set(values.filter(isAccountValue).map(({ text }) => text))];
+};
+/** Returns the accounts that all the removed callbacks name. If there is none, one request cannot explain them, so all are returned. */
+var findCommonAccounts = (traces) => {
+	const all = [...new Set(traces.flatMap(({ accounts }) => accounts))];
+	const common = all.filter((account) => traces.every(({ accounts }) => accounts.includes(account)));
+	return common.length > 0 ? common : all;
+};
+var ErasureList = class {
+	#traces = /* @__PURE__ */ new Map();
+	#searchTerms = /* @__PURE__ */ new Map();
+	add(before, after, { placeholders, searchTerms }) {
+		if (after.type === "Emptied" && placeholders.size === 0) return;
+		for (const [placeholder, term] of searchTerms) this.#searchTerms.set(placeholder, (this.#searchTerms.get(placeholder) ?? /* @__PURE__ */ new Set()).add(term));
+		const [name, id] = ["name", "id"].map((field) => getFieldAtPath(before.data, `requestedBy.${field}`));
+		const isNameRemoved = typeof name === "string" && getFieldAtPath(after.data, "requestedBy.name") === void 0;
+		const trace = {
+			erasureId: String(getFieldAtPath(after.metadata, "erasure.id")),
+			stream: before.stream,
+			placeholders: [...placeholders],
+			requester: isNameRemoved ? [name, String(id)] : [],
+			accounts: placeholders.size === 0 ? listBodyAccounts(before) : []
+		};
+		const key = JSON.stringify(trace);
+		this.#traces.set(key, {
+			...trace,
+			count: (this.#traces.get(key)?.count ?? 0) + 1
+		});
+	}
+	list(meanings) {
+		const groups = /* @__PURE__ */ new Map();
+		const groupsByErasureId = /* @__PURE__ */ new Map();
+		const groupsByPerson = /* @__PURE__ */ new Map();
+		const addTo = (key, trace, people, placeholder) => {
+			const group = groups.get(key) ?? {
+				key,
+				placeholder,
+				people: /* @__PURE__ */ new Set(),
+				traces: /* @__PURE__ */ new Set()
+			};
+			groups.set(key, group);
+			group.traces.add(trace);
+			for (const person of people) {
+				group.people.add(person);
+				groupsByPerson.set(person, group);
+			}
+			return group;
+		};
+		const traces = [...this.#traces.values()];
+		const uses = traces.flatMap((trace) => trace.placeholders.map((placeholder) => ({
+			trace,
+			placeholder
+		})));
+		for (const { trace, placeholder } of uses.toSorted((a, b) => byNumber(a.placeholder, b.placeholder))) {
+			const people = [meanings.find(placeholder)?.account ?? [], ...this.#searchTerms.get(placeholder) ?? []].flat();
+			groupsByErasureId.set(trace.erasureId, addTo(placeholder, trace, people, placeholder));
+		}
+		for (const trace of traces.filter(({ requester }) => requester.length > 0)) {
+			const group = addTo(trace.requester.map((person) => groupsByPerson.get(person)).find(Boolean)?.key ?? `name ${trace.requester[1]}`, trace, trace.requester);
+			groupsByErasureId.set(trace.erasureId, groupsByErasureId.get(trace.erasureId) ?? group);
+		}
+		const linkedGroups = new Set(groupsByErasureId.values());
+		const unlinkedGroups = [...groups.values()].filter((group) => !linkedGroups.has(group));
+		const removals = traces.filter((trace) => !showsPerson(trace));
+		for (const [erasureId, ofErasure] of Map.groupBy(removals, (trace) => trace.erasureId)) {
+			const group = groupsByErasureId.get(erasureId) ?? unlinkedGroups.find((each) => listUnrelated(each, ofErasure).length === 0);
+			ofErasure.forEach((trace) => addTo(group?.key ?? `erasure ${erasureId}`, trace, []));
+		}
+		return [...groups.values()].map(summarize);
+	}
+};
+var showsPerson = ({ placeholders, requester }) => placeholders.length + requester.length > 0;
+/** Selects the events whose loss of data nothing connects with the group's person. */
+var listUnrelated = ({ people, traces }, candidates) => {
+	const roomIds = new Set([...traces].filter(showsPerson).flatMap(({ stream }) => getRoomIdOfStream(stream) ?? []));
+	const isRelated = (trace) => showsPerson(trace) || roomIds.has(toPlace(trace)) || trace.accounts.some((account) => people.has(account)) || trace.stream === "auditAccess" && people.size > 0;
+	return candidates.filter((trace) => !isRelated(trace));
+};
+var toPlace = ({ stream }) => getRoomIdOfStream(stream) ?? stream;
+var summarize = (group) => {
+	const traces = [...group.traces];
+	return {
+		placeholder: group.placeholder,
+		erasureId: traces[0].erasureId,
+		people: group.people.size > 0 ? [...group.people] : findCommonAccounts(traces),
+		events: countEvents$1(traces),
+		unrelatedPlaces: [...new Set(listUnrelated(group, traces).map(toPlace))]
+	};
+};
+// libs/audit/src/export/verify/comparison/cleared-events.ts
+var hasOnlyFields = (value, names) => Object.keys(value).every((name) => names.includes(name));
+/** True if retention can have left `after` of `before`. It never empties the access log, or the records of erasures, holds, and restores. */
+var isEmptiedByRetention = (before, { type, data, metadata }) => {
+	const hasLifeCount = hasOnlyFields(data, ["lives", "until"]) && Number.isInteger(data["lives"]) && isTime(data["until"]);
+	return type === "Emptied" && /^(room|onAir|callbackKept|callbackQuarantine)-/.test(before.stream) && (hasOnlyFields(data, []) || hasLifeCount) && hasOnlyFields(metadata, [
+		"schema",
+		"recordedAt",
+		"erasure"
+	]);
+};
+/** Outside rooms, these are the events that the ledger writes. */
+var recordTypePattern = /^(AuditAccessed|Callback(Kept|Quarantined|Replayed)|Erasure(Requested|Completed)|SubjectErased|LegalHold(Placed|Released)|Emptied)$/;
+var isForeign = (event) => {
+	const roomId = getRoomIdOfStream(event.stream);
+	if (roomId !== void 0) return (event.stream.startsWith("room-") ? findRoomEventDefect : findOnAirEventDefect)(roomId, event) !== void 0;
+	return !parseRestoreRecord(event) && (findMetadataDefect(event) !== void 0 || !recordTypePattern.test(event.type));
+};
+/** The ledger ignores an event that another program wrote to its streams, and an erasure clears such an event completely. */
+var isClearedForeignEvent = (before, { data, metadata }) => hasOnlyFields(data, []) && hasOnlyFields(metadata, ["recordedAt", "erasure"]) && isForeign(before);
+// libs/audit/src/export/verify/comparison/event-ids.ts
+var isUuid = (value) => typeof value === "string" && /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/.test(value);
+var isDerivedId = (value) => isUuid(value) && value.charAt(14) === "5";
+/** The first 48 bits fit in a number, and tell a stream's IDs apart. */
+var toSortKey = (id) => Number.parseInt(id.slice(0, 8) + id.slice(9, 13), 16);
+/** Keeps each replaced ID, and two numbers for every event of a room. */
+var EventIds = class {
+	#changesByOldId = /* @__PURE__ */ new Map();
+	/** For each stream, the time and the earlier sort key of each event, one after the other. */
+	#sortKeysByStream = /* @__PURE__ */ new Map();
+	add(line, { stream, id, metadata }, newId) {
+		if (id !== newId) this.#changesByOldId.set(id, {
+			line,
+			stream,
+			oldId: id,
+			newId
+		});
+		const { occurredAt } = metadata;
+		if (typeof occurredAt === "string" && getRoomIdOfStream(stream) !== void 0) {
+			const sortKeys = this.#sortKeysByStream.get(stream) ?? [];
+			sortKeys.push(Date.parse(occurredAt), toSortKey(id));
+			this.#sortKeysByStream.set(stream, sortKeys);
+		}
+	}
+	findNewId(oldId) {
+		return this.#changesByOldId.get(oldId)?.newId;
+	}
+	/** Lists the new IDs that repeat another ID of their stream, or change the order of simultaneous events. */
+	listMisplaced() {
+		return [...Map.groupBy(this.#changesByOldId.values(), ({ stream }) => stream)].flatMap(([stream, changes]) => findMisplaced(this.#sortKeysByStream.get(stream) ?? [], changes));
+	}
+};
+var findMisplaced = (sortKeys, changes) => {
+	const changesByKey = new Map(changes.map((change) => [toSortKey(change.oldId), change]));
+	const events = Array.from({ length: sortKeys.length / 2 }, (_, index) => {
+		const [time, oldKey] = [sortKeys[2 * index], sortKeys[2 * index + 1]];
+		const change = changesByKey.get(oldKey);
+		return {
+			time,
+			oldKey,
+			newKey: change ? toSortKey(change.newId) : oldKey,
+			change
+		};
+	}).filter(({ time, oldKey }) => Number.isFinite(time + oldKey));
+	events.sort((a, b) => a.time - b.time || a.oldKey - b.oldKey);
+	const misplaced = /* @__PURE__ */ new Set();
+	const eventsByNewKey = /* @__PURE__ */ new Map();
+	for (const [index, event] of events.entries()) {
+		const previous = events[index - 1];
+		const rival = previous?.time === event.time && previous.newKey > event.newKey ? previous : eventsByNewKey.get(event.newKey);
+		if (rival && rival.oldKey !== event.oldKey) misplaced.add(event.change ?? rival.change);
+		eventsByNewKey.set(event.newKey, event);
+	}
+	return [...misplaced];
+};
+// libs/audit/src/export/verify/comparison/match-text.ts
+/** Matches the substitute for a whole host name, or one of a placeholder's three spellings. */
+var spellingPattern = /((?<=\/\/)erased-\d+\.invalid(?![^\s/?#"'<>])|erased(?::|-|%3A)\d+)/;
+var escapePattern = /(?:%[\da-fA-F]{2})+|\\u[\da-fA-F]{4}|\\["\\/bfnrt]/g;
+/** The last character of an escape is not part of a word, as in `%20ann`. */
+var wordEndPattern = /[A-Za-z\d]$(?<!%(?:25)*[\da-fA-F]{2}|(?:\\|%(?:25)*5[cC])(?:u[\da-fA-F]{4}|[bfnrt]))/;
+var maxEncodingLayers = 3;
+/** These limits bound the work for a text that a user chose. No account, and no character of it, has a longer spelling. */
+var maxSpellingLength = 1024;
+var maxEscapeLength = 24;
+var maxPartialReadings = 2e3;
+var decodeEscape = (escape) => {
+	try {
+		return escape.startsWith("%") ? decodeURIComponent(escape) : JSON.parse(`"${escape}"`);
+	} catch {
+		return escape;
+	}
+};
+var decodeUrlPath = (path) => path.replace(/(?:%[\da-f]{2})+/gi, decodeEscape);
+/** Lists the accounts that a text can spell. A query string may have a plus sign for a space. */
+var listDecodings = (text) => {
+	if (!/[%\\+]/.test(text)) return [text];
+	const layers = [text];
+	while (layers.length <= maxEncodingLayers) layers.push(layers.at(-1).replace(escapePattern, decodeEscape));
+	return [...new Set(layers.flatMap((layer) => [layer, layer.replaceAll("+", " ")]))];
+};
+var listWordSequences = (host) => {
+	const parts = host.split(/([^A-Za-z\d])/, 64).filter(Boolean);
+	return parts.flatMap((_, start) => parts.slice(start).map((__, length) => parts.slice(start, start + length + 1).join("")));
+};
+var listReplacedAccounts = (spelling, replaced) => {
+	if (spelling.endsWith(".invalid")) return /[/?#]/.test(replaced) ? [] : [...new Set(listDecodings(replaced).flatMap(listWordSequences))];
+	return spelling.includes("%") && !replaced.includes("%") ? [] : listDecodings(replaced);
+};
+var isJsonDocument = (text) => /^\s*["[{]/.test(text) && tryParseJson(text) !== void 0;
+var unquote = (token) => token.startsWith("\"") ? JSON.parse(token) : token;
+/** In JSON, an erasure rewrites each affected string or number as a new string. Returns those values, or else the whole text. */
+var splitChangedText = (before, after) => {
+	if (before === after || !isJsonDocument(before) || !isJsonDocument(after)) return [[before, after]];
+	const toOutline = (json) => json.replace(jsonTokenPattern, (token) => "[]{},:".includes(token) ? token : "0");
+	if (toOutline(before) !== toOutline(after)) return [[before, after]];
+	const [oldTokens, newTokens] = [before.match(jsonTokenPattern), after.match(jsonTokenPattern)];
+	return oldTokens.flatMap((token, index) => token === newTokens[index] ? [] : splitChangedText(unquote(token), unquote(newTokens[index])));
+};
+/** Returns every way in which replacing whole words with placeholders turns one text into the other. */
+var listReadings = ([before, after], isPossible) => {
+	const [prefix = "", ...parts] = after.split(spellingPattern);
+	function* extend({ offset, accounts }, spelling, literal, isLast) {
+		if (before.startsWith(spelling + literal, offset) && !/\d/.test(before.charAt(offset + spelling.length))) {
+			yield {
+				offset: offset + spelling.length + literal.length,
+				accounts
+			};
+			return;
+		}
+		if (wordEndPattern.test(before.slice(Math.max(0, offset - 16), offset)) || /^[A-Za-z]/.test(literal) || spelling.includes("-") && !before.includes("//")) return;
+		const placeholder = spelling.replace(/-|%3A/, ":").replace(".invalid", "");
+		const firstEnd = isLast ? before.length - literal.length : 0;
+		const knownAccount = accounts.get(placeholder);
+		const maxLength = knownAccount !== void 0 && !spelling.endsWith(".invalid") ? Math.min(maxSpellingLength, knownAccount.length * maxEscapeLength) : maxSpellingLength;
+		for (let end = Math.max(offset + 1, firstEnd); end <= Math.min(before.length, offset + maxLength); end += 1) for (const account of before.startsWith(literal, end) ? listReplacedAccounts(spelling, before.slice(offset, end)) : []) if (knownAccount === void 0 ? isPossible(placeholder, account) : knownAccount === account) yield {
+			offset: end + literal.length,
+			accounts: new Map(accounts).set(placeholder, account)
+		};
+	}
+	let readings = before.startsWith(prefix) ? [{
+		offset: prefix.length,
+		accounts: /* @__PURE__ */ new Map()
+	}] : [];
+	for (let index = 0; index < parts.length; index += 2) {
+		const extended = [];
+		for (const reading of readings) if (extended.length < maxPartialReadings) extended.push(...extend(reading, parts[index], parts[index + 1], index + 2 === parts.length));
+		readings = extended;
+	}
+	return readings.filter(({ offset, accounts }) => offset === before.length && accounts.size > 0).map(({ accounts }) => accounts);
+};
+// libs/audit/src/export/verify/comparison/placeholders.ts
+var placeholderPattern = /^erased:\d+$/;
+/** Remembers which account each placeholder stands for, so that it cannot stand for a second one. */
+var Placeholders = class {
+	#meanings = /* @__PURE__ */ new Map();
+	canStandFor(placeholder, account) {
+		return this.#meanings.get(placeholder)?.accounts.has(account) ?? true;
+	}
+	/** @param accounts The possibilities that remain. `canStandFor` must be true for each. */
+	narrow(placeholder, accounts, describeSource) {
+		if (accounts.size !== this.#meanings.get(placeholder)?.accounts.size) this.#meanings.set(placeholder, {
+			accounts,
+			source: describeSource()
+		});
+	}
+	/** Of several possible accounts, this returns the shortest, which is the one without escapes. */
+	find(placeholder) {
+		const meaning = this.#meanings.get(placeholder);
+		return meaning && {
+			account: [...meaning.accounts].toSorted((a, b) => a.length - b.length)[0],
+			source: meaning.source
+		};
+	}
+};
+// libs/audit/src/export/verify/comparison/erasure-rule.ts
+var bodyFieldsByKey = new Map(Object.entries({
+	roomId: "RoomId",
+	eventTime: "EventTime"
+}));
+var botPrefix = "live_obs_";
+/** A cursor's position is readable. The rest is encrypted, and changes when its room is renamed. */
+var cursorPattern = /^([\d_]+(?:_a\d+)?-)?[\w-]{8,}$/;
+var personSearchPattern = /^data\.query\.(person|by|subject)$/;
+/** The first eraser also took these for accounts or text. */
+var firstEraserFieldPattern = /^(data\.requestedBy\.id|metadata\.actor\.id|data\.vendor\.requestId|data\.requestId|metadata\.ignored\.\d+)$/;
+var getOwn = (value, key) => Object.hasOwn(value, key) ? getField(value, key) : void 0;
+var isRewrittenCursor = (before, after) => cursorPattern.test(before) && cursorPattern.test(after) && cursorPattern.exec(before)[1] === cursorPattern.exec(after)[1];
+/** Compares two versions of an event. It narrows `context.placeholders` to the accounts that the event shows. */
+var EventComparison = class {
+	/** The changes that neither an erasure nor retention can make. */
+	differences = [];
+	/** The placeholders that are new in this event. */
+	placeholders = /* @__PURE__ */ new Set();
+	/** Searches for a person in the access log, with their placeholders. One person can have a credential ID and several names. */
+	searchTerms = [];
+	/** True if the result can change once more accounts are known, so that the event must be compared again at the end. */
+	isUncertain = false;
+	#before;
+	#after;
+	#describe;
+	#context;
+	#isFinal;
+	#removedTexts = [];
+	/** The change that is being checked. */
+	#change;
+	/** @param isFinal True once every event has been seen. An ambiguous change then gets the first explanation that fits. */
+	constructor(before, after, describe, context, isFinal) {
+		this.#before = before;
+		this.#after = after;
+		this.#describe = describe;
+		this.#context = context;
+		this.#isFinal = isFinal;
+		this.#compareEvent();
+	}
+	#compareEvent() {
+		const [before, after] = [this.#before, this.#after];
+		const isMoved = after.stream.startsWith("emptied-");
+		if (isEmptiedByRetention(before, after) && (before.type !== "Emptied" || isMoved)) {
+			this.#compare(["revision"], before.revision, after.revision);
+			return this.#compare(["stream"], before.stream, isMoved ? before.stream : after.stream);
+		}
+		if (before.type !== after.type) return this.#compare(["type"], before.type, after.type);
+		const expected = isClearedForeignEvent(before, after) ? {
+			...before,
+			data: after.data,
+			metadata: after.metadata
+		} : before;
+		this.#compare([], expected, after);
+		const hadCallback = ["metadata.callback.body", "metadata.callback.request"].some((path) => getFieldAtPath(before, path) && !getFieldAtPath(after, path));
+		if (this.placeholders.size === 0 && this.differences.length === 0 && !hadCallback && !this.#context.allowsFirstEraser) this.differences.push(...this.#removedTexts);
+	}
+	#compare(path, before, after) {
+		if (before === after || path.length === 2 && path[0] === "metadata" && path[1] === "erasure") return;
+		if (path.length > 16) {
+			if (toCanonicalJson([before]) !== toCanonicalJson([after])) this.differences.push({
+				field: path.join("."),
+				before,
+				after
+			});
+		} else if (Array.isArray(before) && Array.isArray(after) && before.length === after.length) before.forEach((item, index) => this.#compare([...path, String(index)], item, after[index]));
+		else if (isObject(before) && isObject(after)) this.#compareObjects(path, before, after);
+		else this.#check({
+			field: path.join("."),
+			before,
+			after
+		}, () => this.#allows(path, before, after));
+	}
+	#check(change, isAllowed) {
+		this.#change = change;
+		if (!isAllowed()) this.differences.push(change);
+	}
+	#compareObjects(path, before, after) {
+		const addedKeys = Object.keys(after).filter((key) => !Object.hasOwn(before, key));
+		const hasFreeKeys = addedKeys.length > 0 && ["free-text", "logged"].includes(getFieldKind(this.#before, path));
+		const unmatchedKeys = new Set(addedKeys);
+		for (const key of Object.keys(before)) {
+			const candidates = hasFreeKeys && !Object.hasOwn(after, key) ? this.#listNewKeys(key, getOwn(before, key), addedKeys, after) : [];
+			if (candidates.length > 1 && !this.#isFinal) {
+				this.isUncertain = true;
+				return;
+			}
+			const newKey = candidates.find((candidate) => unmatchedKeys.has(candidate)) ?? candidates[0] ?? key;
+			if (newKey !== key) {
+				unmatchedKeys.delete(newKey);
+				this.#check({
+					field: path.join("."),
+					before: key,
+					after: newKey
+				}, () => this.#allowsText(key, newKey));
+			}
+			this.#compare([...path, key], getOwn(before, key), getOwn(after, newKey));
+		}
+		for (const key of unmatchedKeys) this.#compare([...path, key], this.#findInBody(path, key), getOwn(after, key));
+	}
+	/** Lists the added keys that a removed key can have become. If there are several, their values decide. */
+	#listNewKeys(key, value, addedKeys, after) {
+		const keys = addedKeys.filter((added) => this.#canBecome(key, added));
+		const fits = (newValue) => newValue === value || typeof value === "string" && typeof newValue === "string" && this.#canBecome(value, newValue);
+		const fittingKeys = keys.filter((added) => fits(getOwn(after, added)));
+		return fittingKeys.length > 0 ? fittingKeys : keys;
+	}
+	/** A callback without a room event keeps the room and the time of its removed body in new fields. */
+	#findInBody(parent, key) {
+		const body = getFieldAtPath(this.#before, "metadata.callback.body");
+		return parent.join(".") === "metadata.callback" && bodyFieldsByKey.has(key) && typeof body === "string" ? readBodyValues(body).find(({ kind, field }) => kind !== "key" && field === bodyFieldsByKey.get(key))?.text : void 0;
+	}
+	#allows(path, before, after) {
+		const field = path.join(".");
+		if (field.startsWith("metadata.callback.") && before !== void 0) return this.#allowsCallbackDetail(path.slice(2).join("."), before, after);
+		if (typeof before !== "string") return false;
+		switch (field) {
+			case "id": return isDerivedId(before) && isUuid(after) && !("operationId" in this.#before.data);
+			case "stream": return this.#allowsStream(before, String(after));
+			case "data.response.body": return after === "";
+			default: return this.#allowsString(path, before, after);
+		}
+	}
+	#allowsString(path, before, after) {
+		const field = path.join(".");
+		const { allowsFirstEraser } = this.#context;
+		switch (getFieldKind(this.#before, path)) {
+			case "account": return typeof after === "string" && this.#allowsAccount(before, after);
+			case "room":
+			case "text": return this.#allowsText(before, after);
+			case "appearance": return after === null || this.#allowsText(before, after);
+			case "free-text":
+				if (after === null || field === "data.reason" && after === void 0 || field === "data.note" && after === "") {
+					this.#removedTexts.push({
+						field,
+						before,
+						after
+					});
+					return true;
+				}
+				return this.#allowsText(before, after);
+			case "requester-name": return after === void 0;
+			case "reference": return this.#allowsReference(before, after);
+			case "cursor": return typeof after === "string" && isRewrittenCursor(before, after);
+			case "logged": return typeof after === "string" && this.#allowsLogged(field, before, after);
+			default: return allowsFirstEraser && firstEraserFieldPattern.test(field) && this.#allowsText(before, after);
+		}
+	}
+	#allowsCallbackDetail(name, before, after) {
+		switch (name) {
+			case "body": return after === "";
+			case "request":
+			case "clientIp": return after === void 0;
+			case "receivedFrom": return after === "erased" && before !== "import";
+			case "bodySha256":
+			case "contentSha256": return typeof after === "string" && /^[\da-f]{64}$/.test(after) && getFieldAtPath(this.#after, "metadata.callback.body") === "";
+			case "roomId": return this.#allowsText(before, after);
+			default: return false;
+		}
+	}
+	#allowsStream(before, after) {
+		const start = before.indexOf("-") + 1;
+		return (getRoomIdOfStream(before) !== void 0 || this.#context.allowsFirstEraser && start > 0) && after.startsWith(before.slice(0, start)) && this.#allowsText(before.slice(start), after.slice(start));
+	}
+	#allowsReference(before, after) {
+		const newId = this.#context.eventIds.findNewId(before);
+		if (newId !== void 0) return after === newId;
+		return before !== this.#before.id && (this.#context.isFiltered || this.#before.type === "CallbackReplayed") && isDerivedId(before) && isUuid(after);
+	}
+	#allowsLogged(field, before, after) {
+		if (personSearchPattern.test(field) && placeholderPattern.test(after)) {
+			this.placeholders.add(after);
+			this.searchTerms.push([after, before]);
+			return true;
+		}
+		const split = (value) => field === "data.path" ? value.split("/").map(decodeUrlPath) : [value];
+		const [oldParts, newParts] = [split(before), split(after)];
+		const allowsPart = (oldPart, newPart) => oldPart === newPart || isDerivedId(oldPart) && isUuid(newPart) || /cursor|after|minPosition/.test(field) && isRewrittenCursor(oldPart, newPart) || this.#allowsText(oldPart, newPart);
+		return oldParts.length === newParts.length && oldParts.every((part, index) => allowsPart(part, newParts[index]));
+	}
+	#allowsAccount(before, after) {
+		const start = before.startsWith(botPrefix) && after.startsWith(botPrefix) ? 9 : 0;
+		const [account, placeholder] = [before.slice(start), after.slice(start)];
+		if (!placeholderPattern.test(placeholder)) return false;
+		if (!this.#context.placeholders.canStandFor(placeholder, account)) {
+			this.#change.takenPlaceholder = placeholder;
+			return false;
+		}
+		return this.#accept([/* @__PURE__ */ new Map([[placeholder, account]])]);
+	}
+	#allowsText(before, after) {
+		if (typeof before !== "string" || typeof after !== "string") return false;
+		const unexplained = splitChangedText(before, after).find((pair) => !this.#accept(this.#listReadings(pair)));
+		const [otherReading = []] = unexplained ? listReadings(unexplained, () => true) : [];
+		this.#change.takenPlaceholder = [...otherReading].find((entry) => !this.#context.placeholders.canStandFor(...entry))?.[0];
+		return unexplained === void 0;
+	}
+	#canBecome(before, after) {
+		return splitChangedText(before, after).every((pair) => this.#listReadings(pair).length > 0);
+	}
+	#listReadings(pair) {
+		return listReadings(pair, (placeholder, account) => this.#context.placeholders.canStandFor(placeholder, account));
+	}
+	/** Keeps only the accounts that these readings allow. Returns false if there is no reading. */
+	#accept(readings) {
+		const [first] = readings;
+		for (const placeholder of first?.keys() ?? []) {
+			this.placeholders.add(placeholder);
+			const accounts = new Set(readings.flatMap((reading) => reading.get(placeholder) ?? []));
+			this.#context.placeholders.narrow(placeholder, accounts, () => this.#describe(this.#change));
+		}
+		this.isUncertain ||= readings.length > 1 && first.size > 1;
+		return first !== void 0;
+	}
+};
+// libs/audit/src/export/verify/comparison/compare-events.ts
+/** A callback body can have a megabyte, so a message shows this many characters around the first difference. */
+var maxValueLength = 300;
+var describeValues = ({ before, after }) => {
+	const [oldText = "", newText = ""] = [before, after].map((value) => value === void 0 ? "" : toCanonicalJson(value));
+	let sharedLength = 0;
+	while (sharedLength < oldText.length && oldText[sharedLength] === newText[sharedLength]) sharedLength += 1;
+	const shorten = (text) => {
+		const start = text.length > maxValueLength ? Math.max(0, sharedLength - maxValueLength / 2) : 0;
+		const end = start + maxValueLength;
+		return text === "" ? { code: "absent" } : `${start > 0 ? "…" : ""}${text.slice(start, end)}${end < text.length ? "…" : ""}`;
+	};
+	return {
+		before: shorten(oldText),
+		after: shorten(newText)
+	};
+};
+var describeEvent = (line, stream) => {
+	const roomId = getRoomIdOfStream(stream);
+	return roomId === void 0 ? {
+		code: "line-in-stream",
+		values: {
+			line,
+			stream
+		}
+	} : {
+		code: "line-in-room",
+		values: {
+			line,
+			roomId
+		}
+	};
+};
+var describeChange = (line, stream, difference) => ({
+	code: "field-changed",
+	values: {
+		where: describeEvent(line, stream),
+		field: difference.field,
+		...describeValues(difference)
+	}
+});
+/** Applies the rule to each event that two exports share, and checks what only several events can show. */
+var EventComparer = class {
+	/** The changes that neither an erasure nor retention can make. Complete after `finish`. */
+	findings = createFindingCollector();
+	#context;
+	#erasures = new ErasureList();
+	#uncertainEvents = [];
+	/** The placeholders of the erasures that had finished before the earlier export. */
+	#earlierPlaceholders = /* @__PURE__ */ new Set();
+	constructor(options) {
+		this.#context = {
+			...options,
+			placeholders: new Placeholders(),
+			eventIds: new EventIds()
+		};
+	}
+	/** Call this for each event of the earlier export, in order. `current` is the same event in the new export, if that has it. */
+	add(earlier, current) {
+		const before = earlier.row.content;
+		if (earlier.row.erasure !== void 0) for (const account of listAccounts(before).filter((each) => placeholderPattern.test(each))) this.#earlierPlaceholders.add(account);
+		if (!current) return;
+		const after = current.row.content;
+		if (after.type !== "Emptied") this.#context.eventIds.add(current.line, before, after.id);
+		if (earlier.content !== current.content) this.#compare(current.line, before, after, false);
+	}
+	finish() {
+		const { eventIds, placeholders } = this.#context;
+		for (const event of this.#uncertainEvents) this.#compare(...event, true);
+		for (const { line, stream, oldId, newId } of eventIds.listMisplaced()) {
+			const change = describeChange(line, stream, {
+				field: "id",
+				before: oldId,
+				after: newId
+			});
+			this.findings.add("forged", {
+				code: "id-misplaced",
+				values: { change }
+			}, {
+				line,
+				eventId: newId
+			});
+		}
+		for (const placeholder of this.#earlierPlaceholders) {
+			const meaning = placeholders.find(placeholder);
+			if (meaning) this.findings.add("forged", {
+				code: "placeholder-reused",
+				values: {
+					change: meaning.source,
+					placeholder
+				}
+			});
+		}
+		return this.#erasures.list(placeholders);
+	}
+	#compare(line, before, after, isFinal) {
+		const describe = (difference) => describeChange(line, before.stream, difference);
+		const comparison = new EventComparison(before, after, describe, this.#context, isFinal);
+		if (comparison.isUncertain && !isFinal) {
+			this.#uncertainEvents.push([
+				line,
+				before,
+				after
+			]);
+			return;
+		}
+		this.#erasures.add(before, after, comparison);
+		for (const difference of comparison.differences) {
+			const [change, placeholder] = [describe(difference), difference.takenPlaceholder];
+			const sentence = placeholder ? {
+				code: "placeholder-shared",
+				values: {
+					change,
+					placeholder,
+					other: this.#context.placeholders.find(placeholder).source
+				}
+			} : {
+				code: "not-an-erasure",
+				values: { change }
+			};
+			this.findings.add("forged", sentence, {
+				line,
+				eventId: after.id
+			});
+		}
+	}
+};
+// libs/audit/src/export/verify/comparison/compare-exports.ts
+/** @throws CannotVerifyError if the earlier file is not an export, or if `old` is not its checkpoint */
+var compareExports = async (lines, earlierLines, { trust, earlierTrust = trust, old, allowUnsealed = false }) => {
+	const [findings, earlierFindings] = [createFindingCollector(), createFindingCollector()];
+	const { scan, earlierScan, events, comparedCount } = await readSideBySide(lines, findings, earlierLines, earlierFindings);
+	if (!earlierScan.isExport) throw new CannotVerifyError("earlier-not-an-export");
+	if (old !== void 0 && earlierScan.end && normalizeNote(old) !== normalizeNote(earlierScan.end.checkpoint)) throw new CannotVerifyError("checkpoint-and-earlier");
+	const checkpoint = checkWholeFile(findings, scan, trust, allowUnsealed);
+	const older = checkWholeFile(earlierFindings, earlierScan, earlierTrust, allowUnsealed);
+	if (earlierScan.head && earlierScan.head.size === void 0) earlierFindings.addLine("altered", 1, "no-first-line", { why: {
+		code: "is-invalid",
+		values: { field: "\"size\"" }
+	} });
+	findings.addAll(earlierFindings, (problem) => ({
+		code: "in-earlier-export",
+		values: { problem }
+	}));
+	const mismatch = findMismatch(scan, earlierScan, earlierTrust);
+	if (mismatch) findings.add("inconsistent", mismatch);
+	else if (checkpoint && older && earlierFindings.count() === 0) checkContinuation(findings, scan, checkpoint, older);
+	const isComparable = findings.count() === 0;
+	const erasures = isComparable ? events.finish() : [];
+	if (isComparable) findings.addAll(events.findings);
+	return toVerdict(findings, scan, {
+		trust,
+		checkpoint,
+		older,
+		isOldEnclosed: false,
+		earlier: {
+			erasures,
+			leftOut: earlierScan.events - comparedCount,
+			filterNote: scan.head && earlierScan.head && compareFilters(scan.head.filter, earlierScan.head.filter)
+		}
+	});
+};
+var readSideBySide = async (lines, findings, earlierLines, earlierFindings) => {
+	const earlierRows = scanRows(earlierLines, earlierFindings, { listsOwners: false });
+	let earlier = await earlierRows.next();
+	const earlierHead = earlier.value.head;
+	const comparer = new CheckpointComparer(earlierHead?.size ?? 0, { listsBackdated: true });
+	const rows = scanRows(lines, findings, { comparer });
+	let current = await rows.next();
+	const events = new EventComparer({
+		isFiltered: Boolean(earlierHead?.filtered || current.value.head?.filtered),
+		allowsFirstEraser: parseStatement(earlierHead?.notes ?? []).coverageSince === void 0
+	});
+	let comparedCount = 0;
+	for (; !earlier.done; earlier = await earlierRows.next()) {
+		const { index, row, content } = earlier.value;
+		while (!current.done && current.value.index < index) current = await rows.next();
+		const match = !current.done && current.value.index === index && current.value.row.leaf === row.leaf ? current.value : void 0;
+		events.add(earlier.value, match);
+		if (match) {
+			comparedCount += 1;
+			comparer.addComparison(match.line, match.content === content);
+		}
+	}
+	while (!current.done) current = await rows.next();
+	return {
+		scan: current.value,
+		earlierScan: earlier.value,
+		events,
+		comparedCount
+	};
+};
+/** Names the mistake if the two files are not an export and an earlier one of the same ledger. */
+var findMismatch = (scan, earlierScan, trust) => {
+	const check = ({ end }) => verifyTrustedCheckpoint(end?.checkpoint ?? "", trust, { code: "older-checkpoint" });
+	const [current, earlier] = [check(scan), check(earlierScan)];
+	if (!current.checkpoint || !earlier.checkpoint) return;
+	const [{ origin, size }, older] = [current.checkpoint, earlier.checkpoint];
+	if (origin !== older.origin) return {
+		code: "earlier-of-another",
+		values: {
+			origin,
+			earlierOrigin: older.origin
+		}
+	};
+	if ([current, earlier].filter(({ flaw }) => flaw?.sentence.code === "other-key").length === 1) return { code: "unrelated-keys" };
+	const lastRestore = scan.restores.at(-1);
+	const isRestoredSince = lastRestore && !earlierScan.restores.some(({ recordedAt }) => recordedAt === lastRestore.recordedAt);
+	return size < older.size && !isRestoredSince ? {
+		code: "files-swapped",
+		values: {
+			size,
+			older: older.size
+		}
+	} : void 0;
+};
+var compareFilters = (filter, earlierFilter) => {
+	const [current, earlier] = [toCanonicalJson(filter), toCanonicalJson(earlierFilter)];
+	const describe = (json) => json === "{}" ? { code: "whole-record" } : json;
+	return current === earlier ? void 0 : {
+		code: "other-filters",
+		values: {
+			current: describe(current),
+			earlier: describe(earlier)
+		}
+	};
+};
+// libs/audit/src/export/verify/other-archives.ts
+/** The hexadecimal bytes that identify each format, and their offset. */
+var signatures$1 = [
+	["gzip", "1f8b"],
+	["bzip2", "425a68"],
+	["xz", "fd377a585a00"],
+	["Zstandard", "28b52ffd"],
+	["7z", "377abcaf271c"],
+	["RAR", "526172211a07"],
+	[
+		"tar",
+		"7573746172",
+		257
+	]
+];
+var headerBytes = 512;
+/** @throws CannotVerifyError if the file is compressed or packed in a format other than ZIP */
+var assertNoOtherArchive = async (file) => {
+	if (file.size === void 0) return;
+	const header = await readBytes(file, 0, headerBytes);
+	const headerHex = Array.from(header, (byte) => byte.toString(16).padStart(2, "0")).join("");
+	const [format] = signatures$1.find(([, hex, offset = 0]) => headerHex.startsWith(hex, 2 * offset) && (offset === 0 || header.includes(0))) ?? [];
+	if (format !== void 0) throw new CannotVerifyError("other-archive", {
+		file: file.name,
+		format
+	});
+};
+// libs/audit/src/export/verify/zip.ts
+var signatures = {
+	localHeader: 67324752,
+	entry: 33639248,
+	end: 0x6054b50,
+	zip64Locator: 0x7064b50
+};
+/** The sizes of the records, without their fields of variable length. */
+var recordSizes = {
+	localHeader: 30,
+	entry: 46,
+	end: 22,
+	zip64Locator: 20,
+	zip64End: 56
+};
+var methods = {
+	stored: 0,
+	deflate: 8
+};
+var maxCommentBytes = 65535;
+/** Enough for about ten thousand files. */
+var maxDirectoryBytes = 1048576;
+/** A 32-bit field has this value if the real value is in the entry's ZIP64 field. */
+var zip64Placeholder = 0xffffffff;
+var zip64FieldId = 1;
+var readView = async (file, start, length) => new DataView(new Uint8Array(await readBytes(file, start, length)).buffer);
+var getUint64 = (view, offset) => Number(view.getBigUint64(offset, true));
+/** Looks at the content, because people rename ZIP files to get them past mail filters. */
+var isZipFile = async (file) => (file.size ?? 0) >= recordSizes.localHeader && (await readView(file, 0, 4)).getUint32(0, true) === signatures.localHeader;
+/** Lists the files in an archive, named by their paths. They are decompressed as they are read. @throws CannotVerifyError */
+var listZipFiles = async (archive) => {
+	try {
+		return [...parseEntries(await readDirectory(archive))].map((entry) => ({
+			name: entry.name,
+			size: entry.size,
+			read: (start) => sliceChunks(readEntry(archive, entry), start)
+		}));
+	} catch (error) {
+		throw error instanceof RangeError ? new CannotVerifyError("damaged-archive", { file: archive.name }) : error;
+	}
+};
+var readDirectory = async (archive) => {
+	const tailLength = Math.min(archive.size, recordSizes.zip64Locator + recordSizes.end + maxCommentBytes);
+	const tail = await readView(archive, archive.size - tailLength, tailLength);
+	let end = tailLength - recordSizes.end;
+	while (tail.getUint32(end, true) !== signatures.end) end -= 1;
+	let [length, offset] = [tail.getUint32(end + 12, true), tail.getUint32(end + 16, true)];
+	const locator = end - recordSizes.zip64Locator;
+	if (tail.getUint32(locator, true) === signatures.zip64Locator) {
+		const zip64End = await readView(archive, getUint64(tail, locator + 8), recordSizes.zip64End);
+		length = getUint64(zip64End, 40);
+		offset = getUint64(zip64End, 48);
+	}
+	if (length > maxDirectoryBytes) throw new CannotVerifyError("unsupported-archive", { file: archive.name });
+	return readView(archive, offset, length);
+};
+function* parseEntries(directory) {
+	let start = 0;
+	const uint16 = (offset) => directory.getUint16(start + offset, true);
+	const uint32 = (offset) => directory.getUint32(start + offset, true);
+	while (start < directory.byteLength) {
+		if (uint32(0) !== signatures.entry) throw new RangeError("The offset does not point to a directory entry.");
+		const [nameLength, extraLength, commentLength] = [
+			uint16(28),
+			uint16(30),
+			uint16(32)
+		];
+		const nameStart = start + recordSizes.entry;
+		const zip64Values = readZip64Values(new DataView(directory.buffer, nameStart + nameLength, extraLength));
+		const widen = (value) => value === zip64Placeholder ? zip64Values.next().value : value;
+		yield {
+			name: new TextDecoder().decode(new Uint8Array(directory.buffer, nameStart, nameLength)).replaceAll("\\", "/"),
+			isEncrypted: (uint16(8) & 1) === 1,
+			method: uint16(10),
+			crc32: uint32(16),
+			size: widen(uint32(24)),
+			compressedSize: widen(uint32(20)),
+			headerOffset: widen(uint32(42))
+		};
+		start = nameStart + nameLength + extraLength + commentLength;
+	}
+}
+/** Each extra field begins with a 16-bit ID and a 16-bit length. */
+function* readZip64Values(extraFields) {
+	let field = 0;
+	while (extraFields.getUint16(field, true) !== zip64FieldId) field += 4 + extraFields.getUint16(field + 2, true);
+	for (let offset = field + 4;; offset += 8) yield getUint64(extraFields, offset);
+}
+async function* readEntry(archive, entry) {
+	const canInflate = entry.method === methods.deflate && typeof DecompressionStream === "function";
+	if (entry.isEncrypted || !(canInflate || entry.method === methods.stored)) throw new CannotVerifyError("unsupported-archive", { file: archive.name });
+	try {
+		const header = await readView(archive, entry.headerOffset, recordSizes.localHeader);
+		const [nameLength, extraLength] = [header.getUint16(26, true), header.getUint16(28, true)];
+		const data = sliceChunks(archive.read(entry.headerOffset + recordSizes.localHeader + nameLength + extraLength), 0, entry.compressedSize);
+		yield* canInflate ? gunzip(wrapAsGzip(data, entry)) : data;
+	} catch (error) {
+		throw error instanceof CannotVerifyError ? error : new CannotVerifyError("damaged-archive", { file: archive.name });
+	}
+}
+/** In this form, the decompressor checks the entry's checksum and size. It also works on Node before 20.12, which lacks `deflate-raw`. */
+async function* wrapAsGzip(deflated, { crc32, size }) {
+	yield Uint8Array.of(31, 139, methods.deflate, 0, 0, 0, 0, 0, 0, 0);
+	yield* deflated;
+	const trailer = /* @__PURE__ */ new DataView(/* @__PURE__ */ new ArrayBuffer(8));
+	trailer.setUint32(0, crc32, true);
+	trailer.setUint32(4, size, true);
+	yield new Uint8Array(trailer.buffer);
+}
+async function* gunzip(chunks) {
+	const { readable, writable } = new DecompressionStream("gzip");
+	const [reader, writer] = [readable.getReader(), writable.getWriter()];
+	const writeAll = async () => {
+		for await (const chunk of chunks) await writer.write(chunk);
+		await writer.close();
+	};
+	writeAll().catch((error) => writer.abort(error)).catch(() => {});
+	try {
+		for (let result = await reader.read(); !result.done; result = await reader.read()) yield result.value;
+	} finally {
+		await reader.cancel();
+	}
+}
+// libs/audit/src/export/verify/evidence-files.ts
+/** The files of an evidence download that the verifier recognizes by name. */
+var evidenceFileNames = {
+	export: "export.ndjson",
+	key: "public-key.txt",
+	rotations: "key-rotations.json",
+	checkpoint: "checkpoint.txt",
+	earlierCheckpoint: "earlier-checkpoint.txt"
+};
+/** Allows for a download that was zipped again twice. */
+var maxArchiveDepth = 3;
+var maxTextBytes = 1048576;
+/** Reads a small file, such as a key or a checkpoint. */
+var readTextFile = async (file) => decodeText(await readBytes(file, 0, maxTextBytes));
+/**
+* Finds the export among the files that a user selected: a single export, a ZIP file, or the extracted files.
+* @throws CannotVerifyError
+*/
+var findEvidenceFiles = async (selected) => {
+	let files = selected;
+	let exportFile = selected.length === 1 ? selected[0] : selectExportOrArchive(selected);
+	for (let depth = 1; await isZipFile(exportFile); depth += 1) {
+		if (depth > maxArchiveDepth) throw new CannotVerifyError("unsupported-archive", { file: selected[0].name });
+		files = await listZipFiles(exportFile);
+		exportFile = selectExportOrArchive(files);
+	}
+	if (exportFile === selected[0]) await assertNoOtherArchive(exportFile);
+	const directory = exportFile.name.slice(0, exportFile.name.lastIndexOf("/") + 1);
+	const readText = async (fileName) => {
+		const file = files.find(({ name }) => name === directory + fileName);
+		return file && readTextFile(file);
+	};
+	return {
+		exportFile,
+		key: await readText(evidenceFileNames.key),
+		rotations: await readText(evidenceFileNames.rotations),
+		checkpoint: await readText(evidenceFileNames.earlierCheckpoint)
+	};
+};
+/** Rejects several exports, because the verdict on one of them would seem to cover the others. */
+var selectExportOrArchive = (files) => {
+	const findByExtension = (extension) => files.filter(({ name }) => name.toLowerCase().endsWith(extension) && !/(^|\/)\._/.test(name));
+	const exports = findByExtension(".ndjson");
+	const candidates = exports.length > 0 ? exports : findByExtension(".zip");
+	if (candidates.length !== 1) throw new CannotVerifyError(candidates.length === 0 ? "no-export" : "several-exports");
+	return candidates[0];
+};
+// libs/audit/src/export/verify/lines.ts
+/** The maximum line length, which bounds memory use. Lines in a valid export never exceed it. */
+var maxLineBytes = 268435456;
+/**
+* Reads an export's lines as the ledger wrote them. It undoes the harmless changes that editors, shells, and email make to a file:
+* different line endings, a byte order mark, UTF-16 encoding, and trailing blank lines.
+*/
+async function* readExportLines(chunks) {
+	let blankLines = [];
+	let hasContent = false;
+	for await (const line of splitLines(normalizeLineEndings(transcodeToUtf8(chunks)))) {
+		if (line.bytes.every((byte) => byte === space || byte === tab)) {
+			if (blankLines.length < maxBlankLines) blankLines.push(line);
+			continue;
+		}
+		yield* blankLines;
+		blankLines = [];
+		hasContent = true;
+		yield line;
+	}
+	if (!hasContent) yield* blankLines;
+}
+var [tab, lineFeed, carriageReturn, space] = [
+	9,
+	10,
+	13,
+	32
+];
+/**
+* The maximum number of consecutive blank lines to buffer. Any further blank lines can be dropped safely, because a single blank line
+* inside the file already fails verification.
+*/
+var maxBlankLines = 1e3;
+/** Removes a byte order mark, and converts the content to UTF-8 if the mark indicates UTF-16. */
+async function* transcodeToUtf8(chunks) {
+	let decoder;
+	let prefix = asBytes(/* @__PURE__ */ new Uint8Array());
+	for await (const chunk of chunks) {
+		let bytes = asBytes(chunk);
+		if (prefix) {
+			bytes = joinBytes([prefix, bytes]);
+			prefix = bytes.length < 3 ? bytes : void 0;
+			if (prefix) continue;
+			const [first, second, third] = bytes;
+			if (first === 255 && second === 254) decoder = new TextDecoder("utf-16le");
+			else if (first === 254 && second === 255) decoder = new TextDecoder("utf-16be");
+			else if (first === 239 && second === 187 && third === 191) bytes = bytes.subarray(3);
+		}
+		yield decoder ? encodeUtf8(decoder.decode(bytes, { stream: true })) : bytes;
+	}
+	if (prefix) yield prefix;
+	if (decoder) yield encodeUtf8(decoder.decode());
+}
+/** Converts CR, CRLF, and repeated CRs followed by LF to a single LF. In an export, a raw CR can only be part of a line ending. */
+async function* normalizeLineEndings(chunks) {
+	let isAfterReturn = false;
+	for await (const chunk of chunks) {
+		if (!isAfterReturn && !chunk.includes(carriageReturn)) {
+			yield chunk;
+			continue;
+		}
+		const bytes = new Uint8Array(chunk.length);
+		let length = 0;
+		for (const byte of chunk) {
+			const isEnd = byte === carriageReturn || byte === lineFeed;
+			if (!isEnd || !isAfterReturn) bytes[length++] = isEnd ? lineFeed : byte;
+			isAfterReturn = byte === carriageReturn;
+		}
+		yield asBytes(bytes.subarray(0, length));
+	}
+}
+/** Splits bytes into lines, keeping only the current line and chunk in memory. Reading stops at a line that is too long. */
+async function* splitLines(chunks) {
+	let partialLine = [];
+	let length = 0;
+	for await (const chunk of chunks) {
+		const bytes = asBytes(chunk);
+		let from = 0;
+		for (let at; (at = bytes.indexOf(lineFeed, from)) >= 0; from = at + 1) {
+			const rest = bytes.subarray(from, at);
+			yield {
+				bytes: partialLine.length === 0 ? rest : joinBytes([...partialLine, rest]),
+				ended: true
+			};
+			partialLine = [];
+			length = 0;
+		}
+		if (from < bytes.length) partialLine.push(joinBytes([bytes.subarray(from)]));
+		length += bytes.length - from;
+		if (length > maxLineBytes) break;
+	}
+	if (length > 0) yield {
+		bytes: joinBytes(partialLine),
+		ended: false
+	};
+}
+// libs/audit/src/export/verify/report/comparison.ts
+var describeMarks = ({ marks = [] }, { say }) => marks.map((mark) => say("remark", { remark: { code: `mark-${mark}` } }));
+var hasChangesToReview = ({ comparison, earlier }) => comparison !== void 0 && comparison.rewritten + comparison.emptied + comparison.backdated + (earlier?.leftOut ?? 0) > 0;
+/** Says what has changed since the earlier audit. The verdict must have a comparison. */
+var describeComparison = (verdict, wording, maxRooms) => {
+	const { say, format } = wording;
+	const { isEnclosed, size, uncompared, backdated } = verdict.comparison;
+	const { earlier } = verdict;
+	const warnings = [isEnclosed && say("enclosed-checkpoint"), size === verdict.checkpoint.size && say("same-checkpoint")];
+	const paragraphs = [
+		...earlier?.erasures.length ? [say("ask-for-requests"), say("names-erased-people")] : [],
+		(uncompared > 0 || backdated > 0 && !earlier) && say("compare-reports"),
+		earlier?.filterNote !== void 0 && format(earlier.filterNote),
+		...verdict.notes.filter(({ code }) => code === "continues").map(format),
+		!isEnclosed && say(earlier ? "own-export" : "own-checkpoint"),
+		verdict.filtered && say("comparison-filtered")
+	];
+	return {
+		title: say("title-comparison"),
+		items: [...warnings, ...describeCounts(verdict, wording, maxRooms)].filter((line) => line !== false),
+		paragraphs: paragraphs.filter((line) => line !== false)
+	};
+};
+var countEvents = (count) => ({
+	code: count === 1 ? "one-event-was" : "events-were",
+	values: { count }
+});
+var describeErasure = ({ placeholder, erasureId, people, events, unrelatedPlaces }, { say }, maxItems) => {
+	const join = (items) => {
+		const list = items.slice(0, maxItems).join(", ") || "–";
+		return items.length > maxItems ? say("shortened-list", {
+			list,
+			count: items.length - maxItems
+		}) : list;
+	};
+	const count = {
+		code: events === 1 ? "one-event" : "many-events",
+		values: { count: events }
+	};
+	const values = {
+		people: join(people),
+		events: count
+	};
+	const sentence = placeholder === void 0 ? say("removal", {
+		...values,
+		erasureId
+	}) : say("erasure", {
+		...values,
+		placeholder
+	});
+	const code = placeholder === void 0 ? "removal-places" : "erasure-places";
+	return unrelatedPlaces.length > 0 ? say(code, {
+		sentence,
+		places: join(unrelatedPlaces)
+	}) : sentence;
+};
+var describeBackdatedFacts = (facts, { say, formatTime }, maxRows) => ({
+	title: say("title-backdated", { count: facts.length }),
+	table: {
+		columns: [
+			"column-time",
+			"column-room",
+			"column-event",
+			"column-accounts"
+		].map((code) => say(code)),
+		rows: facts.slice(0, maxRows).map(({ occurredAt, roomId, type, accounts }) => [
+			formatTime(occurredAt),
+			roomId,
+			type,
+			accounts.join(", ")
+		])
+	},
+	paragraphs: [...facts.length > maxRows ? [say("more-owner-changes", { count: facts.length - maxRows })] : [], say("ask-for-imports")]
+});
+var describeCounts = (verdict, wording, maxRooms) => {
+	const { say, formatTime } = wording;
+	const comparison = verdict.comparison;
+	const { erasures = [], leftOut = 0 } = verdict.earlier ?? {};
+	const { unchanged, uncompared, uncomparedRooms, emptied, newestEmptiedAt } = comparison;
+	const { added, earliestAddedAt, backdated, backdatedRooms, coveredUntil } = comparison;
+	const withRooms = (sentence, roomIds) => {
+		const values = {
+			sentence,
+			rooms: [...roomIds].slice(0, maxRooms).join(", "),
+			count: roomIds.size - maxRooms
+		};
+		return roomIds.size === 0 ? sentence : say(values.count > 0 ? "in-many-rooms" : "in-rooms", values);
+	};
+	const addedSentence = say("added-events", { eventsWere: countEvents(added) });
+	return [
+		unchanged > 0 && say("unchanged-events", { eventsWere: countEvents(unchanged) }),
+		...erasures.map((erasure) => describeErasure(erasure, wording, maxRooms)),
+		uncompared > 0 && withRooms(say("rewritten-events", { eventsWere: countEvents(uncompared) }), uncomparedRooms),
+		leftOut > 0 && say("left-out-events", { eventsWere: countEvents(leftOut) }),
+		emptied > 0 && say("emptied-events", {
+			eventsWere: countEvents(emptied),
+			time: newestEmptiedAt ? formatTime(newestEmptiedAt) : "–"
+		}),
+		added > 0 && (earliestAddedAt ? say("earliest-fact", {
+			sentence: addedSentence,
+			time: formatTime(earliestAddedAt)
+		}) : addedSentence),
+		backdated > 0 && withRooms(say("backdated-facts", {
+			count: backdated,
+			time: formatTime(coveredUntil)
+		}), backdatedRooms)
+	];
+};
+// libs/audit/src/export/verify/report/owner-table.ts
+var columnTitles = [
+	"column-time",
+	"column-room",
+	"column-from",
+	"column-to",
+	"column-by",
+	"column-remarks"
+];
+var buildOwnerTable = (changes, wording) => ({
+	columns: columnTitles.map((code) => wording.say(code)),
+	rows: changes.map((change) => buildRow(change, wording))
+});
+var buildRow = (change, wording) => {
+	const { at, sinceWithin, roomId, from, lastKnownOwner, to, request, imported } = change;
+	const { say, formatTime, formatBounds } = wording;
+	const remarks = [
+		...describeMarks(change, wording),
+		sinceWithin && say("unreported"),
+		imported && say("imported"),
+		request?.reason && say("reason", { reason: request.reason }),
+		request?.reason === null && say("reason-erased")
+	];
+	return [
+		sinceWithin ? formatBounds(sinceWithin) : formatTime(at),
+		roomId,
+		from ?? (lastKnownOwner === void 0 ? say("unknown") : say("last-known", { owner: lastKnownOwner })),
+		to,
+		describeAuthor(change, wording),
+		remarks.filter(Boolean).join(" ")
+	];
+};
+var getOperator = ({ actor }) => actor?.kind === "system" ? void 0 : actor?.id;
+var describeAuthor = (change, { say }) => {
+	if (!change.request) return getOperator(change) ?? say("unknown");
+	const { onBehalfOf } = change.request.requestedBy;
+	const id = formatCredential(change.request.requestedBy);
+	const requester = onBehalfOf === void 0 ? id : say("on-behalf-of", {
+		id,
+		onBehalfOf
+	});
+	return say(change.attribution === "ambiguous" ? "probably-requested-by" : "requested-by", { requester });
+};
+/** Except for `remarks`, the names match those of `GET /v1/owner-changes?format=csv`, so that an auditor can compare the two files. */
+var csvColumns = {
+	at: ({ at }) => at,
+	roomId: ({ roomId }) => roomId,
+	from: ({ from }) => from,
+	to: ({ to }) => to,
+	lastKnownOwner: ({ lastKnownOwner }) => lastKnownOwner,
+	sinceAfter: ({ sinceWithin }) => sinceWithin?.after,
+	sinceBy: ({ sinceWithin }) => sinceWithin?.by,
+	actorId: getOperator,
+	requestedBy: ({ request }) => request?.requestedBy.id,
+	onBehalfOf: ({ request }) => request?.requestedBy.onBehalfOf,
+	attribution: ({ attribution }) => attribution,
+	reason: ({ request }) => formatReasonCell(toStatedReason(request?.reason)),
+	imported: ({ imported }) => imported ?? false,
+	eventId: ({ eventId }) => eventId,
+	requestedByName: ({ request }) => request?.requestedBy.name,
+	remarks: ({ marks }) => marks?.map((mark) => englishMessages[`mark-${mark}`]).join("; ")
+};
+/** Formats owner changes for a spreadsheet. Times are in UTC. */
+var formatOwnerChangesCsv = (changes) => {
+	const rows = changes.map((change) => Object.values(csvColumns).map((readCell) => readCell(change)));
+	return `\uFEFF${[Object.keys(csvColumns), ...rows].map(formatCsvRow).join("")}`;
+};
+// libs/audit/src/export/verify/report/relevance.ts
+var overlapsPeriod = (gap, { from, to }) => (!from || gap.to === null || gap.to > from) && (!to || gap.from <= to);
+/** Returns the time in which a missed callback matters. For one room, that excludes the time before its creation and after its end. */
+var getRelevantPeriod = ({ filter, statement, ownerChanges }) => {
+	const { from = filter.from, to = filter.to } = statement.owners ?? ownerChanges?.trailPeriod ?? {};
+	return {
+		from,
+		to
+	};
+};
+var splitGaps = (verdict) => {
+	const period = getRelevantPeriod(verdict);
+	const gaps = verdict.statement.gaps ?? [];
+	return {
+		relevant: gaps.filter((gap) => overlapsPeriod(gap, period)),
+		unrelated: gaps.filter((gap) => !overlapsPeriod(gap, period))
+	};
+};
+/**
+* Returns the notes on restores that were acknowledged before the relevant period, or that lost only a later time. A restore without a gap
+* of its own may have lost anything, so it stays relevant.
+*/
+var listUnrelatedRestores = (verdict) => {
+	const from = getRelevantPeriod(verdict).from ?? "";
+	const { relevant, unrelated } = splitGaps(verdict);
+	if (relevant.some(({ cause }) => cause === "restored")) return [];
+	const laterLosses = unrelated.filter((gap) => gap.cause === "restored" && gap.from > from);
+	const restores = verdict.notes.filter(({ code }) => code === "restored" || code === "restored-without");
+	const times = restores.map(({ values }) => values["restore"].values["date"]);
+	const hasLaterLoss = (index) => laterLosses.some((loss) => overlapsPeriod(loss, {
+		from: times[index - 1],
+		to: times[index]
+	}));
+	return restores.filter((_, index) => times[index] < from || hasLaterLoss(index));
+};
+// libs/audit/src/export/verify/report/caveats.ts
+var proofNoteCodes = [
+	"filtered",
+	"whole-room",
+	"sealed",
+	"continues"
+];
+var gapCauses = [
+	"not-running",
+	"not-arriving",
+	"declared",
+	"rejecting",
+	"restored",
+	"instance-silent"
+];
+/** True if a note of the verdict only explains what was proven. Every other note says that something may be missing. */
+var isProofNote = ({ code }) => proofNoteCodes.includes(code);
+var describeGap = ({ from, to, cause, resolution }, { say, formatTime }) => {
+	const knownCause = gapCauses.find((name) => name === cause);
+	const values = {
+		from: formatTime(from),
+		to: to === null ? say("export-time") : formatTime(to),
+		cause: knownCause ? say(`cause-${knownCause}`) : cause
+	};
+	if (!resolution) return say("gap", values);
+	const { at, by, reason } = resolution;
+	return say("resolved-gap", {
+		...values,
+		time: formatTime(at),
+		person: by ? formatCredential(by) : "–",
+		reason: reason ?? "–"
+	});
+};
+/** Lists every known reason why a verified export may not tell the whole story. */
+var listCaveats = (verdict, wording) => {
+	const { statement, filter, notes, ownerChanges } = verdict;
+	const { say, format, formatTime } = wording;
+	const { coverageSince, expiredBefore, createdAt, otherNotes } = statement;
+	const gaps = splitGaps(verdict).relevant;
+	const unrelatedRestores = listUnrelatedRestores(verdict);
+	const caveats = gaps.filter((gap) => !isBriefRestart(gap)).map((gap) => describeGap(gap, wording));
+	if (expiredBefore !== void 0) caveats.unshift(say("expired", { time: formatTime(expiredBefore) }));
+	if (gaps.some(isBriefRestart)) caveats.push(say("brief-restarts", { count: gaps.filter(isBriefRestart).length }));
+	if (coverageSince === void 0) caveats.push(say("no-statement"));
+	else if ((getRelevantPeriod(verdict).from ?? "") < coverageSince) caveats.push(say("before-coverage", { time: formatTime(coverageSince) }));
+	if (createdAt !== void 0 && createdAt < (filter.to ?? "")) caveats.push(say("period-not-over"));
+	const unreportedCount = ownerChanges?.changes?.filter(({ sinceWithin }) => sinceWithin).length;
+	if (unreportedCount) caveats.push(say("unreported-changes", { count: unreportedCount }));
+	if (ownerChanges?.limitation) caveats.push(format(ownerChanges.limitation));
+	return [
+		...caveats,
+		...notes.filter((note) => !isProofNote(note) && !unrelatedRestores.includes(note)).map(format),
+		...otherNotes.map((note) => translateRoomNote(note, wording))
+	];
+};
+/** Matches the notes of `findUncertainOwnershipPeriods`, which every release writes in English. */
+var roomNotePattern = /^Life (\d+): (owner|end of the room) unknown (?:before|between (\S+Z) and) (\S+Z)[:.]/;
+var translateRoomNote = (note, { say, formatBounds }) => {
+	const [, life, subject, after = null, by] = roomNotePattern.exec(note) ?? [];
+	if (life === void 0 || by === void 0) return say("ledger-note", { note });
+	return say(subject === "owner" ? "owner-unknown" : "end-unknown", {
+		life,
+		when: formatBounds({
+			after,
+			by
+		})
+	});
+};
+// libs/audit/src/export/verify/report/owners.ts
+/** Says who owned the room, with one item per ownership. An export of all rooms lists only the ownerships with a remark. */
+var describeOwners = (verdict, wording) => {
+	const { filter, statement, ownerChanges } = verdict;
+	const { say } = wording;
+	const ownerships = ownerChanges?.owners ?? [];
+	const gaps = statement.gaps?.filter((gap) => !isBriefRestart(gap) && !gap.resolution) ?? [];
+	const describe = (ownership) => [describeOwnership(ownership, gaps, wording), ...describeMarks(ownership, wording)].join(" ");
+	const marked = ownerChanges?.markedOwners ?? [];
+	const items = [...ownerships.map(describe), ...marked.map((each) => say("owner-of-room", {
+		roomId: each.roomId,
+		sentence: describe(each)
+	}))];
+	if (!statement.owners) return {
+		items,
+		paragraphs: []
+	};
+	return {
+		items,
+		paragraphs: [...ownerships.map(getLatestEnd).some((end) => end === void 0 || end > (filter.from ?? "")) ? [] : [say("no-owner")], say("stated-owners")]
+	};
+};
+var getLatestEnd = ({ until, untilWithin }) => until ?? untilWithin?.by;
+var describeOwnership = (ownership, gaps, { say, formatTime, formatBounds }) => {
+	const { account: owner, since, sinceWithin, until, untilWithin } = ownership;
+	const start = since === null ? say("some-time", { when: formatBounds(sinceWithin) }) : formatTime(since);
+	const end = untilWithin ? say("some-time", { when: formatBounds(untilWithin) }) : until && formatTime(until);
+	const sentence = end === null ? say("owner-since", {
+		owner,
+		start
+	}) : say("owner-period", {
+		owner,
+		start,
+		end
+	});
+	const period = {
+		from: since ?? sinceWithin.after,
+		to: getLatestEnd(ownership)
+	};
+	return gaps.some((gap) => overlapsPeriod(gap, period)) ? say("owner-in-gap", { sentence }) : sentence;
+};
+// libs/audit/src/export/verify/report/wording.ts
+var messageCatalogs = {
+	en: englishMessages,
+	zh: {
+		line: "第 {line} 行",
+		"line-of-event": "第 {line} 行（事件 {eventId}）",
+		"checkpoint-in-line": "第 {line} 行的检查点",
+		"older-checkpoint": "旧检查点",
+		"seal-in-line": "第 {line} 行的封签",
+		"content-altered": "{where}被改动：内容与其哈希值不符。",
+		"spelling-altered": "{where}被改动：格式与账本生成的不同。",
+		emptied: "{where}被改动：内容被移除，却没有相应的删除记录。",
+		"event-altered": "{where}被改动：账本在此位置记录的是另一个事件。",
+		"event-inserted": "{where}是插入的：账本在此位置记录的是另一个事件。",
+		"event-moved": "{where}被移动：账本在此位置记录的是另一个事件。",
+		"event-removed": "第 {line} 行之前删除了一个事件：导出中的第 {number} 个事件。",
+		"place-altered": "{where}被移动：其索引不大于上一行的索引。",
+		"other-revision": "{where}是 {stream} 的第 {revision} 号修订，此处应为第 {expected} 号。",
+		"other-filter": "{where}不符合此导出的筛选条件：该行或第 1 行的筛选条件被改动。",
+		"proof-altered": "{where}被改动：其叶子、索引和证明与已签名的根哈希不符。",
+		"proof-missing": "{where}缺少索引或证明。",
+		"proof-added": "{where}带有索引或证明，而只有经过筛选的导出才有。",
+		"no-event": "{where}无法作为事件读取：{why}。",
+		"no-first-line": "{where}无法作为导出的首行读取：{why}。",
+		"is-first-line": "这是一个首行",
+		"is-no-json": "不是 UTF-8 编码的 JSON 对象",
+		"is-invalid": "字段 {field} 无效",
+		"is-unusual": "格式与账本生成的不同",
+		"first-line-removed": "{where}是一个事件：导出的首行被删除。",
+		"first-line-altered": "{where}被改动：各字段对导出是否经过筛选说法不一。",
+		"other-version": "{where}表明导出格式为版本 {version}；本验证器仅支持版本 {readable}。",
+		"cut-off": "缺少末行：文件在第 {line} 行之后被截断，或末行被改动。",
+		"lines-after-the-last": "{where}位于导出的末行之后。",
+		"other-number": "{where}称有 {said} 个事件，实际有 {events} 个。",
+		"other-size": "{where}的大小与第 {last} 行的检查点不同：其中之一被改动。",
+		"other-origin": "{where}的来源与第 {last} 行的检查点不同：其中之一被改动。",
+		"other-root": "这些事件与检查点的根哈希不符。",
+		"list-altered": "{where}被改动：其中的叶子哈希列表与账本写出的不同。",
+		"seal-missing": "{where}没有封签，导出中的事件可能已被移除。",
+		"seal-lost": "{where}的封签被去除，导出中的事件可能已被移除。",
+		"not-as-sealed": "文件与封签不符：末行之前的内容被改动，例如第 1 行的筛选条件。",
+		"no-checkpoint": "{what}不是有效的检查点。",
+		"other-ledger": "{what}属于账本 {origin}；提供的公钥属于 {given}。",
+		"signature-altered": "{what}被改动：签名不符。",
+		"other-key": "{what}不是由提供的密钥（{keys}）签名的。",
+		"older-of-another": "旧检查点属于另一个账本：{origin}。",
+		"events-lost": "旧检查点有 {older} 个事件，而此导出生成时只有 {size} 个：账本丢失了事件。",
+		"events-rewritten": "前 {older} 个事件与旧检查点不符。",
+		"not-compared": "未比较两个检查点：此导出经过筛选，且没有针对旧检查点的一致性证明。请使用 consistentWith={older} 重新导出。",
+		"lost-in-restore": "{problem}原因：旧检查点来自恢复时丢失的那部分日志。{restore}。",
+		"maybe-lost-in-restore": "{problem}旧检查点可能来自恢复时丢失的那部分日志。{restore}。",
+		"loss-unacknowledged": "账本中有事件丢失，且尚无管理员确认：{range}。",
+		restore: "账本曾被恢复（第 {number} 次恢复，由 {by} 于 {date} 确认，理由为“{reason}”）",
+		"revision-range": "{stream} 的修订 {from} 至 {to}",
+		"whole-stream": "{stream} 的全部事件",
+		verified: "已验证：{events} 个事件。这是账本 {origin} 的完整内容，导出时账本共有 {size} 个事件。",
+		"verified-filtered": "已验证：账本 {origin} 中的 {events} 个事件，导出时账本共有 {size} 个事件。",
+		root: "根哈希：{root}",
+		filter: "筛选条件：{filter}",
+		unsealed: "警告：没有封签。尽管如此，事件仍由根哈希证明。",
+		"unsealed-filtered": "警告：没有封签。筛选条件可能已被改动，事件也可能已被移除。",
+		filtered: "此导出经过筛选：每个事件都已证明在账本中，但不能证明没有其他事件符合筛选条件。",
+		"whole-room": "该房间的修订号从 0 到 {last} 连续无缺；不能证明其后没有更多修订。",
+		sealed: "带有封签：账本保证这是它按此筛选条件找到的全部事件。",
+		erased: "{date} 删除了 {count} 个事件的内容。",
+		"erased-before": "{date} 之前删除了 {count} 个事件的内容。",
+		"expired-events": "共有 {count} 个事件被清空，保留策略即以此方式移除事件。",
+		continues: "它是有 {older} 个事件的旧检查点的延续。",
+		restored: "{restore}。",
+		"restored-without": "{restore}。账本不再是其已签名的、有 {size} 个事件的检查点的延续。",
+		"lost-permanently": "警告：{range}已永久丢失。第 {number} 次恢复记录了这一丢失。",
+		"more-lost-permanently": "警告：另有 {count} 段事件已永久丢失。第 {number} 次恢复记录了这一丢失。",
+		"room-with-gaps": "警告：导出中缺少该房间的部分修订，因为存储已将其移除。",
+		"loss-elsewhere": "警告：账本丢失了其他流的事件，已停止签名。此导出截止于此前的最后一个检查点。",
+		fingerprint: "公钥指纹（SHA-256）：{fingerprint}",
+		"compare-fingerprint": "请将该指纹与您通过其他渠道获得的指纹进行比对。随导出文件附带的公钥本身不能证明任何事情。",
+		"title-comparison": "上次审计以来的变动",
+		"changes-to-review": "{sentence}有变动需要复核。",
+		"no-comparison": "没有旧检查点，本报告只反映账本今天签名的内容，无法显示过去的记录是否有变。",
+		"own-checkpoint": "该检查点由您提供。",
+		"enclosed-checkpoint": "警告：旧检查点是此文件附带的，在与您自己的检查点比对之前不能证明任何事情。请用您保存的 ZIP 文件或 checkpoint.txt 重新验证。",
+		"same-checkpoint": "该检查点与此导出一样新。除非它是您在以前的审计中保存的，否则不能说明过去的情况。",
+		"one-event-was": "1 个事件",
+		"events-were": "{count} 个事件",
+		"unchanged-events": "{eventsWere}没有变化。",
+		"rewritten-events": "{eventsWere}在您的检查点之后被改写，检查点不能证明其内容。",
+		"emptied-events": "{eventsWere}在您的检查点之后被清空，其中最新的记录于 {time}。请与保留期限比对。",
+		"added-events": "检查点之后新增了 {eventsWere}。",
+		"earliest-fact": "{sentence}其中最早的事实所报时间为 {time}。请与上次审计的时间比对。",
+		"backdated-facts": "新增的事实中有 {count} 个是补记的：所报时间早于 {time}，而账本此前已记录到该时刻。",
+		"in-rooms": "{sentence}房间：{rooms}",
+		"in-many-rooms": "{sentence}房间：{rooms}，另有 {count} 个。加上 --all-owner-changes 可全部列出。",
+		"compare-reports": "抹除、迟到的回调和导入都可能改变过去的记录，伪造也是如此。要加以区分，请与含有这些事件的旧导出比对（--earlier）。否则，请将下列各行与上次的报告比对，留意消失的行，并索取抹除申请或导入文件。",
+		"comparison-filtered": "以上数字只涉及此文件中的事件。是否有事件被移出筛选范围，只有完整记录才能显示。",
+		"mark-rewritten": "在您的检查点之后被改写",
+		"mark-added": "在您的检查点之后补记",
+		remark: "{remark}。",
+		"more-marked-rows": "……另有 {count} 项，其中 {marked} 项标有变动。加上 --all-owner-changes 可全部列出。",
+		"line-in-room": "房间 {roomId}，第 {line} 行",
+		"line-in-stream": "流 {stream}，第 {line} 行",
+		absent: "（无）",
+		"field-changed": "{where}：{field} 原为 {before}，现为 {after}。",
+		"not-an-erasure": "{change}抹除和保留策略都不会造成这一改动。",
+		"placeholder-shared": "{change}一个占位符只代表一个账号，而 {placeholder} 还替换了另一个账号。{other}",
+		"placeholder-reused": "{change}一个占位符只代表一个账号，而旧导出中已有 {placeholder}。",
+		"id-misplaced": "{change}新 ID 与另一个事件的 ID 重复，或改变了同一时刻事件的顺序，抹除不会如此。",
+		"forgery-advice": "两个文件都有账本的签名，但其间过去的记录被改动，因此未通过验证。请保存这两个文件作为证据。",
+		"in-earlier-export": "旧导出未通过验证，因此未作比对。{problem}",
+		"earlier-of-another": "旧导出属于另一个账本：{earlierOrigin}。新导出属于 {origin}。",
+		"unrelated-keys": "两个文件由不同的密钥签名：其中之一属于另一个账本，或缺少密钥轮换声明（--rotations）。",
+		"files-swapped": "两个文件的顺序似乎颠倒了：旧导出的日志有 {older} 个事件，新导出只有 {size} 个。如果顺序无误，则账本丢失了事件。",
+		"other-filters": "两个文件的筛选条件不同，只能比对两者共有的事件。旧：{earlier}。新：{current}。",
+		"whole-record": "完整记录",
+		"earlier-not-an-export": "旧文件不是 NDJSON 导出或证据包 ZIP 文件。如果它是检查点，请使用 --checkpoint。",
+		"checkpoint-and-earlier": "旧导出的检查点与 --checkpoint 不同。请每次只使用其一。",
+		"own-export": "该检查点来自您的旧导出。两个文件共有的事件均已逐一比对。",
+		"one-event": "1 个事件",
+		"many-events": "{count} 个事件",
+		"shortened-list": "{list}，另有 {count} 个（加上 --all-owner-changes 可全部列出）",
+		erasure: "抹除：{placeholder} 替换了 {people}，涉及 {events}。",
+		"erasure-places": "{sentence}它还在没有字段指明该账号之处移除了文本或回调详情：{places}",
+		removal: "抹除 {erasureId} 从 {events}中移除了姓名、文本或回调详情，未留下占位符。其中提到的人：{people}。",
+		"removal-places": "{sentence}房间或流：{places}",
+		"ask-for-requests": "请向运营方索取上述每个人的申请。",
+		"names-erased-people": "本报告与您的旧导出一样，含有已被抹除者的账号或姓名。请将两者作为个人数据加以保护。",
+		"left-out-events": "旧导出中有 {eventsWere}不在新文件的筛选范围内，因此未作比对。请索取完整记录。",
+		"title-backdated": "补记的事实：{count} 个",
+		"column-event": "事件",
+		"column-accounts": "账号",
+		"ask-for-imports": "请向运营方索取导入文件，或询问延迟的原因。",
+		"title-scope": "此文件的范围",
+		"all-rooms": "房间：全部",
+		"one-room": "房间：{roomId}",
+		"one-account": "仅限与此账号有关的事件：{account}",
+		period: "时段：自 {from} 至 {to}（{zone}）",
+		"first-record": "第一条记录",
+		"export-time": "导出之时",
+		created: "导出时间：{time}",
+		"time-before": "{by} 之前",
+		"time-between": "{after} 与 {by} 之间",
+		"some-time": "{when}的某一时刻",
+		"title-key": "签名者",
+		"title-details": "技术细节",
+		"coverage-since": "运行情况自 {time} 起有记录。",
+		"stated-changes": "没有回调上报的变更来自账本的签名声明。如需核实，请索取相应房间的全部事件。",
+		"title-caveats": "可能缺失的内容",
+		"no-caveats": "账本未发现任何缺失。",
+		"unrelated-gaps": "房间创建之前或结束之后另有 {count} 处缺口，其间只可能漏记同一房间 ID 的其他直播。详见技术细节。",
+		"unrelated-restores": "另有 {count} 次备份恢复，只涉及其他时间。详见技术细节。",
+		"selection-basis": "每个事件都在账本签名的日志中；至于筛选时没有遗漏事件，则以账本自身的声明为据。",
+		"caveats-basis": "账本通过服务商发来的消息（即回调）得知变更。它无法判断服务商是否发出了全部回调，也无法判断网络是否丢失了回调。",
+		expired: "{time} 之前的记录可能已按保留策略过期。已过期的房主变更不会列出。",
+		"resolved-gap": "已核销的记录缺口：自 {from} 至 {to}，{cause}。{person} 于 {time} 声明记录完整。原因：{reason}",
+		gap: "记录缺口：自 {from} 至 {to}，{cause}。其间的变更可能缺失。",
+		"cause-not-running": "账本未运行",
+		"cause-not-arriving": "回调未送达账本",
+		"cause-declared": "管理员申报了一次中断",
+		"cause-rejecting": "账本拒收了回调",
+		"cause-restored": "恢复备份时丢失了这段记录",
+		"cause-instance-silent": "账本的一个实例失去联系",
+		"brief-restarts": "不足一分钟的正常重启共 {count} 次，其间可能漏收回调。",
+		"before-coverage": "账本自 {time} 起记录自身的停机时间，此前是否有遗漏无从得知。",
+		"no-statement": "此文件没有关于停机或保留策略的签名声明，因此无法得知该时段是否完整。",
+		"period-not-over": "导出此文件时，该时段尚未结束。",
+		"unreported-changes": "没有回调上报的房主变更：{count} 次。其确切时间未知，其间可能还有其他房主。",
+		"some-owner-changes": "只能借助此文件之外的事件才能发现的房主变更未列出。",
+		"too-many-owners": "涉及房主的事件超过 {limit} 个，因此未列出房主变更。如需查看，请导出单个房间或更短的时段。",
+		"owner-unknown": "第 {life} 场直播：{when}的房主未知。",
+		"end-unknown": "第 {life} 场直播在 {when}结束，确切时间未知。",
+		"ledger-note": "账本附注：{note}",
+		"title-owners": "历任房主",
+		"title-marked-owners": "需要复核的房主记录",
+		"owner-of-room": "房间 {roomId}：{sentence}",
+		"owner-period": "{owner}：自 {start} 至 {end}。",
+		"owner-since": "{owner}：自 {start} 起，此文件中没有更晚的变更。",
+		"owner-in-gap": "{sentence}其间可能漏收回调，因此可能还有其他房主。",
+		"no-owner": "在所请求的时段内，账本没有任何房主的记录。",
+		"stated-owners": "本节来自账本的签名声明。如需核实，请索取该房间不限时段的全部事件。",
+		"title-changes": "房主变更：{count} 次",
+		"more-owner-changes": "……另有 {count} 项。加上 --all-owner-changes 可全部列出。",
+		"column-time": "时间",
+		"column-room": "房间",
+		"column-from": "原房主",
+		"column-to": "新房主",
+		"column-by": "操作者",
+		"column-remarks": "备注",
+		unknown: "未知",
+		"last-known": "{owner}（最后已知）",
+		"requested-by": "凭据 {requester}",
+		"probably-requested-by": "可能是凭据 {requester}",
+		"on-behalf-of": "{id}（代表 {onBehalfOf}）",
+		reason: "原因：“{reason}”",
+		"reason-erased": "原因已被抹除。",
+		unreported: "没有回调上报此变更。",
+		imported: "从文件导入。",
+		"one-wrong": "未通过验证：发现 1 个问题。",
+		"not-verified": "未通过验证：发现 {count} 个问题。",
+		more: "……另有 {count} 个。",
+		"invalid-key": "无法使用该公钥。需要 PEM 或校验串（名称+编号+密钥）。",
+		"invalid-rotations": "密钥轮换声明无效。请使用 GET /v1/audit/public-keys 的响应。",
+		"no-key": "缺少账本的公钥。请提供公钥（命令行中为 --key），或使用完整的证据包 ZIP 文件。",
+		"invalid-checkpoint": "无法读取旧检查点。请提供原始文件，或签名不换行且不含其他文字的 UTF-8 副本。在命令行中，旧导出请使用 --earlier。",
+		"no-export": "其中没有导出文件。请使用证据包 ZIP 文件或 .ndjson 文件。",
+		"several-exports": "其中有多个导出文件。请解压后逐个验证。",
+		"damaged-archive": "{file} 已损坏或不完整。请重新获取该文件。",
+		"unsupported-archive": "{file} 设有密码，或其压缩方式在此无法打开。请先解压，再验证解压出的文件。",
+		"other-archive": "{file} 是 {format} 格式的压缩包，此处只能打开 ZIP 文件。请先解压，再验证解压出的文件。",
+		"cannot-run": "验证程序无法在此运行。请使用新版浏览器，或 Node 20 及以上版本。（{why}）",
+		unreadable: "无法读取 {file}。请重新选择文件。",
+		"not-an-export": "{file} 不是 NDJSON 导出。CSV 等其他格式无法验证。请重新导出为 NDJSON。"
+	}
+};
+/** Formats the texts of a report in one language and time zone. */
+var createWording = (language, requestedZone = "UTC") => {
+	const zone = isKnownZone(requestedZone) ? requestedZone : "UTC";
+	const format = (message) => formatVerifierMessage(message, messageCatalogs[language]);
+	const say = (code, values) => format({
+		code,
+		values
+	});
+	const formatTime = (time) => zone === "UTC" ? time : formatLocalTime(Date.parse(time), zone);
+	const formatBounds = ({ after, by }) => after === null ? say("time-before", { by: formatTime(by) }) : say("time-between", {
+		after: formatTime(after),
+		by: formatTime(by)
+	});
+	return {
+		zone,
+		format,
+		say,
+		formatTime,
+		formatBounds
+	};
+};
+/** The auditor's computer may know fewer zones than the service does. */
+var isKnownZone = (zone) => {
+	try {
+		getUtcOffsetMs(0, zone);
+		return true;
+	} catch {
+		return false;
+	}
+};
+/** Returns a time such as `2026-07-01 00:00:00 +07:00`. The offset tells apart the two hours at the end of daylight saving time. */
+var formatLocalTime = (unixMs, zone) => {
+	const offsetMs = getUtcOffsetMs(unixMs, zone);
+	return `${new Date(unixMs + offsetMs).toISOString().replace(/T(.{8}).*/, " $1")} ${offsetMs < 0 ? "-" : "+"}${new Date(Math.abs(offsetMs)).toISOString().slice(11, 16)}`;
+};
+// libs/audit/src/export/verify/report/report.ts
+/** @param maxRows Limits the lists of owners, owner changes, backdated facts, and rooms. */
+var buildReport = (verdict, language, maxRows = 1e400) => {
+	const wording = createWording(language, verdict.statement.zone);
+	const { say, format } = wording;
+	const { ok, checkpoint, findings, count, events, filtered, fingerprint } = verdict;
+	if (!ok || !checkpoint) {
+		const paragraphs = [
+			count > findings.length && say("more", { count: count - findings.length }),
+			verdict.earlier?.filterNote && format(verdict.earlier.filterNote),
+			...findings.some(({ kind }) => kind === "forged") ? [say("forgery-advice"), say("names-erased-people")] : []
+		].filter((line) => typeof line === "string");
+		return {
+			outcome: "rejected",
+			headline: say(count === 1 ? "one-wrong" : "not-verified", { count }),
+			sections: [{
+				kind: "problems",
+				items: findings.map(({ sentence }) => format(sentence)),
+				paragraphs
+			}]
+		};
+	}
+	const sentence = say(filtered ? "verified-filtered" : "verified", {
+		events,
+		origin: checkpoint.origin,
+		size: checkpoint.size
+	});
+	const needsReview = hasChangesToReview(verdict);
+	return {
+		outcome: needsReview ? "to-review" : "verified",
+		headline: needsReview ? say("changes-to-review", { sentence }) : sentence,
+		sections: [
+			...buildComparisonSections(verdict, wording, maxRows),
+			...buildOwnersSection(verdict, wording, maxRows),
+			{
+				kind: "scope",
+				title: say("title-scope"),
+				paragraphs: describeScope(verdict, wording)
+			},
+			buildCaveatsSection(verdict, wording),
+			{
+				kind: "key",
+				title: say("title-key"),
+				paragraphs: [say("fingerprint", { fingerprint }), say("compare-fingerprint")]
+			},
+			...buildChangesSection(verdict, wording, maxRows),
+			{
+				kind: "details",
+				title: say("title-details"),
+				paragraphs: listDetails(verdict, wording)
+			}
+		]
+	};
+};
+var buildComparisonSections = (verdict, wording, maxRows) => {
+	if (!verdict.comparison) return [];
+	const summary = {
+		kind: "comparison",
+		...describeComparison(verdict, wording, maxRows)
+	};
+	const { backdatedFacts } = verdict.comparison;
+	return backdatedFacts.length > 0 ? [summary, {
+		kind: "backdated",
+		...describeBackdatedFacts(backdatedFacts, wording, maxRows)
+	}] : [summary];
+};
+var describeScope = ({ filter, statement, comparison }, { say, formatTime, zone }) => {
+	const { roomId, from, to, account = filter.subject } = filter;
+	const period = {
+		from: from ? formatTime(from) : say("first-record"),
+		to: to ? formatTime(to) : say("export-time"),
+		zone
+	};
+	return [
+		roomId === void 0 ? say("all-rooms") : say("one-room", { roomId }),
+		account && say("one-account", { account }),
+		say("period", period),
+		statement.createdAt && say("created", { time: formatTime(statement.createdAt) }),
+		comparison ? void 0 : say("no-comparison")
+	].filter((line) => line !== void 0);
+};
+var describeOmitted = (rows, maxRows, { say }) => {
+	const omitted = rows.slice(maxRows);
+	const marked = omitted.filter(({ marks }) => marks?.length).length;
+	return omitted.length > 0 ? [say(marked > 0 ? "more-marked-rows" : "more-owner-changes", {
+		count: omitted.length,
+		marked
+	})] : [];
+};
+var buildOwnersSection = (verdict, wording, maxRows) => {
+	const owners = describeOwners(verdict, wording);
+	const items = owners.items.slice(0, maxRows);
+	const { owners: ownerships = [], markedOwners = [] } = verdict.ownerChanges ?? {};
+	const title = wording.say(markedOwners.length > 0 ? "title-marked-owners" : "title-owners");
+	const paragraphs = [...describeOmitted([...ownerships, ...markedOwners], maxRows, wording), ...owners.paragraphs];
+	return items.length + paragraphs.length > 0 ? [{
+		kind: "owners",
+		title,
+		items,
+		paragraphs
+	}] : [];
+};
+var buildCaveatsSection = (verdict, wording) => {
+	const { say } = wording;
+	const items = listCaveats(verdict, wording);
+	const gaps = splitGaps(verdict).unrelated.filter((gap) => !isBriefRestart(gap)).length;
+	const restores = listUnrelatedRestores(verdict).length;
+	const paragraphs = [
+		items.length === 0 && say("no-caveats"),
+		gaps > 0 && say("unrelated-gaps", { count: gaps }),
+		restores > 0 && say("unrelated-restores", { count: restores }),
+		verdict.notes.some(({ code }) => code === "sealed") && say("selection-basis"),
+		say("caveats-basis")
+	];
+	return {
+		kind: "caveats",
+		title: say("title-caveats"),
+		items,
+		paragraphs: paragraphs.filter((line) => line !== false)
+	};
+};
+var buildChangesSection = ({ ownerChanges }, wording, maxRows) => {
+	const changes = ownerChanges?.changes;
+	if (!changes) return [];
+	return [{
+		kind: "changes",
+		title: wording.say("title-changes", { count: changes.length }),
+		table: changes.length > 0 ? buildOwnerTable(changes.slice(0, maxRows), wording) : void 0,
+		paragraphs: describeOmitted(changes, maxRows, wording)
+	}];
+};
+var listDetails = (verdict, wording) => {
+	const { checkpoint, filtered, filter, notes, statement } = verdict;
+	const { relevant, unrelated } = splitGaps(verdict);
+	const { say, format } = wording;
+	return [
+		say("root", { root: toBase64(checkpoint.root) }),
+		filtered && say("filter", { filter: JSON.stringify(filter) }),
+		...notes.filter((note) => isProofNote(note) && note.code !== "continues").map(format),
+		statement.unreportedChanges && say("stated-changes"),
+		statement.coverageSince && say("coverage-since", { time: statement.coverageSince }),
+		...[...relevant.filter(isBriefRestart), ...unrelated].map((gap) => describeGap(gap, wording)),
+		...listUnrelatedRestores(verdict).map(format)
+	].filter((line) => typeof line === "string");
+};
+// libs/audit/src/export/verify/polyfills.ts
+/** Adds the built-in functions that Node 20 and Firefox ESR 115 lack. */
+var installPolyfills = () => {
+	Map.groupBy ??= groupBy;
+	String.prototype.isWellFormed ??= isWellFormed;
+};
+function isWellFormed() {
+	return !/\p{Surrogate}/u.test(this);
+}
+var groupBy = (items, getKey) => {
+	const groups = /* @__PURE__ */ new Map();
+	for (const [index, item] of [...items].entries()) {
+		const key = getKey(item, index);
+		const group = groups.get(key) ?? [];
+		group.push(item);
+		groups.set(key, group);
+	}
+	return groups;
+};
 // libs/audit/src/export/verify/verify-evidence.ts
 /**
 * Checks the user's input, and verifies the export. The command and the pages all call this function.
-* @param onChunk Called with the number of bytes in each chunk of the export.
+* @param onChunk Called with the number of bytes in each chunk of either export.
 * @throws CannotVerifyError
 */
 var verifyEvidence = async (files, options, onChunk) => {
 	installPolyfills();
-	const { checkpoint = files.checkpoint, allowUnsealed } = options;
+	const { earlier, allowUnsealed } = options;
+	const checkpoint = options.checkpoint ?? (earlier ? void 0 : files.checkpoint);
 	if (files.key === void 0 && !options.keys?.length && !await looksLikeExport(files.exportFile)) throw new CannotVerifyError("not-an-export", { file: files.exportFile.name });
-	const trust = loadTrustedKeys(files, options);
+	const { trust, earlierTrust } = loadTrustedKeys(files, options);
 	if (checkpoint !== void 0 && !isWellFormedCheckpoint(normalizeNote(checkpoint))) throw new CannotVerifyError("invalid-checkpoint");
-	async function* readChunks() {
-		for await (const chunk of files.exportFile.read(0)) {
+	async function* readChunks({ exportFile }) {
+		for await (const chunk of exportFile.read(0)) {
 			yield chunk;
 			onChunk(chunk.length);
 		}
 	}
 	const isOldEnclosed = options.checkpoint === void 0 || options.checkpointFileName === evidenceFileNames.earlierCheckpoint;
-	const verdict = await verifyExport(readExportLines(readChunks()), {
+	const lines = readExportLines(readChunks(files));
+	const verdict = earlier ? await compareExports(lines, readExportLines(readChunks(earlier)), {
+		trust,
+		earlierTrust,
+		old: checkpoint,
+		allowUnsealed
+	}) : await verifyExport(lines, {
 		trust,
 		old: checkpoint,
 		isOldEnclosed,
@@ -4416,16 +5467,22 @@ var verifyEvidence = async (files, options, onChunk) => {
 /** A pipe is not inspected, because it may never send anything. */
 var looksLikeExport = async (file) => file.size === void 0 || decodeText(await readBytes(file, 0, 1024)).includes("roomLedgerExport");
 var loadTrustedKeys = (files, options) => {
-	const { keys = files.key === void 0 ? [] : [files.key], rotations = files.rotations, origin } = options;
+	const enclosedKey = options.earlier?.key ?? files.key;
+	const { keys = enclosedKey === void 0 ? [] : [enclosedKey], rotations = files.rotations, earlier, origin } = options;
 	if (keys.length === 0) throw new CannotVerifyError("no-key");
-	const statements = rotations === void 0 ? [] : parseRotationStatements(rotations);
-	if (!statements) throw new CannotVerifyError("invalid-rotations");
+	const lists = [rotations, earlier?.rotations].filter((text) => text !== void 0).map(parseRotations);
+	if (!lists.every((list) => list !== void 0)) throw new CannotVerifyError("invalid-rotations");
+	const statements = [...new Set(lists.flatMap((list) => list.statements))];
 	const lookups = keys.map((key) => {
 		const result = createTrustedKeyLookup(key, statements, origin);
 		if (!result.ok) throw new CannotVerifyError("invalid-key", { why: result.why });
 		return result.trust;
 	});
-	return (ledger) => lookups.flatMap((lookup) => lookup(ledger));
+	const trust = (ledger) => lookups.flatMap((lookup) => lookup(ledger));
+	return {
+		trust,
+		earlierTrust: withPredecessors(trust, lists.flatMap((list) => list.keys), statements)
+	};
 };
 var isWellFormedCheckpoint = (note) => {
 	const withoutKeys = verifyNote(note, []);
@@ -4457,10 +5514,16 @@ var withoutProgress = (_name, _total, work) => work(() => {});
 var verifyExportFile = async (path, options, runWithProgress = withoutProgress) => {
 	const { language = "en", csv, allOwnerChanges } = options;
 	if (language !== "en" && language !== "zh") throw new UserError("--language must be en or zh");
+	if (path === "-" && options.earlier === "-") throw new UserError("--earlier: only one of the two exports can come from standard input");
 	try {
 		const trusted = readTrustOptions(options);
-		const files = await findEvidenceFiles(listInputPaths(path).map(openInputFile));
-		const verdict = await runWithProgress("Verifying", files.exportFile.size, (advance) => verifyEvidence(files, trusted, advance));
+		const files = await openEvidence(path);
+		const earlier = options.earlier === void 0 ? void 0 : await openEvidence(options.earlier);
+		const [size, earlierSize] = [files.exportFile.size, earlier ? earlier.exportFile.size : 0];
+		const verdict = await runWithProgress("Verifying", size === void 0 || earlierSize === void 0 ? void 0 : size + earlierSize, (advance) => verifyEvidence(files, {
+			...trusted,
+			earlier
+		}, advance));
 		if (csv !== void 0 && verdict.ok) saveCsv(csv, verdict);
 		const { headline, sections } = buildReport(verdict, language, allOwnerChanges ? 1e400 : defaultMaxRows);
 		print(`${[toSingleLine(headline), ...sections.flatMap(formatSection)].join("\n")}\n`);
@@ -4469,6 +5532,7 @@ var verifyExportFile = async (path, options, runWithProgress = withoutProgress) 
 		throw error instanceof UserError ? error : new UserError(formatVerifierMessage(describeFailure(error), messageCatalogs[language]));
 	}
 };
+var openEvidence = (path) => findEvidenceFiles(listInputPaths(path).map(openInputFile));
 var readTrustOptions = ({ key, checkpoint, rotations, origin, allowUnsealed }) => ({
 	keys: key === void 0 ? void 0 : [readKey(key)],
 	checkpoint: checkpoint === void 0 ? void 0 : readFileOption(["--checkpoint", checkpoint]),
@@ -4539,11 +5603,12 @@ var alignColumns = (rows) => {
 var usage = `node verify.mjs FILE [options]
   FILE: an evidence ZIP file or its extracted directory, an NDJSON export, or - for an export on standard input
   --key KEY: the ledger's public key, as a verifier string or as a file that contains one or a PEM key (default: the key in the ZIP file)
-  --checkpoint FILE: the checkpoint that you kept from an earlier audit. The report shows what has changed since
+  --earlier FILE: the evidence or export that you kept from an earlier audit. A change that no erasure can make fails
+  --checkpoint FILE: an earlier checkpoint, if you kept no export. The report marks what has changed since
   --rotations FILE: the response of GET /v1/audit/public-keys, which links an old key to the current one
   --origin NAME: the origin of the ledger that a PEM key belongs to
   --allow-unsealed: accept an export that has no seal, even though events may be missing from it
-  --all-owner-changes: list every owner change, instead of the first 20
+  --all-owner-changes: list every owner change and backdated fact, instead of the first 20
   --csv FILE: save the owner changes to a new CSV file
   --language en|zh: the language of the report
 Exit codes: 0 if the export is verified, 1 if verification failed, 2 if it could not be checked.
@@ -4555,6 +5620,7 @@ var parseCommandLine = () => {
 			allowPositionals: true,
 			options: {
 				key: stringOption,
+				earlier: stringOption,
 				checkpoint: stringOption,
 				rotations: stringOption,
 				origin: stringOption,

@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process'
+import { spawnSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -6,6 +6,7 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import { messageCatalogs } from '#audit/export/verify'
 import { verifierTexts } from '../../apps/console/src/texts/verifying.js'
 import { createAuditSteps } from '../support/audit-steps.js'
+import { forgeOwner } from '../support/forge-owner.js'
 import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../support/on-air-steps.js'
 import { withRequiredPrograms } from '../support/required-programs.js'
 import { createRoomSteps } from '../support/room-steps.js'
@@ -23,6 +24,14 @@ withRequiredPrograms(['chromium'], 'a second audit', () => {
       const steps = createRoomSteps(world)
       await steps.create('show').set('Prefer', 'wait=10').expect(200)
       await steps.changeOwner('show', 'ben').set('Prefer', 'wait=10').expect(200)
+      const download = async (name: string, query = {}) => {
+        const headers = { Authorization: `Bearer ${world.secret}` }
+        writeFileSync(
+          toPath(name),
+          await (await fetch(`${world.url}/v1/audit/evidence?${new URLSearchParams(query)}`, { headers })).bytes(),
+        )
+      }
+      await download('earlier.zip')
       const { note } = await createAuditSteps(world).signCheckpoint()
       await world.api('post', '/v1/erasures').send({ account: 'anna', reason: 'Request 17' }).expect(202)
       await sendCallbacks(
@@ -30,19 +39,30 @@ withRequiredPrograms(['chromium'], 'a second audit', () => {
         buildCreateCallback('show', 'ida', Date.now() - 900_000),
         buildDestroyCallback('show', Date.now() - 800_000),
       )
-      const response = await fetch(`${world.url}/v1/audit/evidence?${new URLSearchParams({ roomId: 'show', checkpoint: note })}`, {
-        headers: { Authorization: `Bearer ${world.secret}` },
-      })
-      writeFileSync(toPath('evidence.zip'), await response.bytes())
+      await download('evidence.zip', { roomId: 'show', checkpoint: note })
+      await download('whole.zip')
+      await world.restart({}, () =>
+        forgeOwner(world.store.env.EVENT_STORE_URL.replace('sqlite:', ''), world.directory, 'show', 'ben', 'zora'),
+      )
+      await download('forged.zip')
       writeFileSync(toPath('checkpoint.txt'), note)
     })
 
     it.each(['en', 'zh'])('gives the same report in the command, the script, the console, and the offline page (%s)', async (language) => {
       const [texts, messages] = [verifierTexts[language], messageCatalogs[language]]
-      const args = [toPath('evidence.zip'), '--checkpoint', toPath('checkpoint.txt'), '--language', language]
-      const { stdout } = await createAuditSteps(setup.world).run(['verify', ...args, '--csv', toPath(`${language}.csv`)])
+      const verify = async (name: string, option: string, kept: string, ...extraArgs: string[]) => {
+        const args = [toPath(name), option, toPath(kept), '--language', language]
+        const result = await createAuditSteps(setup.world).run(['verify', ...args, ...extraArgs])
+        const script = spawnSync(process.execPath, ['libs/audit/verify.mjs', ...args], { encoding: 'utf8' })
+        expect(script).toMatchObject({ status: result.code, stdout: result.stdout })
+        return result
+      }
+      const { stdout } = await verify('evidence.zip', '--checkpoint', 'checkpoint.txt', '--csv', toPath(`${language}.csv`))
       expect(stdout).toMatch(new RegExp(`- ida.*${messages['mark-added']}.*\n- erased:1.*${messages['mark-rewritten']}`))
-      expect(execFileSync(process.execPath, ['libs/audit/verify.mjs', ...args], { encoding: 'utf8' })).toBe(stdout)
+      const honest = await verify('whole.zip', '--earlier', 'earlier.zip')
+      const forged = await verify('forged.zip', '--earlier', 'earlier.zip')
+      expect(honest).toMatchObject({ code: 0, stdout: expect.stringMatching(/erased:1.*anna[^]*show +RoomCreated +ida/) })
+      expect(forged).toMatchObject({ code: 1, stdout: expect.stringMatching(/show.*data\.to.*"ben".*"zora"/) })
 
       const page = await openConsoleAs('auditor', setup, '/audit')
       const expectSameReport = async () => {
@@ -55,6 +75,17 @@ withRequiredPrograms(['chromium'], 'a second audit', () => {
         const [download] = await Promise.all([page.waitForEvent('download'), page.getByText(texts.saveCsv).click()])
         expect(readFileSync(await download.path(), 'utf8')).toBe(readFileSync(toPath(`${language}.csv`), 'utf8'))
         await expectAccessible(page)
+
+        const readParts = (outcome: string) => page.locator(`.is-${outcome} > :not(.report-actions)`).allTextContents()
+        await page.getByLabel(texts.exportToVerify).setInputFiles(toPath('whole.zip'))
+        await page.getByLabel(texts.keptCheckpoint).setInputFiles(toPath('earlier.zip'))
+        await page.getByText(messages['own-export']).waitFor()
+        expect(withoutLayout((await readParts('to-review')).join(''))).toBe(withoutLayout(honest.stdout))
+        await expectAccessible(page)
+
+        await page.getByLabel(texts.exportToVerify).setInputFiles(toPath('forged.zip'))
+        await page.getByText(messages['forgery-advice']).waitFor()
+        expect(withoutLayout((await readParts('rejected')).join(''))).toBe(withoutLayout(forged.stdout.replace(/.*/, texts.notVerified)))
       }
       await page.evaluate(`localStorage.preferences = '{"language":"${language}","zone":"utc"}'`)
       await page.reload()

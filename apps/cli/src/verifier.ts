@@ -7,11 +7,12 @@ import { verifyExportFile } from './verify.js'
 const usage = `node verify.mjs FILE [options]
   FILE: an evidence ZIP file or its extracted directory, an NDJSON export, or - for an export on standard input
   --key KEY: the ledger's public key, as a verifier string or as a file that contains one or a PEM key (default: the key in the ZIP file)
-  --checkpoint FILE: the checkpoint that you kept from an earlier audit. The report shows what has changed since
+  --earlier FILE: the evidence or export that you kept from an earlier audit. A change that no erasure can make fails
+  --checkpoint FILE: an earlier checkpoint, if you kept no export. The report marks what has changed since
   --rotations FILE: the response of GET /v1/audit/public-keys, which links an old key to the current one
   --origin NAME: the origin of the ledger that a PEM key belongs to
   --allow-unsealed: accept an export that has no seal, even though events may be missing from it
-  --all-owner-changes: list every owner change, instead of the first 20
+  --all-owner-changes: list every owner change and backdated fact, instead of the first 20
   --csv FILE: save the owner changes to a new CSV file
   --language en|zh: the language of the report
 Exit codes: 0 if the export is verified, 1 if verification failed, 2 if it could not be checked.
@@ -25,6 +26,7 @@ const parseCommandLine = () => {
       allowPositionals: true,
       options: {
         key: stringOption,
+        earlier: stringOption,
         checkpoint: stringOption,
         rotations: stringOption,
         origin: stringOption,

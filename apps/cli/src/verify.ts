@@ -19,6 +19,7 @@ import { readFileOption } from './service-client.js'
 
 export interface VerifyOptions {
   readonly key?: string | undefined
+  readonly earlier?: string | undefined
   readonly checkpoint?: string | undefined
   readonly rotations?: string | undefined
   readonly origin?: string | undefined
@@ -45,10 +46,16 @@ export const verifyExportFile = async (path: string, options: VerifyOptions, run
   if (language !== 'en' && language !== 'zh') {
     throw new UserError('--language must be en or zh')
   }
+  if (path === '-' && options.earlier === '-') {
+    throw new UserError('--earlier: only one of the two exports can come from standard input')
+  }
   try {
     const trusted = readTrustOptions(options)
-    const files = await findEvidenceFiles(listInputPaths(path).map(openInputFile))
-    const verdict = await runWithProgress('Verifying', files.exportFile.size, (advance) => verifyEvidence(files, trusted, advance))
+    const files = await openEvidence(path)
+    const earlier = options.earlier === undefined ? undefined : await openEvidence(options.earlier)
+    const [size, earlierSize] = [files.exportFile.size, earlier ? earlier.exportFile.size : 0]
+    const totalSize = size === undefined || earlierSize === undefined ? undefined : size + earlierSize
+    const verdict = await runWithProgress('Verifying', totalSize, (advance) => verifyEvidence(files, { ...trusted, earlier }, advance))
     if (csv !== undefined && verdict.ok) {
       saveCsv(csv, verdict)
     }
@@ -60,6 +67,8 @@ export const verifyExportFile = async (path: string, options: VerifyOptions, run
     throw error instanceof UserError ? error : new UserError(formatVerifierMessage(describeFailure(error), messageCatalogs[language]))
   }
 }
+
+const openEvidence = (path: string) => findEvidenceFiles(listInputPaths(path).map(openInputFile))
 
 const readTrustOptions = ({ key, checkpoint, rotations, origin, allowUnsealed }: VerifyOptions): TrustOptions => ({
   keys: key === undefined ? undefined : [readKey(key)],

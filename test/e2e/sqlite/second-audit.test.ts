@@ -43,7 +43,7 @@ const expectRemarks = async (remarks: readonly string[]): Promise<void> => {
     const { code, stdout } = await audit.verify(query, checkpoint)
     const marked = [...stdout.matchAll(/(\S+) +moderator +(\w+) since your checkpoint/g)].map(([, owner, kind]) => `${owner} ${kind}`)
     expect({ code, marked }).toEqual({ code: 0, marked: remarks })
-    expect(stdout).toMatch(/^Verified.*\n\nWhat the older checkpoint vouches for\n/)
+    expect(stdout).toMatch(/^Verified.*\n\nChanges since your last audit\n/)
   }
 }
 

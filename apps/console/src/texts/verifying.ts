@@ -6,7 +6,7 @@ export const verifierTexts = {
     selectEvidence:
       'Select the evidence ZIP file that you received. You need to paste a key only for a single export, or to use your own copy of it.',
     exportToVerify: 'Export to verify',
-    keptCheckpoint: 'The checkpoint.txt that you kept from your last audit',
+    keptCheckpoint: 'The ZIP file or checkpoint.txt that you kept from your last audit',
     ledgerKey: 'Ledger public key (PEM or verifier string)',
     options: 'Options',
     olderCheckpoint: 'Earlier checkpoint as text, if you select no file for it',
@@ -25,7 +25,7 @@ export const verifierTexts = {
     verifyDetail: '文件仅在您的浏览器中验证，不会上传。',
     selectEvidence: '请选择您收到的证据包 ZIP 文件。只有验证单个导出文件，或使用自己保存的公钥时，才需要粘贴公钥。',
     exportToVerify: '要验证的导出文件',
-    keptCheckpoint: '您在上次审计时保存的检查点（checkpoint.txt）',
+    keptCheckpoint: '您在上次审计时保存的 ZIP 文件或检查点（checkpoint.txt）',
     ledgerKey: '账本的公钥（PEM 或校验串）',
     options: '选项',
     olderCheckpoint: '旧检查点的文本（未选择检查点文件时使用）',

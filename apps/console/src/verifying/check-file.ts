@@ -1,4 +1,13 @@
-import { CannotVerifyError, describeFailure, findEvidenceFiles, readTextFile, verifyEvidence, type InputFile } from '#audit/export/verify'
+import {
+  CannotVerifyError,
+  describeFailure,
+  findEvidenceFiles,
+  isExportOrArchive,
+  readTextFile,
+  verifyEvidence,
+  type InputFile,
+  type TrustOptions,
+} from '#audit/export/verify'
 import type { FileVerdict, VerifyRequest } from './file-verdict.js'
 
 /** The number of bytes read at a time. A compressed chunk grows about tenfold. */
@@ -19,6 +28,11 @@ const toInputFile = (file: File): InputFile => ({
   },
 })
 
+const readKeptFile = async (file: InputFile): Promise<TrustOptions> =>
+  (await isExportOrArchive(file))
+    ? { earlier: await findEvidenceFiles([file]), checkpoint: undefined }
+    : { checkpoint: await readTextFile(file), checkpointFileName: file.name }
+
 /** Verifies an export on the calling thread, using the same code as `room-ledger verify`. It never rejects. */
 export const verifyOnThisThread = async (
   { files, trusted, checkpointFile }: VerifyRequest,
@@ -26,13 +40,12 @@ export const verifyOnThisThread = async (
 ): Promise<FileVerdict> => {
   try {
     const evidence = await findEvidenceFiles(files.map(toInputFile))
-    const options = checkpointFile?.name
-      ? { ...trusted, checkpoint: await readTextFile(toInputFile(checkpointFile)), checkpointFileName: checkpointFile.name }
-      : trusted
+    const options = checkpointFile?.name ? { ...trusted, ...(await readKeptFile(toInputFile(checkpointFile))) } : trusted
+    const totalSize = (evidence.exportFile.size ?? 0) + (options.earlier?.exportFile.size ?? 0)
     let bytesRead = 0
     const verdict = await verifyEvidence(evidence, options, (bytes) => {
       bytesRead += bytes
-      onProgress(bytesRead / (evidence.exportFile.size || 1))
+      onProgress(bytesRead / (totalSize || 1))
     })
     return { verdict }
   } catch (error) {

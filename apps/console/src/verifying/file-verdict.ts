@@ -7,7 +7,10 @@ export type FileVerdict = { readonly verdict: ExportVerdict } | { readonly failu
 export interface VerifyRequest {
   readonly files: readonly File[]
   readonly trusted: TrustOptions
-  /** Takes precedence over `trusted.checkpoint`. The file of an empty form field has no name, and is ignored. */
+  /**
+   * The evidence, export, or checkpoint of an earlier audit. It takes precedence over `trusted.checkpoint`. The file of an empty form field
+   * has no name, and is ignored.
+   */
   readonly checkpointFile?: File | undefined
 }
 /** A message from the verification worker: the progress from 0 to 1, or the final verdict. */

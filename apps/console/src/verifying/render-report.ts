@@ -54,12 +54,12 @@ export const renderReport = (result: FileVerdict, language: ReportLanguage): HTM
     return createElement('article', wrapEach('p', [texts.cannotCheck, reason]), 'verifier-report')
   }
   const { ok, ownerChanges } = result.verdict
-  const { headline, sections } = buildReport(result.verdict, language)
+  const { outcome, headline, sections } = buildReport(result.verdict, language)
   const actions = createElement('p', [createButton(texts.print, () => print())], 'report-actions')
   const changes = ownerChanges?.changes
   if (changes) {
     actions.append(createButton(texts.saveCsv, () => downloadText('owner-changes.csv', 'text/csv', formatOwnerChangesCsv(changes))))
   }
   const parts = [createElement('p', [ok ? headline : texts.notVerified]), actions, ...sections.map(renderSection)]
-  return createElement('article', parts, `verifier-report ${ok ? 'is-verified' : 'is-rejected'}`)
+  return createElement('article', parts, `verifier-report is-${outcome}`)
 }

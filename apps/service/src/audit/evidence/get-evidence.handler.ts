@@ -116,7 +116,10 @@ export class GetEvidenceHandler implements IQueryHandler<GetEvidenceQuery> {
   ): Promise<{ readonly size: number } | ApiErrorResult> {
     const checkpoint = parseUnverifiedCheckpoint(note)
     if (!checkpoint) {
-      return invalidFieldError('checkpoint', 'must be the full text of a checkpoint, including its blank line and signature')
+      return invalidFieldError(
+        'checkpoint',
+        'must be the full text of a checkpoint: the original file, or a UTF-8 copy with the signature on one line and no other text',
+      )
     }
     if (!verifyCheckpoint(note, verifiers).ok) {
       return invalidFieldError('checkpoint', 'was not signed by this ledger, or has been altered')

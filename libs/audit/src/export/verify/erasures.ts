@@ -1,4 +1,5 @@
 import { decodeStrictBase64, hashSize } from '#audit/proofs'
+import { emptiedEventType } from '#room'
 import { parseErasureRecord } from '../filter.js'
 import type { ExportRow } from '../format.js'
 import type { VerifierMessage } from './messages.js'
@@ -11,12 +12,13 @@ const maxDays = 10
  * content.
  */
 export const createErasureTracker = () => {
-  const lines = createErasedEventIndex()
+  const [erased, emptied] = [createErasedEventIndex(), createErasedEventIndex()]
+  let emptiedCount = 0
   /** The number of erased events, by the day on which the erasure was recorded. */
   const countsByDay = new Map<string, number>()
   return {
     /** @param hash The SHA-256 hash of the event's content in canonical JSON. */
-    addErased: (line: number, hash: Uint8Array): void => lines.add(hash, line),
+    addErased: (line: number, hash: Uint8Array, type: string): void => (type === emptiedEventType ? emptied : erased).add(hash, line),
     /** Returns the lines of the erased events whose content this event is the first to list. */
     addRecord: (content: ExportRow['content']): readonly number[] => {
       const record = parseErasureRecord(content)
@@ -24,23 +26,29 @@ export const createErasureTracker = () => {
         return []
       }
       const hashes = record.remains.map((hash) => decodeStrictBase64(String(hash)))
-      const erasedLines = hashes.flatMap((hash) => (hash?.length === hashSize && lines.settle(hash)) || [])
+      const settle = (index: typeof erased): number[] => hashes.flatMap((hash) => (hash?.length === hashSize && index.settle(hash)) || [])
+      const [erasedLines, emptiedLines] = [settle(erased), settle(emptied)]
+      emptiedCount += emptiedLines.length
       const day = String(content.metadata['recordedAt']).slice(0, 10)
       if (erasedLines.length > 0) {
         countsByDay.set(day, (countsByDay.get(day) ?? 0) + erasedLines.length)
       }
-      return erasedLines
+      return [...erasedLines, ...emptiedLines]
     },
     /** Returns the line numbers of erased events that have no erasure record, in ascending order. */
-    withoutRecord: () => lines.unsettled(),
-    /** Returns messages that say how many events were erased, and when. */
-    notes: (): VerifierMessage[] => {
+    withoutRecord: () => [...erased.unsettled(), ...emptied.unsettled()].toSorted((a, b) => a - b),
+    /**
+     * Returns messages that say how many events were erased and when, and how many were emptied.
+     * @param emptiedSince The number of emptied events that the comparison with an earlier audit reports instead.
+     */
+    notes: (emptiedSince = 0): VerifierMessage[] => {
       const all = [...countsByDay].toSorted(([a], [b]) => (a < b ? -1 : 1))
       const [before, recent] = [all.slice(0, -maxDays), all.slice(-maxDays)]
       const countBefore = before.reduce((sum, [, count]) => sum + count, 0)
       return [
         ...(countBefore > 0 ? [{ code: 'erased-before', values: { count: countBefore, date: recent[0]![0] } } as const] : []),
         ...recent.map(([date, count]) => ({ code: 'erased', values: { count, date } }) as const),
+        ...(emptiedCount > emptiedSince ? [{ code: 'expired-events', values: { count: emptiedCount } } as const] : []),
       ]
     },
   }

@@ -29,6 +29,8 @@ export type ExportFindingKind =
   | 'inconsistent'
   | 'not-compared'
   | 'missing'
+  /** An event differs from the earlier export in a way that neither an erasure nor retention can cause. */
+  | 'forged'
 
 export interface ExportFinding {
   readonly kind: ExportFindingKind
@@ -65,6 +67,12 @@ export const createFindingCollector = () => {
       const where: VerifierMessage =
         eventId === undefined ? { code: 'line', values: { line } } : { code: 'line-of-event', values: { line, eventId } }
       add(kind, { code, values: { ...values, where } }, { line, eventId })
+    },
+    /** Adds the findings of another collector. */
+    addAll: (other: { count(): number; list(): readonly ExportFinding[] }, reword = (sentence: VerifierMessage) => sentence): void => {
+      const listed = other.list()
+      listed.forEach(({ kind, sentence, line, eventId }) => add(kind, reword(sentence), { line, eventId }))
+      count += other.count() - listed.length
     },
     hasLine: (line: number): boolean => findings.some((finding) => finding.line === line),
     count: (): number => count,

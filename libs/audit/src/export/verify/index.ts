@@ -1,4 +1,5 @@
 // Verifies an export. Start reading at `verify-evidence.ts`. This code also runs in browsers, so it must not import Node's built-in modules.
+export { compareExports } from './comparison/compare-exports.js'
 export { evidenceFileNames, findEvidenceFiles, readTextFile } from './evidence-files.js'
 export { CannotVerifyError, describeFailure, type InputFile } from './input-file.js'
 export { splitLines, transcodeToUtf8, readExportLines } from './lines.js'
@@ -7,5 +8,5 @@ export { formatOwnerChangesCsv } from './report/owner-table.js'
 export { buildReport, type ReportSection, type VerifierReport } from './report/report.js'
 export { messageCatalogs, type ReportLanguage } from './report/wording.js'
 export { createTrustedKeyLookup, type TrustedKeyLookup } from './trust.js'
-export { verifyEvidence, type TrustOptions } from './verify-evidence.js'
+export { isExportOrArchive, verifyEvidence, type TrustOptions } from './verify-evidence.js'
 export { normalizeNote, verifyExport, type ExportVerdict } from './verify-export.js'

@@ -78,6 +78,7 @@ export const englishMessages = {
   sealed: 'The export is sealed: the ledger has signed a statement that it found no other events matching this filter.',
   erased: '{count} events were erased on {date}.',
   'erased-before': '{count} events were erased before {date}.',
+  'expired-events': 'In all, {count} events were emptied, which is how the retention policy removes them.',
   continues: 'The export is consistent with the older checkpoint, which covers {older} events.',
   restored: '{restore}.',
   'restored-without': '{restore}. The ledger is no longer consistent with its signed checkpoint of {size} events.',
@@ -93,12 +94,13 @@ export const englishMessages = {
     'Compare the fingerprint with one that you obtained separately. A key that came with the export proves nothing by itself.',
 
   // The report: what an older checkpoint vouches for.
-  'title-comparison': 'What the older checkpoint vouches for',
+  'title-comparison': 'Changes since your last audit',
+  'changes-to-review': '{sentence} There are changes to review.',
   'no-comparison':
     'Without an older checkpoint, this report shows only what the ledger signs today. It cannot show whether the past was changed.',
   'own-checkpoint': 'You provided that checkpoint.',
   'enclosed-checkpoint':
-    'Warning: the older checkpoint came with this file. It proves nothing until it is compared with your own. Verify again with the checkpoint.txt that you kept.',
+    'Warning: the older checkpoint came with this file. It proves nothing until it is compared with your own. Verify again with the ZIP file or the checkpoint.txt that you kept.',
   'same-checkpoint':
     'This checkpoint is as new as the export itself. Unless you kept it from an earlier audit, it says nothing about the past.',
   'one-event-was': '1 event was',
@@ -113,13 +115,52 @@ export const englishMessages = {
   'in-rooms': '{sentence} Rooms: {rooms}',
   'in-many-rooms': '{sentence} Rooms: {rooms}, and {count} more. Add --all-owner-changes to list them all.',
   'compare-reports':
-    'An erasure, a late callback, or an import can change the past, and so can a forgery. Compare the rows below with your earlier report, look for rows that are gone, and ask for the erasure request or the import.',
+    'An erasure, a late callback, or an import can change the past, and so can a forgery. To tell them apart, verify against an earlier export of these events (--earlier). Otherwise, compare the rows below with your earlier report, look for rows that are gone, and ask for the erasure request or the import.',
   'comparison-filtered':
     'These counts cover only the events in this file. Only the whole record can show that an event was moved out of this selection.',
   'mark-rewritten': 'Rewritten since your checkpoint',
   'mark-added': 'Added since your checkpoint',
   remark: '{remark}.',
   'more-marked-rows': '… and {count} more, including {marked} marked as changed. Add --all-owner-changes to list them all.',
+
+  // The comparison with an earlier export.
+  'line-in-room': 'Room {roomId}, line {line}',
+  'line-in-stream': 'Stream {stream}, line {line}',
+  absent: 'absent',
+  'field-changed': '{where}: {field} was {before} and is now {after}.',
+  'not-an-erasure': '{change} Neither an erasure nor retention can make this change.',
+  'placeholder-shared': '{change} A placeholder stands for one account, but {placeholder} also replaced another. {other}',
+  'placeholder-reused': '{change} A placeholder stands for one account, and the earlier export already has {placeholder}.',
+  'id-misplaced': '{change} The new ID repeats another or reorders simultaneous events, which an erasure never does.',
+  'forgery-advice': 'Not verified, although the ledger signed both files: its past was changed between them. Keep both files as evidence.',
+  'in-earlier-export': 'The earlier export does not verify, so nothing was compared. {problem}',
+  'earlier-of-another': 'The earlier export belongs to another ledger: {earlierOrigin}. The new one belongs to {origin}.',
+  'unrelated-keys':
+    'The two files are signed by different keys. Either one belongs to another ledger, or the statement of a key rotation is missing (--rotations).',
+  'files-swapped':
+    'The files seem to be swapped: the earlier export is newer, with a log of {older} events against {size}. If their order is right, the ledger has lost events.',
+  'other-filters': 'The two files have different filters, and only the events in both can be compared. Earlier: {earlier}. New: {current}.',
+  'whole-record': 'the whole record',
+  'earlier-not-an-export':
+    'The earlier file is not an NDJSON export or an evidence ZIP file. If it is a checkpoint, pass it as --checkpoint.',
+  'checkpoint-and-earlier': 'The earlier export has another checkpoint than --checkpoint. Pass one of the two at a time.',
+  'own-export': 'That checkpoint is from your earlier export. Each event that both files contain was compared.',
+  'one-event': '1 event',
+  'many-events': '{count} events',
+  'shortened-list': '{list}, and {count} more (add --all-owner-changes to list them all)',
+  erasure: 'Erasure: {placeholder} replaced {people}, which changed {events}.',
+  'erasure-places': '{sentence} It also removed text or callback details where no field names that account: {places}',
+  removal:
+    'Erasure {erasureId} removed a name, text, or callback details from {events}, and left no placeholder. People named there: {people}.',
+  'removal-places': '{sentence} Rooms or streams: {places}',
+  'ask-for-requests': 'Ask the operators for the request of each person above.',
+  'names-erased-people': 'This report names erased people, as your earlier export does. Protect both as personal data.',
+  'left-out-events':
+    "{eventsWere} not compared: the new file's filter leaves out that part of the earlier export. Ask for the whole record.",
+  'title-backdated': 'Backdated facts: {count}',
+  'column-event': 'Event',
+  'column-accounts': 'Accounts',
+  'ask-for-imports': 'Ask the operators for the imported file, or for the cause of the delay.',
 
   // The report: what the export covers.
   'title-scope': 'What this file covers',
@@ -174,6 +215,8 @@ export const englishMessages = {
 
   // The report: owners and owner changes.
   'title-owners': 'Who owned the room',
+  'title-marked-owners': 'Ownerships to review',
+  'owner-of-room': 'Room {roomId}: {sentence}',
   'owner-period': '{owner}, from {start} until {end}.',
   'owner-since': '{owner}, from {start}. This file shows no later change.',
   'owner-in-gap': '{sentence} Callbacks may have been missed in this time, so there may have been other owners.',
@@ -204,7 +247,8 @@ export const englishMessages = {
   'invalid-key': 'The key cannot be used: {why}.',
   'invalid-rotations': 'The rotation statements are invalid. Use the response of GET /v1/audit/public-keys.',
   'no-key': "The ledger's public key is missing. Provide the key (--key on the command line), or use the whole evidence ZIP file.",
-  'invalid-checkpoint': 'The older checkpoint cannot be read. Provide its full text, including the signature line.',
+  'invalid-checkpoint':
+    'The older checkpoint cannot be read. Provide the original file, or a UTF-8 copy with the signature on one line and no other text. On the command line, pass an earlier export as --earlier.',
   'no-export': 'None of these files is an export. Use an evidence ZIP file, or a file that ends in .ndjson.',
   'several-exports': 'These files contain several exports. Extract them, and verify one at a time.',
   'damaged-archive': '{file} is damaged or incomplete. Get the file again.',

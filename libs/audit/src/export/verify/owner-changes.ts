@@ -38,6 +38,8 @@ export interface OwnerSummary {
   readonly changes: readonly ListedOwnerChange[] | undefined
   /** The owners that the ledger states. Otherwise the owner trail, if the export is of one room and skips none of its facts. */
   readonly owners: readonly (StatedOwnership & MarkedRow)[]
+  /** In an export of all rooms, the ownerships that have a remark. */
+  readonly markedOwners?: readonly (StatedOwnership & MarkedRow & { readonly roomId: string })[]
   /** From the first creation to the last destroy, if the export has one room's whole trail. An unknown or open end is omitted. */
   readonly trailPeriod?: Omit<RoomOwners, 'items'> | undefined
   /** Says why `changes` may be incomplete. */
@@ -93,7 +95,18 @@ export const createOwnerChangeCollector = (maxEvents = defaultMaxEvents) => {
       const context = comparison && createMarkerContext(comparison, filter)
       const markers = new Map(context && rooms.map(({ roomId, facts }) => [roomId, createRowMarker(roomId, facts, context)]))
       const isWholeRoom = filter.roomId !== undefined && filter.to === undefined && hasWholeTrails(filter)
+      const listMarkedOwners = ({ roomId, facts }: (typeof rooms)[number]) =>
+        getOwnerTrailItems({ facts })
+          .map((item) => ({ ...item, roomId, account: item.to }))
+          .map((ownership) => ({ ...ownership, marks: markers.get(roomId)!.markOwnership(ownership) }))
+          .filter(({ marks }) => marks.length > 0)
+      // An earlier export explains the rewritten events that it has, and its report lists each backdated fact.
+      const { uncomparedRooms, backdatedRooms, backdatedFacts } = comparison?.summary ?? {}
+      const changedRooms = rooms.filter(
+        ({ roomId }) => uncomparedRooms?.has(roomId) || (!backdatedFacts?.length && backdatedRooms?.has(roomId)),
+      )
       return {
+        markedOwners: filter.roomId === undefined && hasConsecutiveFacts(filter) ? changedRooms.flatMap(listMarkedOwners) : [],
         changes: changes
           .toSorted((a, b) => compareStrings(a.at, b.at))
           .map((change) => ({

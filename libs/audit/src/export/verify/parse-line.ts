@@ -1,7 +1,17 @@
 import { decodeUtf8 } from '#audit/crypto'
 import { isMissingEventList, toCanonicalJson, toMerkleLeaf, type MerkleLeaf } from '#audit/proofs'
 import { tryParseJson } from '#formats'
-import { findRoomEventDefect, parseRoomStreamName, roomStreamPrefix, type RoomEvent } from '#room'
+import {
+  findOnAirEventDefect,
+  findRoomEventDefect,
+  isFact,
+  isOnAirEventType,
+  onAirStreamPrefix,
+  parseOnAirStreamName,
+  parseRoomStreamName,
+  roomStreamPrefix,
+  type RoomEvent,
+} from '#room'
 import type { ExportFilter } from '../filter.js'
 import { formatExportRow, type ExportFooter, type ExportHeader, type ExportRow } from '../format.js'
 import type { VerifierMessageCode, VerifierMessage } from './messages.js'
@@ -46,6 +56,17 @@ export const parseRoomEvent = (content: ExportRow['content']): RoomEvent | undef
   const { stream } = content
   const isValid = stream.startsWith(roomStreamPrefix) && findRoomEventDefect(parseRoomStreamName(stream), content) === undefined
   return isValid ? (content as unknown as RoomEvent) : undefined
+}
+
+/** Returns the event if it is a fact, a seat event, or a presence event that the ledger would use. */
+export const parseReportedEvent = (content: ExportRow['content']): Pick<RoomEvent, 'metadata'> | undefined => {
+  const { stream, type } = content
+  if (stream.startsWith(onAirStreamPrefix)) {
+    const isValid = isOnAirEventType(type) && findOnAirEventDefect(parseOnAirStreamName(stream), content) === undefined
+    return isValid ? (content as unknown as RoomEvent) : undefined
+  }
+  const event = parseRoomEvent(content)
+  return event && isFact(event) ? event : undefined
 }
 
 const linePrefixes = ['{"roomLedgerExport":', '{"leaf":', '{"checkpoint":']

@@ -13,7 +13,7 @@ import {
 import { toRoomStreamName } from '#room'
 import { hasExportFilter, isRoomOnlyFilter, createExportSelector } from '../filter.js'
 import { supportedExportVersions, createLeafHashPrefixCollector, type ExportFooter, type ExportHeader, type ExportRow } from '../format.js'
-import { CheckpointComparer } from './comparison/compare-checkpoint.js'
+import type { CheckpointComparer } from './comparison/compare-checkpoint.js'
 import { createErasureTracker } from './erasures.js'
 import type { FindingCollector, ExportFindingKind } from './findings.js'
 import type { RawLine } from './lines.js'
@@ -25,16 +25,40 @@ import type { VerifierMessageCode, VerifierMessage } from './messages.js'
 /** A summary of the whole file, for the checks that cannot be done line by line. */
 export type ScannedExport = Awaited<ReturnType<typeof scanExport>>
 
-/**
- * Reads every line once, and reports the problems that can be detected in a single line.
- * @param olderSize The tree size of an earlier checkpoint, if the user provided one to compare the export with.
- */
-export const scanExport = async (lines: AsyncIterable<RawLine>, findings: FindingCollector, olderSize?: number) => {
+export interface ScannedRow {
+  readonly head: ExportHeader | undefined
+  readonly line: number
+  /** The index of the event's leaf in the log. */
+  readonly index: number
+  readonly row: ExportRow
+  /** The event as canonical JSON. */
+  readonly content: string
+}
+
+interface ScanOptions {
+  /** Receives each event, if there is an older checkpoint to compare the export with. */
+  readonly comparer?: CheckpointComparer | undefined
+  /** Default: true. */
+  readonly listsOwners?: boolean
+}
+
+/** Reads every line once, and reports the problems that can be detected in a single line. */
+export const scanExport = async (lines: AsyncIterable<RawLine>, findings: FindingCollector, options: ScanOptions) => {
+  const rows = scanRows(lines, findings, options)
+  let step = await rows.next()
+  while (!step.done) {
+    step = await rows.next()
+  }
+  return step.value
+}
+
+/** Works like `scanExport`, and yields each event on the way. An event is unverified until the whole file has been checked. */
+export async function* scanRows(lines: AsyncIterable<RawLine>, findings: FindingCollector, { comparer, listsOwners = true }: ScanOptions) {
   const hasher = createSha256Hasher()
   const proofs = createProofTracker()
   const erasures = createErasureTracker()
   const ownerChanges = createOwnerChangeCollector()
-  const comparer = olderSize === undefined ? undefined : new CheckpointComparer(olderSize)
+  const olderSize = comparer?.size
   const hints = createLeafHashPrefixCollector()
   const tree = createIncrementalTree()
   let olderRoot = olderSize === 0 ? tree.root() : undefined
@@ -85,13 +109,15 @@ export const scanExport = async (lines: AsyncIterable<RawLine>, findings: Findin
         proofs.add(lastLine, row, head.size!)
       }
       if (row.erasure !== undefined) {
-        erasures.addErased(lastLine, sha256(line.content))
+        erasures.addErased(lastLine, sha256(line.content), row.content.type)
       }
       comparer?.add(lastLine, row)
       for (const erasedLine of erasures.addRecord(row.content)) {
         comparer?.addProof(erasedLine, lastLine)
       }
-      ownerChanges.add(row.content, lastLine)
+      if (listsOwners) {
+        ownerChanges.add(row.content, lastLine)
+      }
       const restore = parseRestoreRecord(row.content)
       if (restore) {
         restores.push(restore)
@@ -102,6 +128,7 @@ export const scanExport = async (lines: AsyncIterable<RawLine>, findings: Findin
       if (row.content.stream === getRoomStream(head)) {
         lastRoomRevision = row.content.revision
       }
+      yield { head, line: lastLine, index: row.index ?? tree.size(), row, content: line.content } satisfies ScannedRow
     } else {
       findings.addLine('altered', lastLine, 'no-event', { why: line.is === 'head' ? { code: 'is-first-line' } : line.why })
     }

@@ -26,14 +26,28 @@ export const createTrustedKeyLookup = (key: string, statements: readonly string[
   return { ok: true, trust } as const
 }
 
-/** Extracts the rotation statements from a `GET /v1/audit/public-keys` response. Returns undefined for any other text. */
-export const parseRotationStatements = (response: string): readonly string[] | undefined => {
+/**
+ * Also trusts the listed keys that lead to a trusted key. Anyone can endorse a genuine key as their successor, so use this only for a file
+ * that the auditor has kept, whose checkpoint must then be a part of a log that a trusted key signed.
+ */
+export const withPredecessors =
+  (trust: TrustedKeyLookup, keys: readonly string[], statements: readonly string[]): TrustedKeyLookup =>
+  (origin) => {
+    const trusted = trust(origin)
+    const chains = keys.map((key) => createTrustedKeyLookup(key, statements)).map((result) => (result.ok ? result.trust(origin) : []))
+    const linked = chains.filter((chain) => chain.some(({ vkey }) => trusted.some((key) => key.vkey === vkey)))
+    return [...new Map([...trusted, ...linked.flat()].map((key) => [key.vkey, key])).values()]
+  }
+
+/** Extracts the keys and the rotation statements from a `GET /v1/audit/public-keys` response. Returns undefined for any other text. */
+export const parseRotations = (response: string): Record<'keys' | 'statements', readonly string[]> | undefined => {
   const parsed = tryParseJson(response)
   const items: unknown = isObject(parsed) ? parsed['items'] : undefined
   if (!Array.isArray(items) || !items.every(isObject)) {
     return undefined
   }
-  return items.map(({ statement }) => statement).filter((statement) => typeof statement === 'string')
+  const listStrings = (field: string): readonly string[] => items.map((item) => item[field]).filter((value) => typeof value === 'string')
+  return { keys: listStrings('vkey'), statements: listStrings('statement') }
 }
 
 /**

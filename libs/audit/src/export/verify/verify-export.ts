@@ -4,6 +4,8 @@ import { isRoomOnlyFilter } from '../filter.js'
 import type { ExportHeader } from '../format.js'
 import { parseStatement } from '../statement.js'
 import { checkExportFooter } from './check-footer.js'
+import { CheckpointComparer } from './comparison/compare-checkpoint.js'
+import type { ListedErasure } from './comparison/erasure-list.js'
 import { createFindingCollector, type FindingCollector } from './findings.js'
 import type { RawLine } from './lines.js'
 import { explainMismatchWithRestore, addRestoreAsPossibleCause, buildRestoreNotes, describeRange } from './restores.js'
@@ -27,7 +29,7 @@ export const normalizeNote = (note: string): string => {
   return `${lines.filter(Boolean).join('\n').replace('\n\u2014 ', '\n\n\u2014 ')}\n`
 }
 
-export type ExportVerdict = Awaited<ReturnType<typeof verifyExport>>
+export type ExportVerdict = ReturnType<typeof toVerdict>
 
 /**
  * Verifies an export line by line. It uses four bytes of memory per event, plus a small amount per stream and per event that is erased or
@@ -35,7 +37,7 @@ export type ExportVerdict = Awaited<ReturnType<typeof verifyExport>>
  * on the signatures of the checkpoint and the seal.
  * The leaf hashes in the last line are used only to locate an alteration.
  */
-export const verifyExport = async (lines: AsyncIterable<RawLine>, options: VerifyExportOptions) => {
+export const verifyExport = async (lines: AsyncIterable<RawLine>, options: VerifyExportOptions): Promise<ExportVerdict> => {
   const { trust, old, isOldEnclosed = false, allowUnsealed = false } = options
   const findings = createFindingCollector()
   const olderResult = old === undefined ? undefined : verifyTrustedCheckpoint(normalizeNote(old), trust, { code: 'older-checkpoint' })
@@ -44,14 +46,41 @@ export const verifyExport = async (lines: AsyncIterable<RawLine>, options: Verif
   }
   const older = olderResult?.flaw ? undefined : olderResult?.checkpoint
 
-  const scan = await scanExport(lines, findings, older?.size)
+  const scan = await scanExport(lines, findings, { comparer: older && new CheckpointComparer(older.size) })
+  const checkpoint = checkWholeFile(findings, scan, trust, allowUnsealed)
+  if (checkpoint && older) {
+    checkContinuation(findings, scan, checkpoint, older)
+  }
+  return toVerdict(findings, scan, { trust, checkpoint, older, isOldEnclosed })
+}
+
+/** Runs the checks that need the last line, and returns the file's checkpoint. */
+export const checkWholeFile: typeof checkExportFooter = (findings, scan, trust, allowUnsealed) => {
   const checkpoint = checkExportFooter(findings, scan, trust, allowUnsealed)
   for (const range of scan.head?.missingEvents ?? []) {
     findings.add('missing', { code: 'loss-unacknowledged', values: { range: describeRange(range) } })
   }
-  if (checkpoint && older) {
-    checkContinuation(findings, scan, checkpoint, older)
-  }
+  return checkpoint
+}
+
+export interface EarlierExportSummary {
+  readonly erasures: readonly ListedErasure[]
+  /** The number of events that only the earlier export has. */
+  readonly leftOut: number
+  /** Set if the two exports have different filters. */
+  readonly filterNote: VerifierMessage | undefined
+}
+
+interface VerdictContext {
+  readonly trust: TrustedKeyLookup
+  readonly checkpoint: Checkpoint | undefined
+  readonly older: Checkpoint | undefined
+  readonly isOldEnclosed: boolean
+  readonly earlier?: EarlierExportSummary
+}
+
+export const toVerdict = (findings: FindingCollector, scan: ScannedExport, context: VerdictContext) => {
+  const { trust, checkpoint, older, isOldEnclosed, earlier } = context
   const ok = findings.count() === 0
   const statement = parseStatement(ok && scan.end?.seal !== undefined ? (scan.head?.notes ?? []) : [])
   const comparison = ok ? scan.comparer?.finish() : undefined
@@ -66,7 +95,7 @@ export const verifyExport = async (lines: AsyncIterable<RawLine>, options: Verif
     filter: scan.head?.filter ?? {},
     filtered: scan.head?.filtered ?? false,
     checkpoint,
-    notes: [...buildNotes(scan, older), ...scan.erasures.notes()],
+    notes: [...buildNotes(scan, older), ...scan.erasures.notes(comparison?.summary.emptied)],
     /** Empty unless the export is verified and sealed. */
     statement,
     /** The fingerprint of the provided key. Its successors are not named, because anyone can endorse a genuine key as their successor. */
@@ -75,10 +104,12 @@ export const verifyExport = async (lines: AsyncIterable<RawLine>, options: Verif
     ownerChanges: ok ? scan.ownerChanges.summarize(scan.head!.filter, statement, comparison) : undefined,
     /** Present only if the export is verified against an older checkpoint. */
     comparison: comparison && { ...comparison.summary, size: older!.size, isEnclosed: isOldEnclosed },
+    /** Present only if the export was compared with an earlier export. */
+    earlier,
   }
 }
 
-const checkContinuation = (findings: FindingCollector, scan: ScannedExport, current: Checkpoint, older: Checkpoint): void => {
+export const checkContinuation = (findings: FindingCollector, scan: ScannedExport, current: Checkpoint, older: Checkpoint): void => {
   const { origin, size } = older
   if (current.origin !== origin) {
     return findings.add('origin', { code: 'older-of-another', values: { origin } })

@@ -1,17 +1,24 @@
 import { isBriefRestart, type CoverageGap } from '#room'
 import type { StatedOwnership } from '../../statement.js'
+import type { MarkedRow } from '../comparison/row-marks.js'
 import type { ExportVerdict } from '../verify-export.js'
 import { describeMarks } from './comparison.js'
 import { overlapsPeriod } from './relevance.js'
 import type { Wording } from './wording.js'
 
-/** Says who owned the room, with one item per ownership. Both lists are empty unless the export is of one room. */
+/** Says who owned the room, with one item per ownership. An export of all rooms lists only the ownerships with a remark. */
 export const describeOwners = (verdict: ExportVerdict, wording: Wording): Record<'items' | 'paragraphs', readonly string[]> => {
   const { filter, statement, ownerChanges } = verdict
   const { say } = wording
   const ownerships = ownerChanges?.owners ?? []
   const gaps = statement.gaps?.filter((gap) => !isBriefRestart(gap) && !gap.resolution) ?? []
-  const items = ownerships.map((ownership) => [describeOwnership(ownership, gaps, wording), ...describeMarks(ownership, wording)].join(' '))
+  const describe = (ownership: StatedOwnership & MarkedRow): string =>
+    [describeOwnership(ownership, gaps, wording), ...describeMarks(ownership, wording)].join(' ')
+  const marked = ownerChanges?.markedOwners ?? []
+  const items = [
+    ...ownerships.map(describe),
+    ...marked.map((each) => say('owner-of-room', { roomId: each.roomId, sentence: describe(each) })),
+  ]
   if (!statement.owners) {
     return { items, paragraphs: [] }
   }

@@ -3,14 +3,14 @@ import { isBriefRestart } from '#room'
 import type { MarkedRow } from '../comparison/row-marks.js'
 import type { ExportVerdict } from '../verify-export.js'
 import { describeGap, isProofNote, listCaveats } from './caveats.js'
-import { describeComparison } from './comparison.js'
+import { describeBackdatedFacts, describeComparison, hasChangesToReview } from './comparison.js'
 import { buildOwnerTable, type ReportTable } from './owner-table.js'
 import { describeOwners } from './owners.js'
 import { listUnrelatedRestores, splitGaps } from './relevance.js'
 import { createWording, type ReportLanguage, type Wording } from './wording.js'
 
 export interface ReportSection {
-  readonly kind: 'problems' | 'comparison' | 'scope' | 'caveats' | 'key' | 'owners' | 'changes' | 'details'
+  readonly kind: 'problems' | 'comparison' | 'backdated' | 'scope' | 'caveats' | 'key' | 'owners' | 'changes' | 'details'
   readonly title?: string
   readonly table?: ReportTable | undefined
   readonly items?: readonly string[]
@@ -19,26 +19,35 @@ export interface ReportSection {
 
 /** The result of a verification, in words. The command prints it, and the pages display it. It quotes untrusted text from the export. */
 export interface VerifierReport {
+  readonly outcome: 'verified' | 'to-review' | 'rejected'
   readonly headline: string
   readonly sections: readonly ReportSection[]
 }
 
-/** @param maxRows Limits the lists of owners, owner changes, and rooms. */
+/** @param maxRows Limits the lists of owners, owner changes, backdated facts, and rooms. */
 export const buildReport = (verdict: ExportVerdict, language: ReportLanguage, maxRows = Infinity): VerifierReport => {
   const wording = createWording(language, verdict.statement.zone)
   const { say, format } = wording
   const { ok, checkpoint, findings, count, events, filtered, fingerprint } = verdict
   if (!ok || !checkpoint) {
-    const paragraphs = count > findings.length ? [say('more', { count: count - findings.length })] : []
+    const paragraphs = [
+      count > findings.length && say('more', { count: count - findings.length }),
+      verdict.earlier?.filterNote && format(verdict.earlier.filterNote),
+      ...(findings.some(({ kind }) => kind === 'forged') ? [say('forgery-advice'), say('names-erased-people')] : []),
+    ].filter((line) => typeof line === 'string')
     return {
+      outcome: 'rejected',
       headline: say(count === 1 ? 'one-wrong' : 'not-verified', { count }),
       sections: [{ kind: 'problems', items: findings.map(({ sentence }) => format(sentence)), paragraphs }],
     }
   }
+  const sentence = say(filtered ? 'verified-filtered' : 'verified', { events, origin: checkpoint.origin, size: checkpoint.size })
+  const needsReview = hasChangesToReview(verdict)
   return {
-    headline: say(filtered ? 'verified-filtered' : 'verified', { events, origin: checkpoint.origin, size: checkpoint.size }),
+    outcome: needsReview ? 'to-review' : 'verified',
+    headline: needsReview ? say('changes-to-review', { sentence }) : sentence,
     sections: [
-      ...buildComparisonSection(verdict, wording, maxRows),
+      ...buildComparisonSections(verdict, wording, maxRows),
       ...buildOwnersSection(verdict, wording, maxRows),
       { kind: 'scope', title: say('title-scope'), paragraphs: describeScope(verdict, wording) },
       buildCaveatsSection(verdict, wording),
@@ -49,8 +58,16 @@ export const buildReport = (verdict: ExportVerdict, language: ReportLanguage, ma
   }
 }
 
-const buildComparisonSection = (verdict: ExportVerdict, wording: Wording, maxRows: number): readonly ReportSection[] =>
-  verdict.comparison ? [{ kind: 'comparison', ...describeComparison(verdict, wording, maxRows) }] : []
+const buildComparisonSections = (verdict: ExportVerdict, wording: Wording, maxRows: number): readonly ReportSection[] => {
+  if (!verdict.comparison) {
+    return []
+  }
+  const summary: ReportSection = { kind: 'comparison', ...describeComparison(verdict, wording, maxRows) }
+  const { backdatedFacts } = verdict.comparison
+  return backdatedFacts.length > 0
+    ? [summary, { kind: 'backdated', ...describeBackdatedFacts(backdatedFacts, wording, maxRows) }]
+    : [summary]
+}
 
 const describeScope = ({ filter, statement, comparison }: ExportVerdict, { say, formatTime, zone }: Wording): readonly string[] => {
   const { roomId, from, to, account = filter.subject } = filter
@@ -74,8 +91,10 @@ const describeOmitted = (rows: readonly MarkedRow[], maxRows: number, { say }: W
 const buildOwnersSection = (verdict: ExportVerdict, wording: Wording, maxRows: number): readonly ReportSection[] => {
   const owners = describeOwners(verdict, wording)
   const items = owners.items.slice(0, maxRows)
-  const paragraphs = [...describeOmitted(verdict.ownerChanges?.owners ?? [], maxRows, wording), ...owners.paragraphs]
-  return items.length + paragraphs.length > 0 ? [{ kind: 'owners', title: wording.say('title-owners'), items, paragraphs }] : []
+  const { owners: ownerships = [], markedOwners = [] } = verdict.ownerChanges ?? {}
+  const title = wording.say(markedOwners.length > 0 ? 'title-marked-owners' : 'title-owners')
+  const paragraphs = [...describeOmitted([...ownerships, ...markedOwners], maxRows, wording), ...owners.paragraphs]
+  return items.length + paragraphs.length > 0 ? [{ kind: 'owners', title, items, paragraphs }] : []
 }
 
 const buildCaveatsSection = (verdict: ExportVerdict, wording: Wording): ReportSection => {
