@@ -1,4 +1,4 @@
-import { stat, writeFile } from 'node:fs/promises'
+import { rename, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { readCodeBlock, startExternalProgram, writeNpx } from '../../support/documented-programs.js'
@@ -36,15 +36,20 @@ withRequiredPrograms(['curl', 'openssl', 'sha256sum'], 'the guides for erasure, 
     expect(await run('erase-a-person', 'dryRun')).toContain('"events":0')
   })
 
-  it("verifies a room's evidence, whose key has the fingerprint that the operator computes", async () => {
+  it('verifies evidence with the fingerprint that the operator computes, and compares it at the next audit', async () => {
     await sendCallbacks(world, ...buildBroadcast('morning-show', 'ben'))
 
     await run('verify-an-export', '-o evidence.zip')
-    const report = await run('verify-an-export', 'verify evidence.zip')
+    const report = await run('verify-an-export', 'verify evidence.zip --all')
     const [fingerprint] = /^\w{64}/.exec(await run('verify-an-export', 'openssl'))!
 
-    expect(report).toMatch(/^Verified[^]*Who owned the room[^]*ben/m)
+    expect(report).toMatch(/^Verified.*complete ledger/m)
     expect(report.replaceAll(' ', '')).toContain(fingerprint)
+
+    await rename(join(world.directory, 'evidence.zip'), join(world.directory, 'last-audit.zip'))
+    await world.api('post', '/v1/erasures').send({ account: 'ben', reason: 'Request 17' }).expect(202)
+    await run('verify-an-export', '-o evidence.zip')
+    expect(await run('verify-an-export', '--earlier last-audit.zip')).toMatch(/^Verified[^]*erased:\d+ replaced ben/m)
   })
 
   it('imports lost callbacks with a private key file, and resolves their gap', async () => {

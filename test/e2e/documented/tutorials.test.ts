@@ -101,16 +101,19 @@ withRequiredPrograms(['bash', 'curl', 'node'], 'the tutorials', () => {
     expect(await run(verify)).toEqual({ code: 1, output: expect.stringMatching(/^- Line \d+ \(event \S+\) was altered/m) })
   })
 
-  it('shows the remark that the audit tutorial describes, after anna is erased from the demo', async () => {
+  it('shows the erasure that the audit tutorial describes, after anna is erased from the demo', async () => {
     const ledger = { url: findInOutput(/Service\s+(http\S+)/), apiKey: findInOutput(/API key\s+(\S+)/) }
     const get = (path: string) => fetch(ledger.url + path, { headers: { Authorization: `Bearer ${ledger.apiKey}` } })
-    const { checkpoint } = JSON.parse((await (await get('/v1/audit/export?roomId=morning-show')).text()).trimEnd().split('\n').at(-1)!)
+    const [earlier, current] = ['last-audit.zip', 'evidence.zip'].map((name) => join(directory, name))
+    await writeFile(earlier, await (await get('/v1/audit/evidence')).bytes())
 
-    await createLedgerClient(ledger).eraseAccount({ account: 'anna', reason: 'Request 17' })
-    const evidence = await get(`/v1/audit/evidence?${new URLSearchParams({ roomId: 'morning-show', checkpoint })}`)
-    await writeFile(join(directory, 'evidence.zip'), await evidence.bytes())
+    await createLedgerClient(ledger).eraseAccount({ account: 'anna', reason: 'Request 17', mentions: 'replace' })
+    await writeFile(current, await (await get('/v1/audit/evidence')).bytes())
 
-    const report = execFileSync(process.execPath, ['libs/audit/verify.mjs', join(directory, 'evidence.zip')], { encoding: 'utf8' })
-    expect(report).toMatch(/^Verified[^]*checkpoint came with this file[^]*erased:1 +ben .*Rewritten since your checkpoint/)
+    const args = ['libs/audit/verify.mjs', current, '--earlier', earlier, '--all-owner-changes']
+    const report = execFileSync(process.execPath, args, { encoding: 'utf8' })
+    expect(report).toMatch(
+      /^Verified.*changes to review[^]*erased:1 replaced anna, which changed \d+ events\.\n[^]*morning-show +erased:1 +ben/,
+    )
   })
 })
