@@ -27,6 +27,7 @@ import { runFullSoak, runRoomSoak } from './soak.js'
 import { measureStartup } from './start.js'
 import { measureSteadyRate, measureSteadyRateOnEventStore } from './steady-rate.js'
 import { measureSync, measureSyncQueries } from './sync.js'
+import { measureComparison } from './verify-earlier.js'
 import { measureVerifier } from './verify.js'
 import { measureViewerCallbacks } from './viewers.js'
 import { measureEventStoreSize, measureExpiredRooms } from './aged-eventstore.js'
@@ -69,6 +70,7 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
   broadcasts: measureBroadcasts,
   'audit-lists': measureAuditLists,
   verify: measureVerifier,
+  'verify-earlier': measureComparison,
   dashboard: measureDashboard,
   'idle-watches': measureIdleWatches,
   erasure: measureErasure,

@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { hashContent } from '../../../libs/audit/test/export/support/changed-past.js'
@@ -12,10 +11,10 @@ import {
 import type { Bench } from '../bench.js'
 import { compareBuilds } from '../compare-builds.js'
 import type { Measurement } from '../measurement.js'
+import { runVerifier } from '../run-verifier.js'
 
 const eventsPerRecord = 500
 const target = { atMost: 1.2 }
-const printPeakMemory = 'data:text/javascript,process.on("exit", () => console.error(process.resourceUsage().maxRSS))'
 
 /** Writes an export in which retention has emptied nine tenths of the events since the checkpoint. The rest are owner changes. */
 const writeEvidence = async (directory: string, count: number): Promise<void> => {
@@ -44,18 +43,11 @@ export const measureVerifier = async (bench: Bench): Promise<readonly Measuremen
   const directory = await bench.createDirectory('evidence')
   await writeEvidence(directory, count)
   return compareBuilds(bench, async function* (build) {
-    const startedAt = performance.now()
-    // On Linux, a direct child would inherit this process's peak memory, so a shell starts the verifier.
-    const command = [process.execPath, '--import', printPeakMemory, join(build, 'libs/audit/verify.mjs'), directory]
-    const { status, stdout, stderr } = spawnSync('sh', ['-c', '"$@"; exit', 'sh', ...command], { encoding: 'utf8' })
-    const seconds = (performance.now() - startedAt) / 1000
-    if (status !== 0) {
-      throw new Error(`The export was not verified: ${stdout}${stderr}`)
-    }
+    const { seconds, megabytes } = runVerifier(build, [directory])
     yield
     return [
       { what: `verifying ${count} events, most of them emptied`, unit: 's', values: [seconds], target },
-      { what: 'peak memory of the verifier', unit: 'MB', values: [Number(stderr) / 1024], target },
+      { what: 'peak memory of the verifier', unit: 'MB', values: [megabytes], target },
     ]
   })
 }
