@@ -2384,7 +2384,7 @@ var findUncertainOwnershipPeriods = (items) => items.flatMap((item, index) => {
 });
 // libs/room/src/coverage.ts
 var briefRestartMs = 6e4;
-/** Returns true for a clean restart of under a minute. Texts for people leave these out. */
+/** Returns true for a clean restart of under a minute whose callbacks may have been held. Texts for people leave these out. */
 var isBriefRestart = ({ from, to, cleanStop }) => cleanStop === true && toMs(to) - toMs(from) < briefRestartMs;
 var toMs = (time) => typeof time === "string" ? Date.parse(time) : time ?? 1e400;
 // libs/audit/src/export/filter.ts
@@ -3974,7 +3974,7 @@ var botPrefix = "live_obs_";
 var cursorPattern = /^([\d_]+(?:_a\d+)?-)?[\w-]{8,}$/;
 var personSearchPattern = /^data\.query\.(person|by|subject)$/;
 /** The first eraser also took these for accounts or text. */
-var firstEraserFieldPattern = /^(data\.requestedBy\.id|metadata\.actor\.id|data\.vendor\.requestId|data\.requestId|metadata\.ignored\.\d+)$/;
+var firstEraserFieldPattern = /^(data\.requestedBy\.id|metadata\.actor\.id|data\.vendor\.requestId|data\.(requestId|why)|metadata\.ignored\.\d+)$/;
 var getOwn = (value, key) => Object.hasOwn(value, key) ? getField(value, key) : void 0;
 var isRewrittenCursor = (before, after) => cursorPattern.test(before) && cursorPattern.test(after) && cursorPattern.exec(before)[1] === cursorPattern.exec(after)[1];
 /** Compares two versions of an event. It narrows `context.placeholders` to the accounts that the event shows. */

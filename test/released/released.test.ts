@@ -12,6 +12,7 @@ import { verifyConsistencyProof } from '#audit/proofs'
 import { readSettings, SettingsError } from '#platform/settings'
 import { listZipFiles } from '../../libs/audit/src/export/verify/zip.js'
 import { toChunks } from '../../libs/audit/test/export/support/export-fixture.js'
+import { compareTexts } from '../../libs/audit/test/export/support/whole-export.js'
 import { routes } from '../../libs/client/src/generated/routes.js'
 import * as client from '../../libs/client/src/index.js'
 import * as liveEngine from '../../libs/live-engine/src/sdk/index.js'
@@ -428,6 +429,29 @@ describe.each(releases)('the service, on a data directory from release $release'
   it('still exposes every metric that the old release exposed', async () => {
     const { answer } = await sendRequest({ method: 'GET', path: '/metrics' })
     expect(withoutCorrections(findMetricBreaks(offered.metrics, parseMetrics(answer as string)))).toEqual([])
+  })
+
+  it("compares cleanly with the old release's exports after an erasure", async () => {
+    const readFixtureFile = (name: string): string => readFileSync(join(home, name), 'utf8')
+    const { answer: rooms } = await sendRequest({ method: 'GET', path: '/v1/rooms?status=active&limit=100' })
+    for (const { roomId } of rooms.items) {
+      await sendRequest({ method: 'DELETE', path: `/v1/rooms/${encodeURIComponent(roomId)}` })
+      await sendRequest({ method: 'POST', path: `/v1/rooms/${encodeURIComponent(roomId)}/reconcile` })
+    }
+    const body = { account: 'anna', reason: 'Request 19', mentions: 'replace' }
+    const { answer: holds } = await sendRequest({ method: 'GET', path: '/v1/legal-holds?active=true' })
+    for (const { holdId } of holds.items) {
+      await sendRequest({ method: 'POST', path: `/v1/legal-holds/${holdId}/release`, body: { reason: 'Settled' } })
+    }
+    await eventually(
+      () => sendRequest({ method: 'POST', path: '/v1/erasures', body }),
+      ({ status }) => status === 202,
+    )
+    const { answer } = await sendRequest({ method: 'GET', path: '/v1/audit/export' })
+    for (const name of ['export.ndjson', 'export-of-show.ndjson']) {
+      const verdict = await compareTexts(readFixtureFile(name), answer, createTrustedKeyLookup(readFixtureFile('key.pem')).trust)
+      expect(verdict).toMatchObject({ findings: [], earlier: { erasures: [{ people: ['anna'] }] } })
+    }
   })
 
   it('fails to start instead of creating a second ledger when EVENT_STORE_URL names a file that does not exist', async () => {

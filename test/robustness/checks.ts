@@ -44,6 +44,7 @@ const readLog = async (system: System, instance: Instance) => {
   checkExtends(log!.leaves, system.checkpoint)
   system.checkpoint = log!.checkpoint
   system.model.observeLog(log!.events)
+  await system.auditor.audit(log!)
   return log!
 }
 
@@ -124,7 +125,7 @@ const checkViews = (system: System) =>
     checkViewsMatchLog(views, log.events)
     checkBroadcasts(views, model)
     model.checkNamesNobodyErased(views, 'A view')
-    await verifyExportText(log.text)
+    await verifyExportText(log.text, system.auditor.trust)
     return { events, views }
   })
 

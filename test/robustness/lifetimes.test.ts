@@ -6,10 +6,10 @@ import { resolveGaps } from './steps/arrival.js'
 import { competeForRoom, editDuringTakedown, throttledCommand } from './steps/contention.js'
 import { erase } from './steps/decisions.js'
 import { correctBackendUrl, moveBackend } from './steps/forwarding.js'
-import { actAsEmployee, eraseEmployee } from './steps/names.js'
-import { backUp, loseServer, restore } from './steps/operations.js'
+import { actAsEmployee, eraseEmployee, mentionPerson } from './steps/names.js'
+import { backUp, loseServer, restore, rotateKey } from './steps/operations.js'
 import { endWhileDown } from './steps/remembered-checks.js'
-import { retryCommands } from './steps/traffic.js'
+import { gift, importLog, retryCommands } from './steps/traffic.js'
 
 const { ROBUSTNESS_SEEDS, ROBUSTNESS_SHRINKS } = process.env
 /**
@@ -25,6 +25,7 @@ const fixedCommandSeeds = { sqlite: '1-6', eventstoredb: '1-2' }
 const fixedLostServerSeeds = '1-2'
 const fixedResolutionSeeds = { sqlite: '1-5', eventstoredb: '1' }
 const fixedForwardingSeeds = { sqlite: '1-4', eventstoredb: '1' }
+const fixedAuditSeeds = { sqlite: '1-4', eventstoredb: '1' }
 const fixedNameSeeds = { sqlite: '1-4', eventstoredb: '1' }
 /** Each attempt is a whole lifetime, and one fault usually fails many seeds, so only a run of chosen seeds shrinks at length. */
 const maxShrinks = Number(ROBUSTNESS_SHRINKS ?? (ROBUSTNESS_SEEDS ? 60 : 5))
@@ -85,6 +86,16 @@ describe.each(['sqlite', 'eventstoredb'] as const)('a random lifetime on %s', (e
   it.each(chooseSeeds(fixedForwardingSeeds[engine]))('follows a backend that moves with seed %i', { timeout: timeoutMs }, async (seed) => {
     await expect(runLifetime({ seed, engine, maxShrinks, extraSteps: { moveBackend, correctBackendUrl } })).resolves.toBeUndefined()
   })
+
+  it.each(chooseSeeds(fixedAuditSeeds[engine]))(
+    'passes its audits across key rotations with seed %i',
+    { timeout: timeoutMs },
+    async (seed) => {
+      const extraSteps = { rotateKey, erase, mentionPerson, gift, importLog }
+
+      await expect(runLifetime({ seed, engine, maxShrinks, extraSteps })).resolves.toBeUndefined()
+    },
+  )
 
   it.each(chooseSeeds(fixedCheckSeeds[engine]))('remembers its checks with seed %i', { timeout: timeoutMs }, async (seed) => {
     await expect(runLifetime({ seed, engine, maxShrinks, extraSteps: { endWhileDown } })).resolves.toBeUndefined()

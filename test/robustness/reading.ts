@@ -1,7 +1,4 @@
-import { createPublicKey } from 'node:crypto'
-import { readFileSync } from 'node:fs'
-import { createTrustedKeyLookup, readExportLines, verifyExport } from '#audit/export/verify'
-import { ensureTestSigningKey } from '../support/audit-key.js'
+import { readExportLines, verifyExport, type TrustedKeyLookup } from '#audit/export/verify'
 import type { LoggedEvent } from './model/callback.js'
 import { ensure, Violation } from './model/invariants.js'
 import type { Views } from './model/views.js'
@@ -64,9 +61,8 @@ export const readExport = async (instance: Instance, query = '') => {
     : undefined
 }
 
-export const verifyExportText = async (text: string): Promise<void> => {
-  const publicKey = createPublicKey(readFileSync(ensureTestSigningKey())).export({ type: 'spki', format: 'pem' })
-  const result = await verifyExport(readExportLines(new Blob([text]).stream()), createTrustedKeyLookup(String(publicKey)))
+export const verifyExportText = async (text: string, trust: TrustedKeyLookup): Promise<void> => {
+  const result = await verifyExport(readExportLines(new Blob([text]).stream()), { trust })
   ensure('staysProvable', result.ok, `A sealed export does not verify: ${JSON.stringify(result)}`)
 }
 

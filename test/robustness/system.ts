@@ -10,6 +10,7 @@ import { startTcpProxy, type TcpProxy } from '../support/tcp-proxy.js'
 import { closedAddress } from '../support/unreachable.js'
 import { buildTestSettings, token, writeKey } from '../support/test-settings.js'
 import { openTestStore, realServerUrl, type TestStore } from '../support/test-store.js'
+import { Auditor } from './auditor.js'
 import { describeCallback, isGift, type Callback } from './model/callback.js'
 import { ensure } from './model/invariants.js'
 import { Model, retentionDays, type Snapshot } from './model/model.js'
@@ -33,6 +34,7 @@ export interface SentCommand {
 /** Everything that exists during one lifetime: the deployment, the vendor, the model, and what the clients remember. */
 export class System {
   readonly vendor = new Vendor()
+  readonly auditor = new Auditor()
   readonly model: Model
   readonly instances: Instance[] = []
   readonly settings: Record<string, string> = {}

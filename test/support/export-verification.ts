@@ -1,4 +1,7 @@
+import { expect } from 'vitest'
 import { createTrustedKeyLookup, readExportLines, verifyExport } from '#audit/export/verify'
+import { compareTexts } from '../../libs/audit/test/export/support/whole-export.js'
+import { storyAccounts } from './erasure-story.js'
 import type { World } from './world.js'
 
 /**
@@ -15,4 +18,17 @@ export const downloadAndVerifyExport = async ({ url, secret, api }: World, query
   const proofParameter = earlierCheckpoint !== undefined && query !== '' ? `&consistentWith=${earlierCheckpoint.split('\n')[1]}` : ''
   const response = await fetch(`${url}/v1/audit/export${query}${proofParameter}`, { headers: { authorization: `Bearer ${secret}` } })
   return verifyExport(readExportLines(response.body!), { ...trust, old: earlierCheckpoint })
+}
+
+/** Compares every pair of the exports from `playErasureStory`. The last export must be from after retention. */
+export const expectStoryComparesCleanly = async (exports: readonly string[], key: string): Promise<void> => {
+  const { trust } = createTrustedKeyLookup(key)
+  for (const [index, earlier] of exports.entries()) {
+    for (const current of exports.slice(index + 1)) {
+      expect((await compareTexts(earlier, current, trust)).findings.map(({ message }) => message)).toEqual([])
+    }
+  }
+  const { erasures } = (await compareTexts(exports[0], exports.at(-2), trust)).earlier
+  expect(erasures.map(({ people }) => people.join())).toEqual(storyAccounts)
+  expect((await compareTexts(exports[0], exports.at(-1), trust)).comparison.emptied).toBeGreaterThan(0)
 }

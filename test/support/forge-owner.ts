@@ -28,7 +28,7 @@ export const forgeOwner = (file: string, dataDirectory: string, roomId: string, 
     id: randomUUID(),
     type: 'SubjectErased',
     data: { erasureId, cursors: [] },
-    metadata: { ...events[0].metadata, callback: undefined, remains: forged.map(hashContent) },
+    metadata: { ...events.findLast(({ metadata }) => metadata.salt).metadata, callback: undefined, remains: forged.map(hashContent) },
   })
   rmSync(join(dataDirectory, 'derived'), { recursive: true })
 }

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { allScopes } from '../../support/keys-file.js'
 import { ensureEqual } from '../model/invariants.js'
 import { clock } from '../simulation/clock.js'
-import { defineStep } from './step.js'
+import { anyPerson, defineStep } from './step.js'
 
 const toCredentialId = (name: string): string => name.replace('employee', 'subject')
 
@@ -25,6 +25,22 @@ export const actAsEmployee = defineStep({
     const { status, body } = await system.call(instance, 'PUT', `/v1/consumers/${sub}`, { from: 'start' }, headers)
     if (status !== 503) {
       ensureEqual('figuresAreTrue', body.createdBy?.name, name, 'The name of the requester')
+    }
+  },
+})
+
+/** The vendor has no such room, so the request only records text that mentions the person. */
+export const mentionPerson = defineStep({
+  weight: 3,
+  isBlocking: true,
+  args: { person: anyPerson },
+  run: async (system, instance, { person }) => {
+    const account = system.people[person]
+    if (instance.isHealthy && !system.model.mayBeErased(account)) {
+      await system.call(instance, 'PATCH', '/v1/rooms/office', {
+        roomName: `With ${account}`,
+        coverUrl: `https://${account}.cdn.test/a.png`,
+      })
     }
   },
 })

@@ -1,5 +1,5 @@
 import { randomBytes, randomUUID } from 'node:crypto'
-import { globSync, rmSync } from 'node:fs'
+import { copyFileSync, existsSync, globSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { checkSettled } from '../checks.js'
@@ -90,6 +90,26 @@ export const bootWithWrongClock = defineStep({
     await instance.start('serving', 730 * dayMs)
     await clock.sleep(3_000)
     await instance.stop()
+  },
+})
+
+/** Rotates a copy of the signing key, because all tests share the original. */
+export const rotateKey = defineStep({
+  weight: 2,
+  isBlocking: true,
+  args: {},
+  run: async (system, instance) => {
+    for (const each of system.instances) {
+      await restart.run(system, each, { duration: 0, skipsInboxOnly: true, rebuilds: false })
+    }
+    const file = join(system.directory, 'audit-key.pem')
+    if (!existsSync(file)) {
+      copyFileSync(system.settings['AUDIT_SIGNING_KEY_FILE'], file)
+      system.settings['AUDIT_SIGNING_KEY_FILE'] = file
+    }
+    const { code, stdout, stderr } = await instance.runCommand('rotate-key', '--remove-old')
+    ensure('finishes', code === 0, `The rotation failed: ${stderr}`)
+    system.auditor.readRotations(/^statement +(.+): must/m.exec(stdout)![1])
   },
 })
 

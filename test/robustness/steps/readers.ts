@@ -17,7 +17,7 @@ export const exportRoom = defineStep({
     if (!file) {
       return
     }
-    await verifyExportText(file.text)
+    await verifyExportText(file.text, system.auditor.trust)
     const exported = groupByCallback(file.events)
     const missing = expected.filter((callback) => isOwed(callback) && !exported.has(callback.time))
     const wasRenamed = model.mayBeErased(roomId) && (wasErased || missing.length === expected.filter(isOwed).length)

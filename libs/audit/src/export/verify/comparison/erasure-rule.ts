@@ -37,7 +37,7 @@ const cursorPattern = /^([\d_]+(?:_a\d+)?-)?[\w-]{8,}$/
 const personSearchPattern = /^data\.query\.(person|by|subject)$/
 /** The first eraser also took these for accounts or text. */
 const firstEraserFieldPattern =
-  /^(data\.requestedBy\.id|metadata\.actor\.id|data\.vendor\.requestId|data\.requestId|metadata\.ignored\.\d+)$/
+  /^(data\.requestedBy\.id|metadata\.actor\.id|data\.vendor\.requestId|data\.(requestId|why)|metadata\.ignored\.\d+)$/
 
 const getOwn = (value: object, key: string): unknown => (Object.hasOwn(value, key) ? getField(value, key) : undefined)
 
