@@ -97,7 +97,7 @@ describe('the service, when checking settings against the file system and networ
     const program = start({ PORT: '0', DATA_DIR: join(getDirectory(), 'data'), [variable]: port })
     expect(await program.ended).toMatchObject({ code: 78 })
     otherServer.close()
-    expect(program.stderr()).toMatch(new RegExp(`^Port ${port} .* set ${variable} .*\\.\n$`))
+    expect(program.stderr()).toMatch(new RegExp(`^Port ${port} [^.]* may already be running[^.]* set ${variable} .*\\.\n$`))
     expect(await readdir(getDirectory())).toEqual([])
   })
 })

@@ -31,7 +31,7 @@ export const getStartupExitCode = (error: unknown): number =>
 class PortInUseError extends SettingsError {
   constructor(variable: string, port: number) {
     super([{ variable, message: 'is in use' }])
-    this.message = `Port ${port} is in use. Room Ledger may already be running. If another program has the port, set ${variable} to a different port, or to 0 to pick a free one.`
+    this.message = `Port ${port} is in use, so Room Ledger may already be running: stop it, or set ${variable} to a different port, or to 0 to pick a free one.`
   }
 }
 
