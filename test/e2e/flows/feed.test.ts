@@ -168,13 +168,14 @@ describe('streaming the feed', () => {
   })
 
   it('ends all streams at shutdown without waiting for the subscribers', async () => {
-    const openStream = () => fetch(`${world.url}/v1/events/stream?after=now`, { headers: { Authorization: `Bearer ${world.secret}` } })
-    const responses = await Promise.all(Array.from({ length: 20 }, openStream))
-    expect(responses.map(({ status }) => status)).toEqual(Array(20).fill(200))
-    const bodies = Promise.allSettled(responses.map((response) => response.text()))
+    const countEndedByService = async () =>
+      Number(/^room_ledger_feed_streams_total\{end="service"\} (\d+)$/m.exec((await world.anonymous.get('/metrics')).text)?.[1] ?? 0)
+    const countBefore = await countEndedByService()
+    const connections = await Promise.all(Array.from({ length: 20 }, () => open('after=now', [])))
     await world.restart()
-    // A service that waited would finally cut the connections, which leaves their bodies incomplete.
-    expect((await bodies).map(({ status }) => status)).toEqual(Array(20).fill('fulfilled'))
+    await Promise.all(connections.map(({ ended }) => ended))
+    // A service that waited would finally cut the connections, which counts as another reason. The counter belongs to the process.
+    expect(await countEndedByService()).toBeGreaterThanOrEqual(countBefore + 20)
   })
 
   it('returns an error instead of opening a stream when the cursor or filter is invalid', async () => {
