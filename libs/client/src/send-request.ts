@@ -33,9 +33,8 @@ export const exchange = async (
 ): Promise<{ readonly body: unknown; readonly headers: Headers }> => {
   const { signal, headers = {} } = options
   const { path, query, body } = splitParams(route, params)
-  const limit = new SilenceLimit(route)
   // Validate the headers before sending, so that an invalid header is not reported as a network failure.
-  const init = { params: { path, query }, body, headers: toHeaders(headers), signal: signal ?? limit.signal, parseAs: 'stream' }
+  const init = { params: { path, query }, body, headers: toHeaders(headers), parseAs: 'stream' }
   const throwConnectionError = (cause: unknown): never => {
     signal?.throwIfAborted()
     throw new LedgerConnectionError(cause)
@@ -46,11 +45,17 @@ export const exchange = async (
     throw isNetworkFailure(cause) ? new LedgerConnectionError(cause) : cause
   }
 
-  const { response, error } = await limit.wait((http.request as UntypedRequest)(route.method, route.path, init)).catch(throwFetchError)
-  if (!response.ok) {
-    throw new LedgerError(response, error)
+  const limit = new SilenceLimit(route, signal)
+  try {
+    const request = (http.request as UntypedRequest)(route.method, route.path, { ...init, signal: limit.signal })
+    const { response, error } = await limit.wait(request).catch(throwFetchError)
+    if (!response.ok) {
+      throw new LedgerError(response, error)
+    }
+    return { body: await readBody(route, response, limit, throwConnectionError), headers: response.headers }
+  } finally {
+    limit.release()
   }
-  return { body: await readBody(route, response, limit, throwConnectionError), headers: response.headers }
 }
 
 const readBody = async (

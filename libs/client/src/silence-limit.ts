@@ -9,11 +9,27 @@ const erasureTimeoutMs = 3_600_000
 export class SilenceLimit {
   private readonly controller = new AbortController()
   private readonly timeoutMs: number
-  /** Aborts when a wait has timed out. */
+  /** Aborts when a wait has timed out, or with the caller's signal. `AbortSignal.any` would leak memory on Node 20. */
   readonly signal: AbortSignal = this.controller.signal
+  private readonly forwardAbort = (): void => this.controller.abort(this.callerSignal?.reason)
+  private isStreaming = false
 
-  constructor({ method, path }: Route) {
+  constructor(
+    { method, path }: Route,
+    private readonly callerSignal: AbortSignal | undefined,
+  ) {
     this.timeoutMs = method.toUpperCase() === 'POST' && path === '/v1/erasures' ? erasureTimeoutMs : defaultTimeoutMs
+    callerSignal?.addEventListener('abort', this.forwardAbort)
+    if (callerSignal?.aborted) {
+      this.forwardAbort()
+    }
+  }
+
+  /** Stops following the caller's signal, which may outlive many requests. A watched body follows it until the body ends. */
+  release(): void {
+    if (!this.isStreaming) {
+      this.callerSignal?.removeEventListener('abort', this.forwardAbort)
+    }
   }
 
   /** @throws an error named `TimeoutError`, even if the work ignores the signal */
@@ -32,12 +48,17 @@ export class SilenceLimit {
 
   /** Limits the wait for each chunk. The time that the consumer takes between chunks does not count. */
   watchBody(body: Response['body']): Response['body'] {
+    this.isStreaming = body !== null
     // A custom `fetch` can return another kind of stream.
     if (!body?.getReader) {
       return body
     }
     const reader = body.getReader()
-    this.signal.addEventListener('abort', () => void reader.cancel().catch(() => undefined))
+    const finish = (): void => {
+      this.isStreaming = false
+      this.release()
+    }
+    reader.closed.then(finish, finish)
     return new ReadableStream(
       {
         pull: async (controller) => {

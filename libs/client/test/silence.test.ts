@@ -1,3 +1,4 @@
+import { getEventListeners } from 'node:events'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { createLedgerClient } from '#client'
 
@@ -27,7 +28,7 @@ it.each([
 
 it('waits an hour for an erasure, and then aborts the request', async () => {
   const fetch = vi.fn<(request: Request) => Promise<unknown>>(never)
-  const erasure = createClient(fetch).eraseAccount({ account: 'anna', reason: 'Requested' })
+  const erasure = createClient(fetch).eraseAccount({ account: 'anna', reason: 'Requested' }, { signal: new AbortController().signal })
 
   expect(await readOutcomeAfter(3_599, erasure)).toBe('waiting')
   expect(await readOutcomeAfter(2, erasure)).toBe('LedgerConnectionError')
@@ -45,4 +46,15 @@ it('lets a download and its consumer take any time, until the data stops', async
   }
 
   expect(await readOutcomeAfter(126, reader.read())).toBe('TimeoutError')
+})
+
+it("follows the caller's signal until a request or its stream has ended", async () => {
+  const { signal } = new AbortController()
+
+  await createClient(async () => Response.json({ items: [] })).listRooms({}, { signal })
+  const stream = await createClient(respondWith('application/x-ndjson')).exportEvents({}, { signal })
+  expect(getEventListeners(signal, 'abort')).toHaveLength(1)
+
+  await stream.cancel()
+  expect(getEventListeners(signal, 'abort')).toEqual([])
 })
