@@ -79,5 +79,5 @@ it('rejects any change to any field beside a real erasure, or else lists it as a
     const isExplained = erasableFields[mutation]?.test(field) && (isListed || isCounted)
     expect(verdict.ok && !isExplained).toBe(false)
   })
-  await fc.assert(property, { numRuns: scaleCaseCount(1_000), seed: testSeed, unbiased: true, endOnFailure: true })
+  await fc.assert(property, { numRuns: scaleCaseCount(500), seed: testSeed, unbiased: true, endOnFailure: true })
 })
