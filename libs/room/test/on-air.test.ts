@@ -116,6 +116,11 @@ describe('a seat that is taken before the create', () => {
   })
 })
 
+it('ignores a later event that repeats the ID of a seat event', () => {
+  const original = seats(0, { 0: 'anna' })
+  expect(buildOnAirPeriods(life, [original, { ...seats(100, { 0: 'ben' }), id: original.id }])).toEqual(buildOnAirPeriods(life, [original]))
+})
+
 describe('on-air warnings', () => {
   const listWarnings = (events: OnAirEvent[], owners = ['anna']) => replayOnAirEvents(life, events, owners).warnings
 

@@ -68,11 +68,18 @@ const rankWithinMillisecond = (event: OnAirEvent): number => {
   return isLostHeartbeat(event) ? 1 : 2
 }
 
-/** Removes duplicates and sorts the events by the time at which they occurred. The result does not depend on the order of arrival. */
-export const sortOnAirEvents = (events: readonly OnAirEvent[]): readonly OnAirEvent[] =>
-  [...new Map(events.map((event) => [event.id, event])).values()].toSorted(
-    (a, b) =>
-      compareStrings(a.metadata.occurredAt, b.metadata.occurredAt) ||
-      rankWithinMillisecond(a) - rankWithinMillisecond(b) ||
-      compareStrings(a.id, b.id),
-  )
+/**
+ * Sorts the events by the time at which they occurred, whatever the order of arrival. Of several with one ID, it keeps the earliest, so that
+ * an event with today's date cannot remove an older one.
+ */
+export const sortOnAirEvents = (events: readonly OnAirEvent[]): readonly OnAirEvent[] => {
+  const unseenIds = new Set(events.map(({ id }) => id))
+  return events
+    .toSorted(
+      (a, b) =>
+        compareStrings(a.metadata.occurredAt, b.metadata.occurredAt) ||
+        rankWithinMillisecond(a) - rankWithinMillisecond(b) ||
+        compareStrings(a.id, b.id),
+    )
+    .filter(({ id }) => unseenIds.delete(id))
+}
