@@ -25,9 +25,14 @@ const tracelessLosses = [
   { person: 'anna', steps: ['anna opens the first show', 'anna ends the first show'] },
   { person: 'ben', steps: ['ben joins as a co-host', 'anna ends the first show'] },
   { person: 'carla', steps: ['carla joins as a co-host', 'carla ends the second show'] },
+  // The vendor does not list a private room, so no check sees its seats if its create was lost too.
+  { person: 'ben', steps: ['anna opens the first show', 'ben joins as a co-host'], needsPrivateRoom: true },
+  { person: 'anna', steps: ['anna opens the second show', 'anna transfers the room'], needsPrivateRoom: true },
 ]
-const leavesNoTrace = ({ person, lostSteps }) =>
-  tracelessLosses.some((loss) => loss.person === person && loss.steps.every((step) => lostSteps.includes(step)))
+const leavesNoTrace = ({ person, lostSteps, isPublic }) =>
+  tracelessLosses.some(
+    (loss) => loss.person === person && !(loss.needsPrivateRoom && isPublic) && loss.steps.every((step) => lostSteps.includes(step)),
+  )
 
 withRequiredPrograms(['psql', 'initdb', 'postgres'], 'the true pay', () => {
   let postgres
