@@ -93,7 +93,7 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], "the manual's queries on th
     const statement = selectLastWeek(await readCodeBlock('docs/how-to/produce-a-pay-statement.md', 'SELECT * FROM room_ledger.host_days'))
 
     expect(await warehouse.query(`SELECT *, day::text FROM (${statement}) AS statement`)).toEqual(
-      await readPayStatement(world, 'Asia/Jakarta', '2026-03-04', '2026-03-10', 1800),
+      await readPayStatement(world, 'Asia/Jakarta', '2026-03-04', '2026-03-10'),
     )
   })
 })
