@@ -54,16 +54,14 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'the true pay', () => {
     /** Waits until the scan has adopted every public room and checked every room. A second check shows that the first has finished. */
     const waitForScan = async () => {
       pass(30)
-      vendor.checkedRooms.length = 0
       vendor.setPaused(false)
-      await eventually(async () => {
-        const { items } = (await world.reader('get', '/v1/rooms?status=active&limit=500').expect(200)).body
-        const isChecked = ({ roomId }) => vendor.checkedRooms.filter((checked) => checked === roomId).length >= 2
-        return evenings.every(({ roomId, room, isPublic }) => {
-          const known = items.find((item) => item.roomId === roomId)
-          return known ? room && isChecked(known) : !(room && isPublic)
-        })
-      })
+      const activeRooms = await eventually(
+        async () => (await world.reader('get', '/v1/rooms?status=active&limit=500').expect(200)).body.items.map(({ roomId }) => roomId),
+        (roomIds) => evenings.every(({ roomId, room, isPublic }) => (roomIds.includes(roomId) ? room : !(room && isPublic))),
+      )
+      // An adoption reads the room but not its seats, so only later reads count.
+      vendor.checkedRooms.length = 0
+      await eventually(() => activeRooms.every((roomId) => vendor.checkedRooms.filter((checked) => checked === roomId).length >= 2))
       vendor.setPaused(true)
     }
     return { world, waitForScan }
