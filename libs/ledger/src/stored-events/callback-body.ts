@@ -1,7 +1,5 @@
 import { isAccountValue, type BodyValue } from '#formats'
 
-export { isAccountValue, jsonTokenPattern, readBodyValues, type BodyValue } from '#formats'
-
 export const isRoomIdValue = ({ field, kind }: BodyValue): boolean => kind !== 'key' && /Room_?Ids?(_?List)?$/i.test(field)
 
 /**

@@ -1,5 +1,5 @@
+import { isAccountValue } from '#formats'
 import type { RecordedEvent } from '#store'
-import { isAccountValue } from './callback-body.js'
 import { listEventFields } from './event-fields.js'
 import { readCallbackValues } from './stored-callback.js'
 

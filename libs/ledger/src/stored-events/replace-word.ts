@@ -1,5 +1,4 @@
-import { tryParseJson } from '#formats'
-import { jsonTokenPattern } from './callback-body.js'
+import { jsonTokenPattern, tryParseJson } from '#formats'
 import { createWordFinder, type Span } from './find-word.js'
 
 /** The number of characters that an excerpt shows on each side of a match. */

@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto'
+import { readBodyValues, type BodyValue } from '#formats'
 import type { CallbackEvidence } from '#room'
 import type { JsonObject, RecordedEvent } from '#store'
-import { readBodyValues, readRoomAndTime, type BodyValue } from './callback-body.js'
+import { readRoomAndTime } from './callback-body.js'
 
 /** The HTTP response to a before-hook, which is a callback that the vendor sends before it performs an action. */
 export type BeforeHookResponse = {
