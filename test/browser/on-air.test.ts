@@ -104,6 +104,7 @@ withRequiredPrograms(['chromium'], 'time on air in the console', () => {
     it("shows a co-host's time on air on their account page", async () => {
       await open('/accounts/ben')
       await page.getByRole('region', { name: 'Summary' }).getByText('Time on air18 min').waitFor()
+      await page.getByRole('region', { name: 'Summary' }).getByText('includes co-hosting').waitFor()
     })
 
     it('hides time on air for accounts and rooms that have no on-air data', async () => {
