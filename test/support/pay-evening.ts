@@ -113,7 +113,7 @@ export class Evening {
 }
 
 /** Serves the reads of the drift scan. `checkedRooms` has one entry for each read of a room. */
-export const startEveningVendor = async (evenings: readonly Evening[]) => {
+export const startEveningVendor = async (evenings: readonly Evening[], onRequest?: (command: string) => Promise<void>) => {
   const checkedRooms = []
   let isPaused = false
   const respond = (command, { RoomId }) => {
@@ -127,7 +127,9 @@ export const startEveningVendor = async (evenings: readonly Evening[]) => {
     return room && { RoomInfo: room.info, SeatList: buildSeatsCallback(RoomId, room.seats, 0).SeatList }
   }
   const handle = async (request, response) => {
-    const Response = respond(/(\w+)\?/.exec(request.url)[1], await json(request))
+    const [, command] = /(\w+)\?/.exec(request.url)
+    await onRequest?.(command)
+    const Response = respond(command, await json(request))
     response.setHeader('Date', new Date().toUTCString())
     const failure = { ActionStatus: 'FAIL', ErrorCode: isPaused ? 100_002 : 100_004 }
     response.end(JSON.stringify(Response && !isPaused ? { ActionStatus: 'OK', ErrorCode: 0, Response } : failure))

@@ -1,5 +1,14 @@
+import { isDeepStrictEqual } from 'node:util'
 import type { LiveEngineClient } from '#live-engine'
-import { buildBroadcasts, findSeatDifferences, getTimeRangeOfLife, type RoomLifeBounds, ledgerActor, type RoomState } from '#room'
+import {
+  buildBroadcasts,
+  findSeatDifferences,
+  getTimeRangeOfLife,
+  type RoomLifeBounds,
+  ledgerActor,
+  type RoomState,
+  type SeatObservation,
+} from '#room'
 import type { UnchangedRoomCache } from '../rooms/unchanged-checks.js'
 import { deriveId } from '../common/envelope.js'
 import type { SeatCheck, SeatCheckOutcome } from '../reconciliation/seat-check.js'
@@ -28,29 +37,63 @@ export class SeatReconciler implements SeatCheck {
   async check(roomId: string, room: RoomState): Promise<SeatCheckOutcome> {
     // The reconciliation check may have found an owner that no callback reported, so register the room's owners as participants.
     await this.deps.presence.addParticipants(roomId, [...new Set(listOwners(room.facts))])
-    return room.life?.status === 'active' ? this.compare(this.deps.live, roomId, room) : 'skipped'
+    const observation = await this.observe(this.deps.live, roomId, room)
+    return typeof observation === 'string' ? observation : this.record(roomId, room, observation)
   }
 
+  /**
+   * A response can show a change that happened after the request began. Recording it would date it before its own callback, which looks
+   * like a lost report. The scan meets such changes every day, so it records a difference only if a second request returns the same seats.
+   */
   async checkInBackground(roomId: string, room: RoomState): Promise<SeatCheckOutcome> {
-    return room.life?.status === 'active' ? this.compare(this.deps.backgroundLive, roomId, room) : 'skipped'
+    const first = await this.observe(this.deps.backgroundLive, roomId, room)
+    if (typeof first === 'string') {
+      return first
+    }
+    if (await this.rememberIfUnchanged(roomId, room, first)) {
+      return 'unchanged'
+    }
+    const second = await this.observe(this.deps.backgroundLive, roomId, room)
+    if (typeof second === 'string') {
+      return second
+    }
+    return isDeepStrictEqual(first.seats, second.seats) ? this.record(roomId, room, second) : 'unchanged'
   }
 
-  private async compare(live: SeatReconcilerDeps['live'], roomId: string, room: RoomState): Promise<SeatCheckOutcome> {
+  private async observe(
+    live: SeatReconcilerDeps['live'],
+    roomId: string,
+    room: RoomState,
+  ): Promise<SeatObservation | 'unanswered' | 'skipped'> {
+    if (room.life?.status !== 'active') {
+      return 'skipped'
+    }
     const previousCheckAt = (await this.deps.unchangedChecks.get(roomId, 'seats'))?.observedAt
     const observedAt = this.deps.now()
     const response = await live.getSeatList({ roomId })
     if (response.outcome !== 'ok') {
       return 'unanswered'
     }
-    if (findVendorTimeIfAhead(live, observedAt) !== undefined) {
-      return 'skipped'
-    }
+    return findVendorTimeIfAhead(live, observedAt) === undefined ? { seats: response.seats, observedAt, previousCheckAt } : 'skipped'
+  }
 
+  /** A stale response confirms nothing, so it must not narrow the time range of the next change that is found. */
+  private async rememberIfUnchanged(roomId: string, room: RoomState, observation: SeatObservation): Promise<boolean> {
     const life = getCurrentLife(roomId, room)
-    const findDifferences = ({ seatEvents }: OnAirState) =>
-      findSeatDifferences(life, [...seatEvents.values()], { seats: response.seats, observedAt, previousCheckAt })
-    const decide = (state: OnAirState): readonly NewOnAirEvent[] => {
-      const differences = findDifferences(state)
+    const { seatEvents } = await this.deps.streams.load(roomId, selectLife(life))
+    const differences = findSeatDifferences(life, [...seatEvents.values()], observation)
+    if (differences === 'stale' || differences.seats.length > 0) {
+      return false
+    }
+    await this.deps.unchangedChecks.remember(roomId, 'seats', { observedAt: observation.observedAt, fields: [] })
+    return true
+  }
+
+  private async record(roomId: string, room: RoomState, observation: SeatObservation): Promise<SeatCheckOutcome> {
+    const { observedAt } = observation
+    const life = getCurrentLife(roomId, room)
+    const decide = ({ seatEvents }: OnAirState): readonly NewOnAirEvent[] => {
+      const differences = findSeatDifferences(life, [...seatEvents.values()], observation)
       if (differences === 'stale' || differences.seats.length === 0) {
         return []
       }
@@ -65,14 +108,11 @@ export class SeatReconciler implements SeatCheck {
       return [{ id: deriveId('seats', roomId, observedAt, JSON.stringify(seats)), type: 'SeatsChanged', data: { roomId, seats }, metadata }]
     }
     const { written } = await this.deps.streams.append(roomId, decide, selectLife(life))
-
-    // A stale response confirms nothing, so it must not narrow the time range of the next change that is found.
-    if (written.length > 0 || findDifferences(await this.deps.streams.load(roomId, selectLife(life))) !== 'stale') {
-      await this.deps.unchangedChecks.remember(roomId, 'seats', { observedAt, fields: [] })
-    }
     if (written.length === 0) {
+      await this.rememberIfUnchanged(roomId, room, observation)
       return 'unchanged'
     }
+    await this.deps.unchangedChecks.remember(roomId, 'seats', { observedAt, fields: [] })
     await this.deps.presence.addParticipants(roomId, [...(await this.deps.streams.loadSeatHolders(roomId))])
     return 'changed'
   }
