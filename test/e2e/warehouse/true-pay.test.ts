@@ -59,7 +59,7 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'the true pay', () => {
         async () => (await world.reader('get', '/v1/rooms?status=active&limit=500').expect(200)).body.items.map(({ roomId }) => roomId),
         (roomIds) => evenings.every(({ roomId, room, isPublic }) => (roomIds.includes(roomId) ? room : !(room && isPublic))),
       )
-      // An adoption reads the room but not its seats, so only later reads count.
+      // When the scan adopts an unknown room, it does not read the seats. Count only the checks that follow the adoption.
       vendor.checkedRooms.length = 0
       await eventually(() => activeRooms.every((roomId) => vendor.checkedRooms.filter((checked) => checked === roomId).length >= 2))
       vendor.setPaused(true)

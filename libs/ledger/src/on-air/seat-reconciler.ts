@@ -43,7 +43,7 @@ export class SeatReconciler implements SeatCheck {
 
   /**
    * A response can show a change that happened after the request began. Recording it would date it before its own callback, which looks
-   * like a lost report. The scan meets such changes every day, so it records a difference only if a second request returns the same seats.
+   * like a lost report. The scan therefore records a difference only if a second request returns the same seats.
    */
   async checkInBackground(roomId: string, room: RoomState): Promise<SeatCheckOutcome> {
     const first = await this.observe(this.deps.backgroundLive, roomId, room)
@@ -77,7 +77,10 @@ export class SeatReconciler implements SeatCheck {
     return findVendorTimeIfAhead(live, observedAt) === undefined ? { seats: response.seats, observedAt, previousCheckAt } : 'skipped'
   }
 
-  /** A stale response confirms nothing, so it must not narrow the time range of the next change that is found. */
+  /**
+   * Returns true if the vendor's seats match the ledger's. The time of this check then becomes the earliest possible time of the next
+   * difference that is found. A response that a newer seat event has made stale does not count as a match.
+   */
   private async rememberIfUnchanged(roomId: string, room: RoomState, observation: SeatObservation): Promise<boolean> {
     const life = getCurrentLife(roomId, room)
     const { seatEvents } = await this.deps.streams.load(roomId, selectLife(life))
