@@ -46,7 +46,7 @@ it.each(['running', 'stopped'])('keeps both inboxes out of an empty server, unti
   // An erasure first tries to drain the inbox.
   for (const instance of [world, second]) {
     await instance.api('post', '/v1/erasures').send({ account: 'annabelle', reason: 'Requested' }).expect(503)
-    expect((await instance.api('get', '/v1/callbacks')).body.inbox.waiting).toBe(1)
+    expect((await instance.api('get', '/v1/callbacks').expect(200)).body.inbox.waiting).toBe(1)
     await instance.api('get', '/health/ready').expect(503)
     await instance.api('get', '/v1/rooms/kept').expect(503)
   }
@@ -56,6 +56,17 @@ it.each(['running', 'stopped'])('keeps both inboxes out of an empty server, unti
   expect((await readServer('room-')).filter(({ type }) => type === 'RoomCreated')).toHaveLength(3)
   expect((await get('/v1/status')).checkpoint.refused).toBeNull()
   expect(await verify()).toMatchObject({ code: 0 })
+})
+
+it('reports its inbox if the server is lost right after a write', async () => {
+  const { world, get, recordOldBroadcast, replaceWithEmptyServer } = await start()
+
+  // The room index usually misses the last write, and the report then waits for it.
+  await recordOldBroadcast('last', 'benjamin')
+  await replaceWithEmptyServer()
+  await createRoom(world.url, 'waiting')
+
+  expect((await get('/v1/callbacks')).inbox.waiting).toBe(1)
 })
 
 it('accepts callbacks after a restart beside the empty server, and becomes ready after the restore', async () => {

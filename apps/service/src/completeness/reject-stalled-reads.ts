@@ -3,8 +3,11 @@ import { Deadline } from '#async'
 import { maxCatchUpWaitMs } from '#ledger'
 import { sendProblem, toProblem, toRedactedPath, type AuthenticatedRequest } from '#platform'
 import type { ErasureSync } from '../erasure/erasure-sync.service.js'
+import { findCompletenessRules } from './route-rules.js'
 
 const checkIntervalMs = 4_000
+/** A list may use up its wait for the room index, and then still respond without the store. */
+const listGraceMs = maxCatchUpWaitMs + 2_000
 
 /**
  * Responds with 503 to a read that is still waiting while EventStoreDB is unreachable. Each call to the store has a deadline, but a read can
@@ -19,13 +22,14 @@ export const rejectStalledReads = (fastify: FastifyInstance, erasureSync: Pick<E
     if (!isRead) {
       return done()
     }
+    const startedAt = performance.now()
     const isWaiting = (): boolean => !reply.sent && !reply.raw.headersSent
     const checkStore = (): void => {
       if (!isWaiting()) {
         return clearInterval(timer)
       }
       erasureSync.assertRecentPoll(new Deadline(maxCatchUpWaitMs)).catch((error: unknown) => {
-        if (isWaiting()) {
+        if (isWaiting() && !mayRespondWithoutStore(request.routeOptions.url!, performance.now() - startedAt)) {
           rejectAtOnce(request, reply, error)
         }
       })
@@ -34,6 +38,11 @@ export const rejectStalledReads = (fastify: FastifyInstance, erasureSync: Pick<E
     reply.raw.once('close', () => clearInterval(timer))
     done()
   })
+}
+
+const mayRespondWithoutStore = (route: string, elapsedMs: number): boolean => {
+  const { worksWithoutStore = false, readsIndex = false } = findCompletenessRules(route) ?? {}
+  return worksWithoutStore || (readsIndex && elapsedMs < listGraceMs)
 }
 
 /** The access log needs the store too. Its hook runs only once, so calling it here keeps the response from waiting for it. */
