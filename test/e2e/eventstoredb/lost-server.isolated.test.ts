@@ -61,7 +61,7 @@ it.each(['running', 'stopped'])('keeps both inboxes out of an empty server, unti
 it('reports its inbox if the server is lost right after a write', async () => {
   const { world, get, recordOldBroadcast, replaceWithEmptyServer } = await start()
 
-  // The room index usually misses the last write, and the report then waits for it.
+  // The server is usually gone before the room index has read this write. `/v1/callbacks` is then slow, because it waits for the index.
   await recordOldBroadcast('last', 'benjamin')
   await replaceWithEmptyServer()
   await createRoom(world.url, 'waiting')

@@ -6,7 +6,7 @@ import type { ErasureSync } from '../erasure/erasure-sync.service.js'
 import { findCompletenessRules } from './route-rules.js'
 
 const checkIntervalMs = 4_000
-/** A list may use up its wait for the room index, and then still respond without the store. */
+/** A list is not rejected this early. It may wait up to `maxCatchUpWaitMs` for the room index, and then respond from the index alone. */
 const listGraceMs = maxCatchUpWaitMs + 2_000
 
 /**
@@ -22,14 +22,14 @@ export const rejectStalledReads = (fastify: FastifyInstance, erasureSync: Pick<E
     if (!isRead) {
       return done()
     }
-    const startedAt = performance.now()
+    const listGrace = new Deadline(listGraceMs)
     const isWaiting = (): boolean => !reply.sent && !reply.raw.headersSent
     const checkStore = (): void => {
       if (!isWaiting()) {
         return clearInterval(timer)
       }
       erasureSync.assertRecentPoll(new Deadline(maxCatchUpWaitMs)).catch((error: unknown) => {
-        if (isWaiting() && !mayRespondWithoutStore(request.routeOptions.url!, performance.now() - startedAt)) {
+        if (isWaiting() && !mayRespondWithoutStore(request.routeOptions.url!, listGrace)) {
           rejectAtOnce(request, reply, error)
         }
       })
@@ -40,9 +40,9 @@ export const rejectStalledReads = (fastify: FastifyInstance, erasureSync: Pick<E
   })
 }
 
-const mayRespondWithoutStore = (route: string, elapsedMs: number): boolean => {
+const mayRespondWithoutStore = (route: string, listGrace: Deadline): boolean => {
   const { worksWithoutStore = false, readsIndex = false } = findCompletenessRules(route) ?? {}
-  return worksWithoutStore || (readsIndex && elapsedMs < listGraceMs)
+  return worksWithoutStore || (readsIndex && !listGrace.hasPassed)
 }
 
 /** The access log needs the store too. Its hook runs only once, so calling it here keeps the response from waiting for it. */
