@@ -60,6 +60,8 @@ export interface ConsumerRecord {
   readonly revision: number
   /** When the progress was last saved, if ever. */
   readonly savedAt?: string | undefined
+  /** The log position of that write. */
+  readonly savedAtPosition?: bigint | undefined
 }
 
 interface RegistryChanges {
@@ -102,8 +104,12 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
     // Otherwise, the progress could be attributed to an earlier consumer with the same name.
     const [last] = await readNewestEvents(name, 1)
     const registration = (await registry.load(streams.registry)).state.get(name)
-    const savedAt = last && last.data['registration'] === registration?.id ? String(last.metadata['recordedAt']) : undefined
-    return registration && { registration, progress: toProgress(registration, last?.data), revision: last?.revision ?? -1, savedAt }
+    if (!registration) {
+      return undefined
+    }
+    const record = { registration, progress: toProgress(registration, last?.data), revision: last?.revision ?? -1 }
+    const hasSaved = last?.data['registration'] === registration.id
+    return hasSaved ? { ...record, savedAt: String(last.metadata['recordedAt']), savedAtPosition: last.position } : record
   }
 
   /**

@@ -18,6 +18,8 @@ type TargetSettings = {
   /** Whether the latest start had the target's URL. Releases up to 0.7.0 did not record this. */
   readonly state?: 'active' | 'removed' | 'replaced'
   readonly predecessors?: readonly Predecessor[]
+  /** Whether callbacks were waiting in the inbox when the target was removed. Releases up to 0.9.0 did not record this. */
+  readonly hadInboxBacklog?: boolean
 }
 
 export const getTargetSettings = ({ push }: ConsumerRegistration): TargetSettings => push ?? {}
@@ -63,16 +65,9 @@ export const registerTargets = async (deps: RegistrationDeps, names: readonly st
   for (const name of addedNames.filter((addedName) => !excessNames.includes(addedName))) {
     const target = findTarget(name)
     const request = { name, from: 'now', types: undefined, createdBy: null }
-    if (target && replacedTarget && getState(target) !== 'replaced') {
-      registrations.push({ ...request, ...(await mergeProgress(deps, target, replacedTarget)) })
-      continue
-    }
-    // After a rollback, an older release has served the returning target without recording the change.
-    if (target && replacedTarget && getLastActivity(target) > getLastActivity(replacedTarget)) {
-      continue
-    }
     if (replacedTarget) {
-      registrations.push({ ...request, ...inheritProgress(replacedTarget) })
+      const startingPoint = await chooseStartingPoint(deps, target, replacedTarget)
+      registrations.push(...(startingPoint ? [{ ...request, ...startingPoint }] : []))
     } else if (!target || getState(target) === 'replaced') {
       const last = await store.last(prefixes)
       registrations.push({ ...request, cursor: last ? toCallbackCursor(last) : callbackStartCursor, push: { state: 'active' } })
@@ -82,7 +77,8 @@ export const registerTargets = async (deps: RegistrationDeps, names: readonly st
     const name = getName(target)
     const inactiveState = target === replacedTarget || getState(target) === 'replaced' ? 'replaced' : 'removed'
     const state = names.includes(name) ? 'active' : inactiveState
-    return state === getState(target) ? [] : { name, push: { state } }
+    const removal = state === 'removed' && { hadInboxBacklog: deps.hasInboxBacklog?.(name) ?? false }
+    return state === getState(target) ? [] : { name, push: { state, ...removal } }
   })
 
   // 3. Warn before the append, because a later start no longer sees the removal.
@@ -117,6 +113,29 @@ const selectPreviousTargets = async (
 
 type StartingPoint = Pick<ConsumerRegistration, 'cursor' | 'standing' | 'push'>
 
+/**
+ * Decides where an added target begins if it takes the place of another. Returns undefined if it keeps its progress.
+ * @param returning The added target, if an earlier start had its URL.
+ */
+const chooseStartingPoint = async (
+  deps: CallbackSourceDeps,
+  returning: ConsumerRecord | undefined,
+  replaced: ConsumerRecord,
+): Promise<StartingPoint | undefined> => {
+  if (returning && getState(returning) === 'replaced') {
+    return wasServedAfterRollback(returning, replaced) ? undefined : inheritProgress(replaced)
+  }
+  return returning && (await leftWithBacklog(deps, returning)) ? mergeProgress(deps, returning, replaced) : inheritProgress(replaced)
+}
+
+/** Releases up to 0.7.0 serve a replaced target without recording the change. */
+const wasServedAfterRollback = (returning: ConsumerRecord, replaced: ConsumerRecord): boolean =>
+  (returning.savedAtPosition ?? -1n) > returning.registration.changedAtPosition && getLastActivity(returning) > getLastActivity(replaced)
+
+/** The removal is a target's latest event in the registry. The callbacks that were recorded after it are not the target's backlog. */
+const leftWithBacklog = async (deps: CallbackSourceDeps, target: ConsumerRecord): Promise<boolean> =>
+  getTargetSettings(target.registration).hadInboxBacklog || hasStoredBacklog(deps, target, target.registration.changedAtPosition)
+
 /** The backlog is handed over, but not the backoff or the `Retry-After` that the old URL caused. */
 const inheritProgress = (target: ConsumerRecord): StartingPoint => {
   const now = new Date().toISOString()
@@ -130,7 +149,7 @@ const inheritProgress = (target: ConsumerRecord): StartingPoint => {
   }
 }
 
-/** A target that returns in place of another has two backlogs. It begins with the older one, so that neither is lost. */
+/** A target that returns with a backlog in place of another begins with the older of the two backlogs, so that neither is lost. */
 const mergeProgress = async (deps: CallbackSourceDeps, returning: ConsumerRecord, replaced: ConsumerRecord): Promise<StartingPoint> => {
   const ownStart = await findBacklogStart(deps, returning)
   const inheritedStart = await findBacklogStart(deps, replaced)
@@ -159,7 +178,8 @@ const warnOfWaitingCallbacks = async (deps: RegistrationDeps, target: ConsumerRe
   }
 }
 
-const hasStoredBacklog = async (deps: CallbackSourceDeps, target: ConsumerRecord): Promise<boolean> => {
+/** @param before Counts only the unread callbacks before this log position. */
+const hasStoredBacklog = async (deps: CallbackSourceDeps, target: ConsumerRecord, before?: bigint): Promise<boolean> => {
   const state = getDeliveryState(target)
   if (Object.keys(getStreamsWithBacklog(state)).length > 0 || (await resolveCallbackCursor(deps, state.place)) === undefined) {
     return true
@@ -168,8 +188,11 @@ const hasStoredBacklog = async (deps: CallbackSourceDeps, target: ConsumerRecord
   const { signal } = new AbortController()
   for (let after = state.place; ;) {
     const { items, cursor } = await source.read({ after, limit: 500, waitMs: 0, signal })
-    if (items.length > 0 || cursor === after) {
-      return items.length > 0
+    if (items[0]) {
+      return before === undefined || ((await resolveCallbackCursor(deps, items[0].cursor)) ?? -1n) < before
+    }
+    if (cursor === after) {
+      return false
     }
     after = cursor
   }

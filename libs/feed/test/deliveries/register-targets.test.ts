@@ -89,6 +89,39 @@ it('warns of a backlog in the inbox, but not of a target that has accepted every
   expect(warnings).toEqual(['b'])
 })
 
+it.each([
+  ['nothing', [], false, '3'],
+  ['a stored callback', ['0'], false, '0123'],
+  ['a callback in the inbox', [], true, '123'],
+])('lets a URL that left with %s waiting return in place of another', async (_, waiting, hasInboxBacklog, pending) => {
+  const { start, record, readPending, consumers } = setUp()
+  await start('ab')
+  for (const body of waiting) {
+    await record(body)
+  }
+  await start('b', { hasInboxBacklog: () => hasInboxBacklog })
+  await record('1')
+  await record('2')
+  await updateDeliveryState(consumers, 'b', (state) => ({ ...state, place: `${waiting.length + 1}@room-a` }))
+  await record('3')
+
+  await start('a')
+
+  expect(await readPending('a')).toBe(pending)
+})
+
+it('finds that a URL left with nothing waiting, although 0.9.0 recorded only its removal', async () => {
+  const { start, record, readPending, consumers } = setUp()
+  await start('ab')
+  await consumers.updatePushSettings('a', { state: 'removed' })
+  await record('0')
+  await updateDeliveryState(consumers, 'b', (state) => ({ ...state, place: '0@room-a' }))
+
+  await start('a')
+
+  expect(await readPending('a')).toBe('')
+})
+
 it('hands over once if two instances start together, without the delays of the old URL', async () => {
   const { start, store, consumers } = setUp()
   const later = '2999-01-01T00:00:00.000Z'
@@ -142,6 +175,18 @@ it('keeps the progress that the old URL made after a rollback', async () => {
   await start('a')
 
   expect(await readPending('a')).toBe('')
+})
+
+it('hands a backlog to a replaced URL that returns, although that URL saved its progress last', async () => {
+  const { start, record, readPending, consumers } = setUp()
+  await start('ab')
+  await record('0')
+  await updateDeliveryState(consumers, 'a', (state) => ({ ...state, place: '0@room-a' }))
+  await start('cb')
+
+  await start('ca')
+
+  expect(await readPending('a')).toBe('0')
 })
 
 it('warns of a target beyond the limit', async () => {
