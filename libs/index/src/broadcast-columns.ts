@@ -1,8 +1,9 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { unpackJson } from '#index/derived'
-import type { KnownOwnerPeriod } from '#room'
+import { getKnownOnAirInterval, type KnownOwnerPeriod } from '#room'
 import { BroadcastCalendar } from './broadcast-calendar.js'
 import type { AnyOf } from './paging.js'
+import { parseSettledPeriods, selectSettledPeriodsOf } from './settled-periods.js'
 
 /** A period in which an account owned a room or was on air. `account` is the ID of an interned string. `to` is NaN until the period ends. */
 export interface AccountPeriod {
@@ -61,7 +62,9 @@ export const createBroadcastColumns = (db: DatabaseSync) => {
   const owners = new Map<number, readonly AccountPeriod[]>()
   const onAir = new Map<number, readonly AccountPeriod[]>()
   const calendar = new BroadcastCalendar()
-  const selectChanges = db.prepare('SELECT * FROM broadcast_figures WHERE change > ? ORDER BY change LIMIT ?')
+  const selectChanges = db.prepare(`
+    SELECT iif(latest_ms IS NULL AND on_air IS NOT NULL, ${selectSettledPeriodsOf('broadcast_figures')}, NULL), *
+    FROM broadcast_figures WHERE change > ? ORDER BY change LIMIT ?`)
   selectChanges.setReturnArrays(true)
   let lastChange = 0
   let size = 0
@@ -82,18 +85,24 @@ export const createBroadcastColumns = (db: DatabaseSync) => {
     }
     Object.assign(columns, larger)
   }
-  const storePeriods = (target: Map<number, readonly AccountPeriod[]>, broadcast: number, packed: unknown): void => {
+  const storePeriods = (
+    target: Map<number, readonly AccountPeriod[]>,
+    broadcast: number,
+    packed: unknown,
+    settled: readonly KnownOwnerPeriod[] = [],
+  ): void => {
     if (!(packed instanceof Uint8Array)) {
       target.delete(broadcast)
       return
     }
-    const periods = unpackJson<readonly KnownOwnerPeriod[]>(packed)
+    const unpacked = unpackJson<readonly KnownOwnerPeriod[]>(packed)
+    const periods = settled.length > 0 ? [...settled, ...unpacked].toSorted((a, b) => a.from - b.from) : unpacked
     target.set(
       broadcast,
       periods.map(({ account, from, to }) => ({ account: intern(account), from, to: to ?? NaN })),
     )
   }
-  const applyRow = ([change, id, packedOwners, packedOnAir, ...values]: readonly unknown[]): void => {
+  const applyRow = ([settledOnAir, change, id, packedOwners, packedOnAir, ...values]: readonly unknown[]): void => {
     const broadcast = Number(id)
     while (broadcast >= columns.life.length) {
       grow()
@@ -116,7 +125,7 @@ export const createBroadcastColumns = (db: DatabaseSync) => {
     columns.isShared[broadcast] = Number(packedOwners !== null)
     columns.hasOnAir[broadcast] = Number(packedOnAir !== null)
     storePeriods(owners, broadcast, packedOwners)
-    storePeriods(onAir, broadcast, packedOnAir)
+    storePeriods(onAir, broadcast, packedOnAir, parseSettledPeriods(settledOnAir).map(getKnownOnAirInterval))
     lastChange = Number(change)
     size = Math.max(size, broadcast + 1)
   }

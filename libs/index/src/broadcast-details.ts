@@ -1,8 +1,9 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { packTime } from '#index/derived'
-import type { AccountOwnership, OnAirPeriod, Ownership, StoredBroadcast } from '#room'
+import type { AccountOwnership, OnAirPeriod, Ownership } from '#room'
 import { ownerChangeView, toOwnerChange, type IndexedOwnerChange } from './owner-changes.js'
 import { parseViewColumn } from './paging.js'
+import { broadcastViewColumns, parseBroadcast } from './settled-periods.js'
 
 /** The items of other lists that belong to one broadcast. */
 export interface BroadcastDetails {
@@ -18,7 +19,7 @@ export const createBroadcastDetailsReader = (db: DatabaseSync) => {
   const selectOwnerChanges = db.prepare(
     `SELECT ${ownerChangeView} FROM owner_changes WHERE room_id = ? AND life = ? AND at BETWEEN ? AND ? ORDER BY at, sequence`,
   )
-  const selectBroadcast = db.prepare('SELECT view FROM broadcasts WHERE room_id = ? AND life = ?')
+  const selectBroadcast = db.prepare(`SELECT ${broadcastViewColumns} FROM broadcasts WHERE room_id = ? AND life = ?`)
   const readBroadcastDetails = (roomId: string, life: number): BroadcastDetails => {
     const ownerships = selectOwnerships
       .all(roomId, life)
@@ -28,7 +29,7 @@ export const createBroadcastDetailsReader = (db: DatabaseSync) => {
     return {
       ownerships,
       ownerChanges: selectOwnerChanges.all(roomId, life, packTime(starts[0] ?? ''), packTime(starts.at(-1) ?? '')).map(toOwnerChange),
-      onAirPeriods: selectBroadcast.all(roomId, life).flatMap((row) => parseViewColumn<StoredBroadcast>(row).onAirPeriods ?? []),
+      onAirPeriods: selectBroadcast.all(roomId, life).flatMap((row) => parseBroadcast(row).onAirPeriods ?? []),
     }
   }
   return { readBroadcastDetails }

@@ -2,7 +2,6 @@ import type { DatabaseSync } from 'node:sqlite'
 import { packJson } from '#index/derived'
 import {
   buildBroadcasts,
-  replayOnAirEvents,
   getKnownOnAirInterval,
   maxTimestamp,
   getEarliestBroadcastEnd,
@@ -14,8 +13,8 @@ import {
   type StoredBroadcast,
 } from '#room'
 import { createOnAirEventTable } from './on-air-events.js'
+import { createOnAirReplayer } from './on-air-replayer.js'
 import { parseViewColumn } from './paging.js'
-import { createActionLookup } from './room-actions.js'
 import type { RoomChange } from './room-change.js'
 
 /**
@@ -54,7 +53,7 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
   )
   const selectRoomRecordedAt = db.prepare('SELECT recorded_at FROM room_views WHERE room_id = ?')
   const onAirEvents = createOnAirEventTable(db)
-  const lookUpActions = createActionLookup(db)
+  const replayer = createOnAirReplayer(db, onAirEvents)
 
   /** Reads the end from the table, because a room's snapshot does not contain its earlier broadcasts. */
   const findPreviousEnd = ({ roomId, life }: StoredBroadcast): string | undefined => {
@@ -62,20 +61,23 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
     return typeof endMs === 'number' ? new Date(endMs).toISOString() : undefined
   }
 
-  const addOnAirPeriods = (stored: StoredBroadcast): StoredBroadcast => {
-    const events = onAirEvents.readLife(stored.roomId, stored)
-    if (events.length === 0 && !stored.onAirPeriods && !stored.onAirWarnings) {
-      return stored
+  const addOnAirPeriods = (stored: StoredBroadcast): { broadcast: StoredBroadcast; hasChangedSettledPeriods: boolean } => {
+    if (!onAirEvents.mayHaveEvents()) {
+      return { broadcast: stored, hasChangedSettledPeriods: false }
     }
     const { onAirPeriods: _outdatedPeriods, onAirWarnings: _outdatedWarnings, ...broadcast } = stored
-    const owners = broadcast.owners.flatMap(({ account }) => account ?? [])
-    const life = { ...broadcast, previousEnd: findPreviousEnd(broadcast) }
-    const { periods, warnings } = replayOnAirEvents(life, events, owners, lookUpActions(broadcast.roomId))
+    const { periods, warnings, recordedAt, hasChangedSettledPeriods } = replayer.replay({
+      ...broadcast,
+      previousEnd: findPreviousEnd(broadcast),
+    })
     if (!periods && warnings.length === 0) {
-      return broadcast
+      return { broadcast, hasChangedSettledPeriods }
     }
-    const recordedAt = events.reduce((latest, { metadata }) => maxTimestamp(latest, metadata.recordedAt), broadcast.recordedAt)
-    return { ...broadcast, recordedAt, ...(periods && { onAirPeriods: periods }), ...(warnings.length > 0 && { onAirWarnings: warnings }) }
+    const onAirFields = { ...(periods && { onAirPeriods: periods }), ...(warnings.length > 0 && { onAirWarnings: warnings }) }
+    return {
+      broadcast: { ...broadcast, recordedAt: maxTimestamp(broadcast.recordedAt, recordedAt), ...onAirFields },
+      hasChangedSettledPeriods,
+    }
   }
 
   /** Returns the time that `recordedSince` compares. Any fact can raise a live broadcast's warning, but not every fact moves `recordedAt`. */
@@ -85,10 +87,11 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
       : recordedAt
 
   const write = (stored: StoredBroadcast): void => {
-    const broadcast = addOnAirPeriods(stored)
+    const { broadcast, hasChangedSettledPeriods } = addOnAirPeriods(stored)
     const { roomId, life, startedAt, startedWithin, endedAt, endedWithin, cause, seconds, statistics, uncertain } = broadcast
     const latestEnd = parseTime(endedAt ?? endedWithin?.by)
-    if (upsertView.run(roomId, life, latestEnd ?? Infinity, JSON.stringify(broadcast.roomName), packJson(broadcast)).changes === 0) {
+    const { changes } = upsertView.run(roomId, life, latestEnd ?? Infinity, JSON.stringify(broadcast.roomName), packJson(broadcast))
+    if (changes === 0 && !hasChangedSettledPeriods) {
       return
     }
     const from = Date.parse(startedAt ?? startedWithin!.by)
@@ -125,10 +128,11 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
   const remove = (roomId: string, life = 0): void => {
     markFiguresDeleted.run(roomId, life)
     deleteBroadcasts.run(roomId, life)
+    replayer.remove(roomId, life)
   }
 
   /** Recomputes the on-air periods of the room's broadcasts that touch the range from `since` to `until` (Unix milliseconds). */
-  const updateOnAir = (roomId: string, since = 0, until = Infinity): void => {
+  const replayBroadcasts = (roomId: string, since: number, until = Infinity): void => {
     const affected: StoredBroadcast[] = []
     for (const row of selectEndingAfter.iterate(roomId, since)) {
       const broadcast = parseViewColumn<StoredBroadcast>(row)
@@ -153,13 +157,18 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
         updateRecordedAt.run(correctedMs, id!)
       }
     },
-    updateOnAir,
+    /** Call this after on-air events that occurred from `since` to `until` (Unix milliseconds) were added or removed. */
+    updateOnAir: (roomId: string, since = 0, until = Infinity): void => {
+      replayer.noteOnAirEvents(roomId, since)
+      replayBroadcasts(roomId, since, until)
+    },
     write: ({ roomId, state, previous }: Omit<RoomChange, 'recordedAt'>): void => {
+      replayer.noteFacts({ roomId, state, previous })
       if (previous && !mayChangeBroadcasts(previous, state)) {
         // A fact of any type shows that its operator was online, even in the millisecond in which a broadcast ended.
         const firstNewFact = state.facts[previous.facts.length]
         if (firstNewFact && onAirEvents.mayHaveEvents()) {
-          updateOnAir(roomId, Date.parse(firstNewFact.metadata.occurredAt) - 1)
+          replayBroadcasts(roomId, Date.parse(firstNewFact.metadata.occurredAt) - 1)
         }
         return
       }

@@ -1,12 +1,13 @@
 import type { DatabaseSync } from 'node:sqlite'
-import { compareStrings, mergeIntervals, toBroadcastView, type Broadcast, type Interval, type StoredBroadcast } from '#room'
+import { compareStrings, mergeIntervals, toBroadcastView, type Broadcast, type Interval } from '#room'
 import { createBroadcastColumns, type BroadcastColumns } from './broadcast-columns.js'
 import type { TotalsOrder } from './totals/totals-order.js'
 import type { GapOptions, TimeBucket, TotalsFilter, TotalsGrouping } from './totals/totals-query.js'
 import { createTotalsCalculator, type TotalsCalculation } from './totals/broadcast-totals.js'
 import { calculateSeries } from './totals/series.js'
+import { broadcastViewColumns, parseBroadcast } from './settled-periods.js'
 import { createTopKSelector } from './top-k.js'
-import { encodePageCursor, parseViewColumn, decodePageCursor, type AnyOf, type PageResult, type PageRequest } from './paging.js'
+import { encodePageCursor, decodePageCursor, type AnyOf, type PageResult, type PageRequest } from './paging.js'
 
 export type BroadcastSort = 'startedAt' | 'seconds' | 'viewers' | 'coins' | '-startedAt' | '-seconds' | '-viewers' | '-coins'
 
@@ -36,7 +37,7 @@ const sortColumns = { startedAt: 'from', seconds: 'seconds', viewers: 'viewers',
 export const createBroadcastReader = (db: DatabaseSync) => {
   const figures = createBroadcastColumns(db)
   const startTotals = createTotalsCalculator(figures)
-  const selectView = db.prepare('SELECT view FROM broadcasts WHERE id = ?')
+  const selectView = db.prepare(`SELECT ${broadcastViewColumns} FROM broadcasts WHERE id = ?`)
   const loadChanges = (): void => {
     while (figures.loadNextBatch()) {
       // The loop body is empty because the call in the condition loads the next batch.
@@ -103,7 +104,7 @@ export const createBroadcastReader = (db: DatabaseSync) => {
     const end = page.at(-1)
     const mergedGaps = mergeIntervals(gaps)
     return {
-      items: page.map((broadcast) => toBroadcastView(parseViewColumn<StoredBroadcast>(selectView.get(broadcast)!), now, range, mergedGaps)),
+      items: page.map((broadcast) => toBroadcastView(parseBroadcast(selectView.get(broadcast)!), now, range, mergedGaps)),
       nextCursor: end !== undefined && results.length > limit ? encodePageCursor(listName, [valueOf(end), roomIdOf(end), life[end]]) : null,
       ...(count && { total }),
     }

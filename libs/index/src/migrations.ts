@@ -34,12 +34,16 @@ export const migrations: ReadModelSchema['migrations'] = {
     owner_changes: `room_id, at, sequence, life, revision, from_account, to_account, actor, requested_by, on_behalf_of,
       unpack_json(view) ->> '$.requestedBy.name', view`,
   },
-  // Versions 0.6.0 to 0.8.0 have the current tables.
+  // Versions 0.6.0 to 0.9.0 lack only the table of settled periods, which a broadcast fills with its next event.
   28: {},
+  29: {},
 }
 
 /** Adds the warning about an unreported recovery, which versions up to 0.8.0 lack. */
 export const finishMigration = (db: DatabaseSync): void => {
+  if (!db.prepare('SELECT 1 FROM pragma_user_version WHERE user_version < 29').get()) {
+    return
+  }
   const broadcasts = createBroadcastsWriter(db)
   for (const row of db.prepare('SELECT room_id, view FROM on_air_events').iterate()) {
     const event = parseViewColumn<OnAirEvent>(row)

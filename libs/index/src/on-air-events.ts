@@ -26,7 +26,9 @@ export const createOnAirEventTable = (db: DatabaseSync) => {
   )
   const saveHead = db.prepare('INSERT OR REPLACE INTO on_air_streams (room_id, revision, position) VALUES (?, ?, ?)')
   const deleteHead = db.prepare('DELETE FROM on_air_streams WHERE room_id = ?')
-  const selectEvents = db.prepare('SELECT view FROM on_air_events WHERE room_id = ? AND occurred_at >= ? AND occurred_at < ?')
+  const selectEvents = db.prepare(
+    'SELECT view FROM on_air_events WHERE room_id = ? AND occurred_at >= ? AND occurred_at < ? ORDER BY occurred_at',
+  )
   const deleteEvents = db.prepare('DELETE FROM on_air_events WHERE room_id = ?')
   const insertSeatHolder = db.prepare(`INSERT OR IGNORE INTO participants (id, room_id, account, role) VALUES (NULL, ?, ?, 'seat')`)
   const deleteSeatHolders = db.prepare(`DELETE FROM participants WHERE room_id = ? AND role = 'seat'`)
@@ -51,12 +53,10 @@ export const createOnAirEventTable = (db: DatabaseSync) => {
     },
     /** Records the last event of the stream that was inserted. */
     saveHead: (roomId: string, { revision, position }: RecordedEvent): void => void saveHead.run(roomId, revision, String(position)),
-    readLife: (roomId: string, life: RoomLifeBounds): readonly OnAirEvent[] => {
-      if (!mayHaveEvents) {
-        return []
-      }
+    /** Returns a broadcast's events in the order of their times. With `since`, it omits those before that time. */
+    readLife: (roomId: string, life: RoomLifeBounds, since?: string): readonly OnAirEvent[] => {
       const { from = '', to = endOfTime } = getTimeRangeOfLife(life)
-      return selectEvents.all(roomId, packTime(from), packTime(to)).map(parseViewColumn<OnAirEvent>)
+      return selectEvents.all(roomId, packTime(since ?? from), packTime(to)).map(parseViewColumn<OnAirEvent>)
     },
     remove: (roomId: string): void => {
       deleteEvents.run(roomId)
@@ -65,3 +65,4 @@ export const createOnAirEventTable = (db: DatabaseSync) => {
     },
   }
 }
+export type OnAirEventTable = ReturnType<typeof createOnAirEventTable>

@@ -1,6 +1,7 @@
 import type { DatabaseSync } from 'node:sqlite'
-import { getLatestOnAirStart, wasOwnerAt, type OnAirPeriod, type StoredBroadcast } from '#room'
-import { decodePageCursor, encodePageCursor, parseViewColumn, type PageRequest, type PageResult } from './paging.js'
+import { getLatestOnAirStart, wasOwnerAt, type OnAirPeriod } from '#room'
+import { decodePageCursor, encodePageCursor, type PageRequest, type PageResult } from './paging.js'
+import { broadcastViewColumns, parseBroadcast } from './settled-periods.js'
 
 /** @schemaName OnAirPeriod */
 export interface RoomOnAirPeriod extends OnAirPeriod {
@@ -28,14 +29,14 @@ const listName = 'on-air'
 export const createOnAirReader = (db: DatabaseSync) => {
   // Filter on the numeric time columns, so that the JSON of broadcasts outside the time range is never parsed.
   const selectBroadcasts = db.prepare(`
-    SELECT view FROM broadcasts JOIN broadcast_figures ON broadcast = id
+    SELECT ${broadcastViewColumns} FROM broadcasts JOIN broadcast_figures ON broadcast = id
     WHERE broadcasts.room_id = :roomId AND on_air IS NOT NULL
       AND (latest_ms IS NULL OR latest_ms >= :from) AND (earliest_ms IS NULL OR earliest_ms <= :to)
     ORDER BY broadcasts.life`)
 
   function* readPeriods(roomId: string, from: number, to: number): Generator<RoomOnAirPeriod> {
     for (const row of selectBroadcasts.iterate({ roomId, from, to })) {
-      const { life, onAirPeriods = [] } = parseViewColumn<StoredBroadcast>(row)
+      const { life, onAirPeriods = [] } = parseBroadcast(row)
       yield* onAirPeriods.map((period) => ({ life, ...period }))
     }
   }

@@ -96,6 +96,10 @@ const tables = `
     room_id TEXT, occurred_at ANY, event_id ANY, view BLOB NOT NULL, retry_key TEXT, PRIMARY KEY (room_id, occurred_at, event_id)
   ) STRICT, WITHOUT ROWID;
   CREATE INDEX on_air_events_by_retry_key ON on_air_events (room_id, retry_key) WHERE retry_key IS NOT NULL;
+  CREATE TABLE settled_on_air (
+    batch INTEGER PRIMARY KEY AUTOINCREMENT, room_id TEXT NOT NULL, life INTEGER NOT NULL, periods TEXT NOT NULL
+  ) STRICT;
+  CREATE INDEX settled_on_air_of_broadcast ON settled_on_air (room_id, life);
   CREATE TABLE on_air_streams (room_id TEXT PRIMARY KEY, revision INTEGER NOT NULL, position TEXT NOT NULL) STRICT, WITHOUT ROWID;
 
   CREATE TABLE anomalies (
@@ -147,7 +151,7 @@ export const perRoomTables = [
 ]
 
 /** Increment `formatVersion` whenever the tables above or their contents change, and add a migration from the last release. */
-export const roomIndexSchema: ReadModelSchema = { formatVersion: 29, tables, migrations, finishMigration, unmigratableRowsSql }
+export const roomIndexSchema: ReadModelSchema = { formatVersion: 30, tables, migrations, finishMigration, unmigratableRowsSql }
 
 /** Selects the newest `recorded_at`. This value never decreases, because the indexer corrects for clock skew. */
 export const newestRecordedAtSql = 'SELECT max(recorded_at) AS recorded_at FROM room_views'

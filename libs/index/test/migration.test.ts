@@ -131,3 +131,23 @@ describe('the room index of version 0.8.0', () => {
     expect(readTables(file).broadcast_figures).toMatchObject([{ has_on_air_warnings: 1 }])
   })
 })
+
+describe('the room index of version 0.9.0', () => {
+  it('gains the table of settled periods without a rebuild', async () => {
+    const store = await openTempStore()
+    await recordMigrationEvents(store)
+    const [currentFile, file] = [createTempDirectory(), createTempDirectory()].map((directory) => join(directory, 'directory.db'))
+    const current = await startTestIndex(store, { file: currentFile })
+    await waitUntilCaughtUp(current)
+    await current.stop()
+    fs.copyFileSync(currentFile, file)
+    const db = new DatabaseSync(file)
+    db.exec('DROP TABLE settled_on_air; PRAGMA user_version = 29')
+    db.close()
+
+    const roomIndex = await startTestIndex(store, { file })
+
+    expect(roomIndex.messages.join()).not.toContain('Rebuilding')
+    expect(readTables(file)).toEqual(readTables(currentFile))
+  })
+})

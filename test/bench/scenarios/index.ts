@@ -9,6 +9,7 @@ import { measureCatchUp } from './catch-up.js'
 import { measureConsole } from './console.js'
 import { measureDashboard } from './dashboard.js'
 import { measureDeliveries } from './deliveries.js'
+import { measureEndlessBroadcast } from './endless-broadcast.js'
 import { measureErasure } from './erasure.js'
 import { measureCallbacksOnBothStores, measureEventStore } from './eventstore.js'
 import { measureFanOut } from './fan-out.js'
@@ -47,6 +48,7 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
   'inbox-drain': measureInboxDrain,
   shapes: measureWorkloadShapes,
   viewers: measureViewerCallbacks,
+  'endless-broadcast': measureEndlessBroadcast,
   past: measureLongHistories,
   'busy-room': measureBusyRooms,
   'busy-room-memory': measureBusyRoomMemory,

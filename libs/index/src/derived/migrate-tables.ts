@@ -5,8 +5,8 @@ import { packJson, unpackJson } from './packed-json.js'
 
 /**
  * Converts a file of an earlier format version to the current version. For each table that changed, it has the SELECT list that computes
- * a new row from an old row. The list can call `pack_time`, `pack_id`, `pack_json`, and `unpack_json`. Indexes and triggers need no
- * entry.
+ * a new row from an old row. The list can call `pack_time`, `pack_id`, `pack_json`, and `unpack_json`. New tables, indexes, and
+ * triggers need no entry.
  */
 export type TableMigration = Readonly<Record<string, string>>
 
@@ -43,10 +43,9 @@ export const migrateTables = (
         DROP TABLE outdated`)
     }
     const existingNames = new Set(listSchemaObjects(db).map(({ name }) => name))
-    for (const { type, name, sql } of target) {
-      if (type !== 'table' && !existingNames.has(name)) {
-        db.exec(sql)
-      }
+    const missing = target.filter(({ name }) => !existingNames.has(name))
+    for (const { sql } of missing.toSorted((a, b) => Number(b.type === 'table') - Number(a.type === 'table'))) {
+      db.exec(sql)
     }
     finish?.(db)
     db.exec(`PRAGMA user_version = ${version}`)

@@ -1,6 +1,7 @@
 /** Determines who was on air during a broadcast. An account is on air while it occupies a seat and has not been reported as offline. */
 import type { TimeBounds } from '../room-state.js'
 import { addMilliseconds, maxTimestamp } from '../timeline.js'
+import { copyEntries } from './copy-entries.js'
 import { isLostHeartbeat, sortOnAirEvents, type OnAirEvent, type Seat } from './events.js'
 import { DoubtTracker, type ActionLookup, type OnAirWarning } from './warnings.js'
 
@@ -57,8 +58,65 @@ const findEarliestTime = ({ after, by }: TimeBounds): string | undefined => {
   return after < by ? addMilliseconds(after, 1) : by
 }
 
+export interface OnAirResult {
+  /** The periods, ordered by start time, or `null` if no seat events were recorded. */
+  readonly periods: readonly OnAirPeriod[] | null
+  readonly warnings: readonly OnAirWarning[]
+}
+
+/** Replays the on-air events of a broadcast in stages, so that a new event does not require replaying all earlier ones. */
+export class OnAirReplay {
+  private readonly life: RoomLifeBounds
+  private readonly tracker: SeatTracker
+  private readonly appliedIds = new Set<string>()
+  private hasSeats = false
+
+  constructor(life: RoomLifeBounds, owners: readonly string[], hasChangedRoom: ActionLookup) {
+    this.life = life
+    this.tracker = createSeatTracker(life, new DoubtTracker(owners, hasChangedRoom))
+  }
+
+  /**
+   * Applies the events up to a point in time, which must not precede the broadcast's start. Later calls get only the events after it.
+   * @returns The periods that these events ended, in the order of their ends. No other result includes them.
+   */
+  advance(events: readonly OnAirEvent[]): readonly OnAirPeriod[] {
+    for (const event of this.selectNewEvents(events)) {
+      this.tracker.apply(event)
+      this.hasSeats ||= event.type === 'SeatsChanged'
+    }
+    for (const { id } of events) {
+      this.appliedIds.add(id)
+    }
+    return this.tracker.takeEndedPeriods()
+  }
+
+  /** Returns the result if `events` are the broadcast's last. The replay itself does not advance. */
+  finish(events: readonly OnAirEvent[]): OnAirResult {
+    const lastEvents = this.selectNewEvents(events)
+    const tracker = this.tracker.copyFor(new Set(lastEvents.flatMap(listAccounts)))
+    for (const event of lastEvents) {
+      tracker.apply(event)
+    }
+    const hasSeats = this.hasSeats || lastEvents.some(({ type }) => type === 'SeatsChanged')
+    const end = this.life.endedAt === null ? this.life.endedWithin : { by: this.life.endedAt }
+    return {
+      periods: hasSeats ? tracker.finish(end).toSorted(compareOnAirPeriods) : null,
+      warnings: tracker.doubts!.listWarnings(hasSeats, end?.by),
+    }
+  }
+
+  private selectNewEvents(events: readonly OnAirEvent[]): readonly OnAirEvent[] {
+    const newEvents = events.filter(({ id }) => !this.appliedIds.has(id))
+    return selectEventsOfLife(this.life, newEvents)
+  }
+}
+
+const listAccounts = (event: OnAirEvent): readonly string[] =>
+  event.type === 'SeatsChanged' ? event.data.seats.flatMap(({ account }) => account ?? []) : event.data.accounts
+
 /**
- * Replays the on-air events of a broadcast. `periods` are ordered by start time, and are `null` if no seat events were recorded.
+ * Replays all on-air events of a broadcast at once.
  * @param events The room's on-air events, in any order. Duplicates and events from other broadcasts are ignored.
  */
 export const replayOnAirEvents = (
@@ -66,14 +124,7 @@ export const replayOnAirEvents = (
   events: readonly OnAirEvent[],
   owners: readonly string[],
   hasChangedRoom: ActionLookup = () => false,
-): { readonly periods: readonly OnAirPeriod[] | null; readonly warnings: readonly OnAirWarning[] } => {
-  const eventsOfLife = selectEventsOfLife(life, events)
-  const doubts = new DoubtTracker(owners, hasChangedRoom)
-  const tracker = replay(life, eventsOfLife, doubts)
-  const hasSeats = eventsOfLife.some(({ type }) => type === 'SeatsChanged')
-  const end = life.endedAt === null ? life.endedWithin : { by: life.endedAt }
-  return { periods: hasSeats ? tracker.finish(end).toSorted(compareOnAirPeriods) : null, warnings: doubts.listWarnings(hasSeats, end?.by) }
-}
+): OnAirResult => new OnAirReplay(life, owners, hasChangedRoom).finish(events)
 
 /** Returns only the periods of `replayOnAirEvents`. */
 export const buildOnAirPeriods = (life: RoomLifeBounds, events: readonly OnAirEvent[]): readonly OnAirPeriod[] | null =>
@@ -82,13 +133,18 @@ export const buildOnAirPeriods = (life: RoomLifeBounds, events: readonly OnAirEv
 /**
  * Returns the seats that are occupied after a broadcast's latest event, ordered by index. An account keeps its seat while it is offline.
  */
-export const getOccupiedSeats = (life: RoomLifeBounds, events: readonly OnAirEvent[]): readonly Seat[] =>
-  replay(life, selectEventsOfLife(life, events)).listOccupiedSeats()
+export const getOccupiedSeats = (life: RoomLifeBounds, events: readonly OnAirEvent[]): readonly Seat[] => {
+  const tracker = createSeatTracker(life)
+  for (const event of selectEventsOfLife(life, events)) {
+    tracker.apply(event)
+  }
+  return tracker.listOccupiedSeats()
+}
 
 /** Returns the start of an on-air period, or the latest possible start if the exact time is unknown. */
 export const getLatestOnAirStart = ({ since, sinceWithin }: OnAirPeriod): string => since ?? sinceWithin!.by
 
-const compareOnAirPeriods = (a: OnAirPeriod, b: OnAirPeriod): number =>
+export const compareOnAirPeriods = (a: OnAirPeriod, b: OnAirPeriod): number =>
   Date.parse(getLatestOnAirStart(a)) - Date.parse(getLatestOnAirStart(b)) || a.seat - b.seat
 
 const selectEventsOfLife = (life: RoomLifeBounds, events: readonly OnAirEvent[]): readonly OnAirEvent[] => {
@@ -111,13 +167,8 @@ const moveEarlySeatsToStart = (sorted: readonly OnAirEvent[], startedAt: string)
   return [...movedSeats, ...sorted.slice(earlyEvents.length)]
 }
 
-const replay = (life: RoomLifeBounds, events: readonly OnAirEvent[], doubts?: DoubtTracker): SeatTracker => {
-  const tracker = new SeatTracker(life.startedAt ?? life.startedWithin?.after ?? null, doubts)
-  for (const event of events) {
-    tracker.apply(event)
-  }
-  return tracker
-}
+const createSeatTracker = (life: RoomLifeBounds, doubts?: DoubtTracker): SeatTracker =>
+  new SeatTracker(life.startedAt ?? life.startedWithin?.after ?? null, doubts)
 
 /** Tracks who occupies each seat and who is offline while the events of one broadcast are replayed. All seats are free at the start. */
 class SeatTracker {
@@ -130,7 +181,7 @@ class SeatTracker {
   private readonly openPeriods = new Map<string, { readonly seat: number; readonly start: ChangeTime }>()
   private readonly periods: OnAirPeriod[] = []
   private readonly earliestLifeStart: string | null
-  private readonly doubts: DoubtTracker | undefined
+  readonly doubts: DoubtTracker | undefined
 
   constructor(earliestLifeStart: string | null, doubts: DoubtTracker | undefined) {
     this.doubts = doubts
@@ -159,6 +210,21 @@ class SeatTracker {
         this.endPeriod(account, offlineTime, 'offline')
       }
     }
+  }
+
+  /** Returns a copy for events that name only these accounts. It omits the periods that have ended, and the broadcast's other guests. */
+  copyFor(accounts: ReadonlySet<string>): SeatTracker {
+    const copy = new SeatTracker(this.earliestLifeStart, this.doubts?.copyFor(accounts))
+    copyEntries(this.holderOfSeat, copy.holderOfSeat, this.holderOfSeat.keys())
+    copyEntries(this.seatOfAccount, copy.seatOfAccount, this.seatOfAccount.keys())
+    copyEntries(this.seatReportedAt, copy.seatReportedAt, this.seatReportedAt.keys())
+    copyEntries(this.openPeriods, copy.openPeriods, this.openPeriods.keys())
+    copyEntries(this.offlineReportedAt, copy.offlineReportedAt, accounts)
+    return copy
+  }
+
+  takeEndedPeriods(): readonly OnAirPeriod[] {
+    return this.periods.splice(0)
   }
 
   listOccupiedSeats(): readonly Seat[] {

@@ -1,4 +1,5 @@
 /** Finds reasons to doubt a broadcast's time on air. A warning never changes a figure. */
+import { copyEntries } from './copy-entries.js'
 import { isLostHeartbeat, type OnAirEvent } from './events.js'
 
 export type OnAirWarning = 'owner-never-seated' | 'report-missing'
@@ -7,6 +8,8 @@ type PresenceEvent = Extract<OnAirEvent, { type: 'PresenceChanged' }>
 
 /** Returns true if the vendor named the account as the operator of a change to the room in `(after, by]`. Without `by`, there is no end. */
 export type ActionLookup = (account: string, after: string, by: string | undefined) => boolean
+
+const toStreamingBot = (owner: string): string => `live_obs_${owner}`
 
 /** Observes the replay of one broadcast's on-air events. */
 export class DoubtTracker {
@@ -22,6 +25,23 @@ export class DoubtTracker {
   constructor(owners: readonly string[], hasChangedRoom: ActionLookup) {
     this.owners = owners
     this.hasChangedRoom = hasChangedRoom
+  }
+
+  /** Returns a copy for events that name only these accounts. It omits the guests who cannot affect a warning then. */
+  copyFor(accounts: ReadonlySet<string>): DoubtTracker {
+    const copy = new DoubtTracker(this.owners, this.hasChangedRoom)
+    copy.isReportMissing = this.isReportMissing
+    copyEntries(this.lastPresence, copy.lastPresence, accounts)
+    copyEntries(this.heartbeatLostAt, copy.heartbeatLostAt, this.heartbeatLostAt.keys())
+    for (const account of [...accounts, ...this.owners, ...this.owners.map(toStreamingBot), ...this.heartbeatLostAt.keys()]) {
+      if (this.everSeated.has(account)) {
+        copy.everSeated.add(account)
+      }
+      if (this.seatedSinceLastPresence.has(account)) {
+        copy.seatedSinceLastPresence.add(account)
+      }
+    }
+    return copy
   }
 
   /** Notes that a seat's occupant changed. `account` is null if the seat became free. */
@@ -52,7 +72,7 @@ export class DoubtTracker {
   /** @param latestEnd Undefined while the broadcast is live. */
   listWarnings(hasSeats: boolean, latestEnd: string | undefined): readonly OnAirWarning[] {
     const unseatedOwners = this.owners.filter((owner) => !this.everSeated.has(owner))
-    const streamsThroughBot = unseatedOwners.some((owner) => this.everSeated.has(`live_obs_${owner}`))
+    const streamsThroughBot = unseatedOwners.some((owner) => this.everSeated.has(toStreamingBot(owner)))
     const warnings: OnAirWarning[] = []
     if (hasSeats && (unseatedOwners.length === this.owners.length || streamsThroughBot)) {
       warnings.push('owner-never-seated')
