@@ -401,6 +401,13 @@ describe.each(releases)('the service, on a data directory from release $release'
       const files = await listZipFiles({ name: 'evidence.zip', size: archive.length, read: (offset) => toChunks(archive.subarray(offset)) })
       writeFileSync(join(home, 'verify.mjs'), await readTextFile(files.find(({ name }) => name === 'verify.mjs')!))
       const [, size] = readFileSync(join(home, 'checkpoint.txt'), 'utf8').split('\n')
+      // A session that is used from another origin is denied, whatever its scopes.
+      const apiKey = readFileSync(join(dataDirectory, 'sandbox-api-key'), 'utf8').trim()
+      const signIn = { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify({ apiKey }) }
+      const [cookie] = (await fetch(`${service.url}/session`, signIn)).headers.getSetCookie()
+      const headers = { Cookie: cookie.split(';')[0], Origin: 'https://other.example' }
+      await fetch(`${service.url}/v1/rooms/show?reason=Spam`, { method: 'DELETE', headers })
+      expect((await sendRequest({ method: 'GET', path: '/v1/audit/access-log?limit=1' })).answer.items).toMatchObject([{ status: 403 }])
       for (const query of ['', `?roomId=show&consistentWith=${size}`]) {
         writeFileSync(join(home, 'new.ndjson'), (await sendRequest({ method: 'GET', path: `/v1/audit/export${query}` })).answer)
         const args = ['verify.mjs', 'new.ndjson', '--key', 'key.pem', '--checkpoint', 'checkpoint.txt']

@@ -11,6 +11,7 @@ import { checkBroadcasts, checkViewsMatchLog, toRoomState } from './model/views.
 import { read, readExport, readList, readViews, toRoomPath, untilFinished, verifyExportText } from './reading.js'
 import { clock } from './simulation/clock.js'
 import type { Instance } from './simulation/instance.js'
+import { checkDeniedWrites } from './steps/denials.js'
 import { checkKeyChanges } from './steps/keys.js'
 import { passDays } from './steps/operations.js'
 import { consume } from './steps/readers.js'
@@ -124,6 +125,7 @@ const checkViews = (system: System) =>
     ensureEqual('viewsAgree', allViews.at(-1), views, 'The views of the second instance')
     checkViewsMatchLog(views, log.events)
     checkBroadcasts(views, model)
+    await checkDeniedWrites(instances.at(-1)!, log.events)
     model.checkNamesNobodyErased(views, 'A view')
     await verifyExportText(log.text, system.auditor.trust)
     return { events, views }

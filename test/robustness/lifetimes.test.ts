@@ -6,6 +6,7 @@ import { resolveGaps } from './steps/arrival.js'
 import { competeForRoom, editDuringTakedown, throttledCommand } from './steps/contention.js'
 import { erase } from './steps/decisions.js'
 import { correctBackendUrl, moveBackend } from './steps/forwarding.js'
+import { denyCommand } from './steps/denials.js'
 import { actAsEmployee, eraseEmployee, mentionPerson } from './steps/names.js'
 import { backUp, loseServer, restore, rotateKey } from './steps/operations.js'
 import { endWhileDown } from './steps/remembered-checks.js'
@@ -69,6 +70,12 @@ describe.each(['sqlite', 'eventstoredb'] as const)('a random lifetime on %s', (e
 
   it.each(chooseSeeds(fixedNameSeeds[engine]))('never brings an erased name back with seed %i', { timeout: timeoutMs }, async (seed) => {
     const extraSteps = { actAsEmployee, eraseEmployee, backUp, restore }
+
+    await expect(runLifetime({ seed, engine, maxShrinks, extraSteps })).resolves.toBeUndefined()
+  })
+
+  it.each(chooseSeeds(fixedNameSeeds[engine]))('lists denied writes by person with seed %i', { timeout: timeoutMs }, async (seed) => {
+    const extraSteps = { denyCommand, actAsEmployee, eraseEmployee, erase, backUp, restore }
 
     await expect(runLifetime({ seed, engine, maxShrinks, extraSteps })).resolves.toBeUndefined()
   })

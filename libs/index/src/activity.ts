@@ -10,11 +10,13 @@ export interface ActivityFilter {
   readonly to?: string | undefined
 }
 
-/** A change that a person made at the vendor, or a command that they sent through this service. */
+/** A change that a person made at the vendor, a command that they sent through this service, or a write that was denied. */
 export interface ActivityItem extends StatedReason {
   readonly at: string
+  /** Empty for a denied write whose path names no room. */
   readonly roomId: string
-  readonly type: Fact['type'] | Request['type']
+  /** `AuditAccessed` is a denied write, which the access log has under the same `eventId`. */
+  readonly type: Fact['type'] | Request['type'] | 'AuditAccessed'
   readonly eventId: string
   /**
    * `actor`: the vendor named the person as the operator. `requester`: the person's credential sent the command. `on-behalf-of`: a
@@ -22,7 +24,7 @@ export interface ActivityItem extends StatedReason {
    */
   readonly role: 'actor' | 'requester' | 'on-behalf-of'
   readonly operationId?: string
-  /** The current status of the operation. */
+  /** The current status of the operation. A denied write has no operation, and is always `rejected`. */
   readonly status?: OperationStatus
   /** The credential that sent the command. */
   readonly requestedBy?: Requester
@@ -30,10 +32,20 @@ export interface ActivityItem extends StatedReason {
   readonly newOwner?: string
   /** Present if the event came from an imported file. */
   readonly imported?: true
+  /** The method and route template of a denied write, such as `DELETE /v1/rooms/{roomId}`. */
+  readonly call?: string
 }
 
+export type StoredDenial = Required<Pick<ActivityItem, 'roomId' | 'call' | 'requestedBy'>>
+
 /** The `view` column of the `actions` table. */
-export type StoredAction = readonly [type: ActivityItem['type'], eventId: string, role: ActivityItem['role'], isImported: number]
+export type StoredAction = readonly [
+  type: ActivityItem['type'],
+  eventId: string,
+  role: ActivityItem['role'],
+  isImported: number,
+  denial?: StoredDenial,
+]
 
 /** The operation is read with the page, because its status changes after the request. */
 const view = `view, operation_id,
@@ -42,7 +54,10 @@ const view = `view, operation_id,
    WHERE room_id = actions.room_id AND at = actions.at AND +from_account IS NOT NULL AND revision = actions.revision) AS reported_owner`
 
 export const toActivityItem = (row: Row): ActivityItem => {
-  const [type, eventId, role, isImported] = parseViewColumn<StoredAction>(row)
+  const [type, eventId, role, isImported, denial] = parseViewColumn<StoredAction>(row)
+  if (denial) {
+    return { at: unpackColumn(row['at']), type, eventId, role, status: 'rejected', ...denial }
+  }
   const operation = JSON.parse(String(row['operation'])) as Operation | null
   const newOwner = type === 'OwnerChanged' ? row['reported_owner'] : (operation?.parameters as { newOwner?: unknown } | undefined)?.newOwner
   return {

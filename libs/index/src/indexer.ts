@@ -1,9 +1,10 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { StreamAccessDeniedError, type RecordedEvent } from '#store'
 import { createLogCheckpointWriter, readLogCheckpoint, type ReadModelWriter, type ProjectorOptions } from '#index/derived'
-import { getRoomIdOfStream, maxTimestamp, onAirStreamPrefix, parseRoomStreamName, roomStreamPrefix } from '#room'
+import { accessLogStream, getRoomIdOfStream, maxTimestamp, parseRoomStreamName, perRoomStreamPrefixes, roomStreamPrefix } from '#room'
 import { inTransaction } from '#store/sqlite-file'
 import { createBroadcastsWriter } from './broadcasts-writer.js'
+import { createDeniedWritesWriter } from './denied-writes-writer.js'
 import { createRoomStateBuilder, getEventRecordedAt, type VersionedRoomChange, type RoomStateBuilderOptions } from './room-state-builder.js'
 import { createRoomSnapshotStore, shouldSnapshotEveryRoom } from './room-snapshots.js'
 import { createOnAirWriter, isOnAirStream } from './on-air-writer.js'
@@ -15,7 +16,7 @@ import { createStreamWatcher } from './stream-watcher.js'
 /** The approximate number of room events per transaction during the initial build. All of them are in memory at the same time. */
 const factsPerTransaction = 5_000
 
-export const indexedStreamPrefixes = [roomStreamPrefix, onAirStreamPrefix]
+export const indexedStreamPrefixes = [...perRoomStreamPrefixes, accessLogStream]
 
 const isRoomStream = (stream: string): boolean => stream.startsWith(roomStreamPrefix)
 const selectRoomEvents = (events: readonly RecordedEvent[]): readonly RecordedEvent[] => events.filter(({ stream }) => isRoomStream(stream))
@@ -35,6 +36,7 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
   const broadcasts = createBroadcastsWriter(db)
   const writer = createRowWriter(db, broadcasts)
   const onAirWriter = createOnAirWriter(db, store, broadcasts)
+  const deniedWrites = createDeniedWritesWriter(db, store)
   const snapshots = createRoomSnapshotStore(db)
   const builder = createRoomStateBuilder(store, options, snapshots.read)
   const writeCheckpoint = createLogCheckpointWriter(db)
@@ -58,7 +60,7 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
     const corrections = new Map<string, SkewCorrection>()
     for (const event of events) {
       const recordedAt = getEventRecordedAt(event)
-      if (event.foreign !== undefined || event.stream === options.rewriteRecordStream) {
+      if (event.foreign !== undefined || getRoomIdOfStream(event.stream) === undefined) {
         continue
       }
       if (recordedAt < newestRecordedAt) {
@@ -185,7 +187,7 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
   const update = async (events: readonly RecordedEvent[]): Promise<void> => {
     const folded: VersionedRoomChange[] = []
     for (const [stream, streamEvents] of Map.groupBy(events, (event) => event.stream)) {
-      if (watcher.isWatched(stream)) {
+      if (stream !== accessLogStream && watcher.isWatched(stream)) {
         watcher.noteNewEvents(stream)
         continue
       }
@@ -198,6 +200,9 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
   }
 
   const reindex = async (stream: string): Promise<void> => {
+    if (stream === accessLogStream) {
+      await deniedWrites.reload(indexedUpTo)
+    }
     if (isOnAirStream(stream)) {
       await onAirWriter.reload(stream, indexedUpTo)
     }
@@ -216,6 +221,9 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
     // Remove the rooms first, so that their broadcasts are not recomputed without the on-air events.
     remove(streams.filter(isRoomStream))
     onAirWriter.remove(streams)
+    if (streams.includes(accessLogStream)) {
+      deniedWrites.remove()
+    }
   }
   const watcher = createStreamWatcher(db, {
     store,
@@ -241,7 +249,8 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
       const end = readLogCheckpoint(db)!.position
       const watchedRooms = rooms.filter(watcher.isWatched)
       const watchedOnAirStreams = new Set(streams.filter(isOnAirStream).filter(watcher.isWatched))
-      await watcher.resetAfterRewrite(streams)
+      // The name of the access log identifies nobody, so its problems stay on record.
+      await watcher.resetAfterRewrite(streams.filter((stream) => stream !== accessLogStream))
       removeStreams(streams)
       for (const stream of streams.filter(isOnAirStream)) {
         const hasEvents = await onAirWriter.reload(stream, end).catch(isolateRoom)
@@ -250,16 +259,20 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
         }
       }
       await writeFullRooms(rooms, end)
+      if (streams.includes(accessLogStream)) {
+        await deniedWrites.reload(end).catch(isolateRoom)
+      }
       // Resume watching the streams, except those that are now empty because an erasure moved their events to a renamed stream.
       const movedAway = new Set(selectUnindexedRooms.all(JSON.stringify(watchedRooms.map(parseRoomStreamName))).map(({ value }) => value))
       watchedRooms.filter((stream) => !movedAway.has(parseRoomStreamName(stream))).forEach(watcher.watch)
     },
     writeBatch: async (events) => {
       // `store.last` returns undefined if all room streams were deleted.
-      const end = (initialBuildEnd ??= (await store.last(indexedStreamPrefixes))?.position ?? -1n)
+      const end = (initialBuildEnd ??= (await store.last(perRoomStreamPrefixes))?.position ?? -1n)
       watcher.reportForeignEvents(events)
-      // Writing on-air events is idempotent, so it does not have to be in the same transaction as the checkpoint.
+      // Writing on-air events and denied writes is idempotent, so it does not have to be in the same transaction as the checkpoint.
       onAirWriter.write(events.filter(({ stream }) => !watcher.isWatched(stream))).forEach(isolateRoom)
+      deniedWrites.write(events)
       const initialEvents = events.filter(({ position }) => position <= end)
       const newEvents = events.slice(initialEvents.length)
       if (initialEvents.length > 0) {

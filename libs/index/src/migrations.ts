@@ -1,6 +1,6 @@
 import type { DatabaseSync } from 'node:sqlite'
 import type { ReadModelSchema } from '#index/derived'
-import { isLostHeartbeat, type OnAirEvent } from '#room'
+import { accessLogStream, isLostHeartbeat, type OnAirEvent } from '#room'
 import { createBroadcastsWriter } from './broadcasts-writer.js'
 import { parseViewColumn } from './paging.js'
 
@@ -39,8 +39,14 @@ export const migrations: ReadModelSchema['migrations'] = {
   29: {},
 }
 
-/** Adds the warning about an unreported recovery, which versions up to 0.8.0 lack. */
 export const finishMigration = (db: DatabaseSync): void => {
+  addRecoveryWarnings(db)
+  // Versions up to 0.9.0 did not index denied writes. The indexer reads a watched stream again before it reports that it has caught up.
+  db.prepare('INSERT OR REPLACE INTO watched_streams (stream) VALUES (?)').run(accessLogStream)
+}
+
+/** Adds the warning about an unreported recovery, which versions up to 0.8.0 lack. */
+const addRecoveryWarnings = (db: DatabaseSync): void => {
   if (!db.prepare('SELECT 1 FROM pragma_user_version WHERE user_version < 29').get()) {
     return
   }

@@ -33,7 +33,8 @@ describe('the room index of version 0.3.0', () => {
     const roomIndex = await openRoomIndex({ store, file })
     expect(roomIndex.position()).toBe(await store.head())
     await roomIndex.stop()
-    expect(readTables(file)).toEqual(readTables(rebuiltFile))
+    const accessLogToRead = [expect.objectContaining({ stream: 'auditAccess', problem: null })]
+    expect(readTables(file)).toEqual({ ...readTables(rebuiltFile), watched_streams: accessLogToRead })
   })
 
   it('is rebuilt if the migration would use the space that is reserved for callbacks', async () => {
@@ -133,21 +134,27 @@ describe('the room index of version 0.8.0', () => {
 })
 
 describe('the room index of version 0.9.0', () => {
-  it('gains the table of settled periods without a rebuild', async () => {
+  it('gains the table of settled periods and the earlier denied writes without a rebuild', async () => {
     const store = await openTempStore()
     await recordMigrationEvents(store)
+    const requestedBy = { kind: 'apiKey', id: 'nosy' }
+    const data = { method: 'POST', route: '/v1/rooms/{roomId}/reconcile', path: '/v1/rooms/show/reconcile', status: 403, requestedBy }
+    await store.append('auditAccess', [roomEvent({ type: 'AuditAccessed', data }, 0)], 'any')
+    await record(store, 'later', roomEvent(created('later', 'anna'), 1))
     const [currentFile, file] = [createTempDirectory(), createTempDirectory()].map((directory) => join(directory, 'directory.db'))
     const current = await startTestIndex(store, { file: currentFile })
     await waitUntilCaughtUp(current)
     await current.stop()
     fs.copyFileSync(currentFile, file)
     const db = new DatabaseSync(file)
-    db.exec('DROP TABLE settled_on_air; PRAGMA user_version = 29')
+    db.exec(`DROP TABLE settled_on_air; DELETE FROM actions WHERE person = 'nosy'; PRAGMA user_version = 29`)
     db.close()
 
     const roomIndex = await startTestIndex(store, { file })
+    await expect.poll(() => roomIndex.status().caughtUp).toBe(true)
 
     expect(roomIndex.messages.join()).not.toContain('Rebuilding')
+    expect(getPageItems(roomIndex.listActivity({ person: 'nosy', limit: 9 }))).toMatchObject([{ roomId: 'show', status: 'rejected' }])
     expect(readTables(file)).toEqual(readTables(currentFile))
   })
 })

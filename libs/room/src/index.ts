@@ -16,12 +16,14 @@
 export * from './events.js'
 export * from './fact-types.js'
 export { findEventRules, listAccountsOfFact, roomInfoRules } from './event-rules.js'
-export type { FieldRule, StringKind } from './field-rules.js'
+export type { FieldRule, FieldRules, StringKind } from './field-rules.js'
 export * from './per-room-streams.js'
 export * from './room-stream.js'
 export * from './validate-event.js'
 export * as fieldChecks from './field-checks.js'
 export * from './reviews.js'
+// The entries of the access log.
+export * from './access.js'
 // Folding events into the state of a room and its operations.
 export * from './timeline.js'
 export * from './room-state.js'

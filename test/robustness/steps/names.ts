@@ -4,7 +4,7 @@ import { ensureEqual } from '../model/invariants.js'
 import { clock } from '../simulation/clock.js'
 import { anyPerson, defineStep } from './step.js'
 
-const toCredentialId = (name: string): string => name.replace('employee', 'subject')
+export const toCredentialId = (name: string): string => name.replace('employee', 'subject')
 
 /** Records the employee's name in a room, in the access log, and in a consumer, which a restore carries over. */
 export const actAsEmployee = defineStep({

@@ -703,7 +703,7 @@ export interface paths {
     }
     /**
      * List what one person did to rooms, newest first
-     * @description A command appears once, as its request, even if it was rejected. Audit and administration requests are in the access log.
+     * @description A command appears once, as its request, even if it was rejected. A denied write (403) appears as its entry in the access log. Other audit and administration requests are only in the access log.
      */
     get: operations['listActivity']
     put?: never
@@ -819,7 +819,7 @@ export interface paths {
       cookie?: never
     }
     /**
-     * List audit and admin requests, downloads of broadcasts, and changes of API keys, newest first
+     * List audit and admin requests, denied writes, downloads of broadcasts, and changes of API keys, newest first
      * @description Reads are logged before the response is sent, and writes are logged before they take effect. At most 20,000 entries are scanned per page, so a page may be short or empty even if more results exist. Continue until `nextCursor` is null.
      */
     get: operations['listAccesses']
@@ -1697,6 +1697,7 @@ export interface components {
       /** @description The reason for the change. It is stored for auditing. At most 500 characters. */
       reason?: string
     }
+    /** @default {} */
     UpdateRoomBody: {
       /** @description The name of the room. At most 100 bytes. */
       roomName?: string
@@ -2257,12 +2258,16 @@ export interface components {
       items: components['schemas']['Access'][]
       nextCursor: string | null
     }
-    /** @description A change that a person made at the vendor, or a command that they sent through this service. */
+    /** @description A change that a person made at the vendor, a command that they sent through this service, or a write that was denied. */
     ActivityItem: {
       /** Format: date-time */
       at: string
+      /** @description Empty for a denied write whose path names no room. */
       roomId: string
-      /** @enum {string} */
+      /**
+       * @description `AuditAccessed` is a denied write, which the access log has under the same `eventId`.
+       * @enum {string}
+       */
       type:
         | 'RoomCreated'
         | 'RoomUpdated'
@@ -2276,6 +2281,7 @@ export interface components {
         | 'RoomUpdateRequested'
         | 'OwnerChangeRequested'
         | 'RoomDestructionRequested'
+        | 'AuditAccessed'
       eventId: string
       /**
        * @description `actor`: the vendor named the person as the operator. `requester`: the person's credential sent the command. `on-behalf-of`: a credential claimed to send the command for the person.
@@ -2284,7 +2290,7 @@ export interface components {
       role: 'actor' | 'requester' | 'on-behalf-of'
       operationId?: string
       /**
-       * @description The current status of the operation.
+       * @description The current status of the operation. A denied write has no operation, and is always `rejected`.
        * @enum {string}
        */
       status?: 'accepted' | 'requested' | 'confirmed' | 'rejected' | 'unresolved'
@@ -2294,6 +2300,8 @@ export interface components {
       newOwner?: string
       /** @description Present if the event came from an imported file. */
       imported?: boolean
+      /** @description The method and route template of a denied write, such as `DELETE /v1/rooms/{roomId}`. */
+      call?: string
       reason?: string
       /** @description Present if a reason was given, and an erasure has removed it. */
       reasonErased?: boolean
@@ -5543,15 +5551,9 @@ export interface operations {
         count?: boolean
       }
       header?: {
-        /**
-         * @description One or more ETags. The response is 304 if one of them is still current.
-         * @example "4"
-         */
+        /** @description One or more ETags. The response is 304 if one of them is still current. */
         'If-None-Match'?: string
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -5635,10 +5637,7 @@ export interface operations {
         'If-Match'?: string
         /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit. After a 429, the same key sends the command again for up to an hour, unless the room or a later request has overtaken it (409). If retention or a restore has removed the operation, the response is 409 and the command is not sent again. */
         'Idempotency-Key'?: string
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -5649,13 +5648,7 @@ export interface operations {
         /**
          * @example {
          *       "roomId": "live-42",
-         *       "seatTemplate": "VideoDynamicGrid9Seats",
-         *       "owner": "bob",
-         *       "roomName": "Evening show",
-         *       "category": [
-         *         7
-         *       ],
-         *       "reason": "Handed over for the evening"
+         *       "seatTemplate": "VideoDynamicGrid9Seats"
          *     }
          */
         'application/json': components['schemas']['CreateRoomBody']
@@ -5780,15 +5773,9 @@ export interface operations {
         knownAt?: string
       }
       header?: {
-        /**
-         * @description One or more ETags. The response is 304 if one of them is still current.
-         * @example "4"
-         */
+        /** @description One or more ETags. The response is 304 if one of them is still current. */
         'If-None-Match'?: string
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -5873,10 +5860,7 @@ export interface operations {
         'If-Match'?: string
         /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit. After a 429, the same key sends the command again for up to an hour, unless the room or a later request has overtaken it (409). If retention or a restore has removed the operation, the response is 409 and the command is not sent again. */
         'Idempotency-Key'?: string
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -5988,10 +5972,7 @@ export interface operations {
         'If-Match'?: string
         /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit. After a 429, the same key sends the command again for up to an hour, unless the room or a later request has overtaken it (409). If retention or a restore has removed the operation, the response is 409 and the command is not sent again. */
         'Idempotency-Key'?: string
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -6002,15 +5983,6 @@ export interface operations {
     }
     requestBody: {
       content: {
-        /**
-         * @example {
-         *       "roomName": "Evening show",
-         *       "category": [
-         *         7
-         *       ],
-         *       "reason": "Handed over for the evening"
-         *     }
-         */
         'application/json': components['schemas']['UpdateRoomBody']
       }
     }
@@ -6128,10 +6100,7 @@ export interface operations {
         'If-Match'?: string
         /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit. After a 429, the same key sends the command again for up to an hour, unless the room or a later request has overtaken it (409). If retention or a restore has removed the operation, the response is 409 and the command is not sent again. */
         'Idempotency-Key'?: string
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -6144,7 +6113,6 @@ export interface operations {
       content: {
         /**
          * @example {
-         *       "reason": "Handed over for the evening",
          *       "newOwner": "bob"
          *     }
          */
@@ -6274,10 +6242,7 @@ export interface operations {
         include?: 'operations'
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -6369,10 +6334,7 @@ export interface operations {
         knownAt?: string
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -6461,10 +6423,7 @@ export interface operations {
         count?: boolean
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -6555,10 +6514,7 @@ export interface operations {
         count?: boolean
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -6628,10 +6584,7 @@ export interface operations {
         minPosition?: string
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -6708,10 +6661,7 @@ export interface operations {
         knownAt?: string
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -6782,10 +6732,7 @@ export interface operations {
         limit?: number
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -6844,10 +6791,7 @@ export interface operations {
         cursor?: string
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -6901,10 +6845,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -6983,10 +6924,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -7023,10 +6961,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -7075,10 +7010,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -7158,10 +7090,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -7208,10 +7137,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -7269,10 +7195,7 @@ export interface operations {
         cursor?: string
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -7335,10 +7258,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -7416,10 +7336,7 @@ export interface operations {
         count?: boolean
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -7566,10 +7483,7 @@ export interface operations {
           | '-withGaps'
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -7654,10 +7568,7 @@ export interface operations {
         step: 'minute' | 'hour' | 'day' | 'auto'
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -7718,10 +7629,7 @@ export interface operations {
         at?: string
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -7783,10 +7691,7 @@ export interface operations {
         briefRestarts?: boolean
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -7829,10 +7734,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -7881,10 +7783,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -7944,10 +7843,7 @@ export interface operations {
         goneAt?: string
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -7983,10 +7879,7 @@ export interface operations {
         cursor?: string
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -8032,10 +7925,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -8077,10 +7967,7 @@ export interface operations {
         size?: number
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -8129,10 +8016,7 @@ export interface operations {
         to?: number
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -8173,10 +8057,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -8237,10 +8118,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -8332,10 +8210,7 @@ export interface operations {
         after?: string
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -8390,10 +8265,7 @@ export interface operations {
         script?: boolean
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -8460,10 +8332,7 @@ export interface operations {
         order?: 'desc' | 'asc'
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -8562,10 +8431,7 @@ export interface operations {
         order?: 'desc' | 'asc'
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -8658,10 +8524,7 @@ export interface operations {
         person: string
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -8714,10 +8577,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -8783,10 +8643,7 @@ export interface operations {
       header?: {
         /** @description The language of the summary text: `en` (default) or `zh`. */
         'Accept-Language'?: string
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -8870,10 +8727,7 @@ export interface operations {
         zone?: string
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -8914,10 +8768,7 @@ export interface operations {
         format?: 'pem' | 'vkey'
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -8958,10 +8809,7 @@ export interface operations {
         cursor?: string
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -9032,10 +8880,7 @@ export interface operations {
         cursor?: string
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -9121,10 +8966,7 @@ export interface operations {
         routine?: boolean
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -9221,10 +9063,7 @@ export interface operations {
         routine?: boolean
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -9258,10 +9097,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -9322,10 +9158,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -9337,8 +9170,7 @@ export interface operations {
       content: {
         /**
          * @example {
-         *       "note": "room-ledger.local/1400000001\n5\nPZ2K8c1mH0f0sJ9yY3oQ1S8cKqkqk0m0m0xk5m8m2hQ=\n\n— room-ledger.local/1400000001 7pR0…\n",
-         *       "kind": "owner-change-unreported"
+         *       "note": "room-ledger.local/1400000001\n5\nPZ2K8c1mH0f0sJ9yY3oQ1S8cKqkqk0m0m0xk5m8m2hQ=\n\n— room-ledger.local/1400000001 7pR0…\n"
          *     }
          */
         'application/json': components['schemas']['ReviewBody']
@@ -9433,10 +9265,7 @@ export interface operations {
         cursor?: string
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -9496,10 +9325,7 @@ export interface operations {
       header?: {
         /** @description `respond-async` returns as soon as the erasure is checked and durably registered. Poll its `Location` for `progress`. The account is gone once the status is `done`. */
         Prefer?: string
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -9574,10 +9400,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -9634,10 +9457,7 @@ export interface operations {
         active?: boolean
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -9695,10 +9515,7 @@ export interface operations {
         dryRun?: boolean
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -9708,8 +9525,6 @@ export interface operations {
       content: {
         /**
          * @example {
-         *       "roomId": "live-42",
-         *       "account": "bob",
          *       "reason": "Handed over for the evening"
          *     }
          */
@@ -9778,10 +9593,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -9857,10 +9669,7 @@ export interface operations {
         include?: 'hasMore'
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -9932,15 +9741,9 @@ export interface operations {
         access_token?: string
       }
       header?: {
-        /**
-         * @description The `id` of the last event received. Takes precedence over `lastEventId` and `after`.
-         * @example AAAAAAAAAAQ
-         */
+        /** @description The `id` of the last event received. Takes precedence over `lastEventId` and `after`. */
         'Last-Event-ID'?: string
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -9981,10 +9784,7 @@ export interface operations {
         cursor?: string
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -10040,10 +9840,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -10095,10 +9892,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -10111,10 +9905,7 @@ export interface operations {
       content: {
         /**
          * @example {
-         *       "from": "start",
-         *       "types": [
-         *         "OwnerChanged"
-         *       ]
+         *       "from": "start"
          *     }
          */
         'application/json': components['schemas']['ConsumerBody']
@@ -10193,10 +9984,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -10232,10 +10020,7 @@ export interface operations {
         wait?: number
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -10299,10 +10084,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -10354,10 +10136,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -10515,10 +10294,7 @@ export interface operations {
         cursor?: string
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -10590,10 +10366,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -10661,10 +10434,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -10678,10 +10448,6 @@ export interface operations {
         /**
          * @example {
          *       "url": "https://example.com/events",
-         *       "types": [
-         *         "OwnerChanged"
-         *       ],
-         *       "roomId": "live-42",
          *       "from": "start"
          *     }
          */
@@ -10794,10 +10560,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -10831,10 +10594,7 @@ export interface operations {
         limit?: number
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -10885,10 +10645,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -10956,10 +10713,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -11027,10 +10781,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -11110,10 +10861,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -11193,10 +10941,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -11241,10 +10986,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -11287,10 +11029,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -11342,10 +11081,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -11415,10 +11151,7 @@ export interface operations {
         waitForRewrites?: boolean
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -11457,10 +11190,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -11616,10 +11346,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -11783,10 +11510,7 @@ export interface operations {
         cursor?: string
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -11839,10 +11563,7 @@ export interface operations {
         cursor?: string
       }
       header?: {
-        /**
-         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
-         * @example nadia@example.org
-         */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never

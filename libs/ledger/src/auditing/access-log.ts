@@ -1,7 +1,6 @@
 import { randomUUID } from 'node:crypto'
-import { unescape } from 'node:querystring'
 import type { Page, PageRequest } from '#index'
-import { isRequester, type Requester } from '#room'
+import { findRoomIdInPath, isRequester, type Requester } from '#room'
 import {
   bisectStream,
   createDeduplicatingAppender,
@@ -18,7 +17,7 @@ import { toParameterName } from '../stored-events/event-fields.js'
 import { accessLogStream, accessEventType } from '../common/streams.js'
 
 /**
- * An API request that required an audit or admin scope.
+ * An API request that required an audit or admin scope, or a write that was denied.
  * @schemaName Access
  */
 export interface AccessRecord extends JsonObject {
@@ -120,7 +119,7 @@ const matches = (event: RecordedEvent, { by, onBehalfOf, roomId, from, to, autom
     (automatic || !access.automatic) &&
     (by === undefined || isRequester(access.requestedBy, by)) &&
     (onBehalfOf === undefined || access.requestedBy.onBehalfOf === onBehalfOf) &&
-    (roomId === undefined || hasRoomInQuery(access, roomId) || findRoomIdInPath(access) === roomId) &&
+    (roomId === undefined || hasRoomInQuery(access, roomId) || findRoomIdInPath(access.route, access.path) === roomId) &&
     (from === undefined || at >= from) &&
     (to === undefined || at < to)
   )
@@ -128,11 +127,6 @@ const matches = (event: RecordedEvent, { by, onBehalfOf, roomId, from, to, autom
 
 const hasRoomInQuery = ({ query }: AccessRecord, roomId: string): boolean =>
   Object.entries(query).some(([name, value]) => toParameterName(name) === 'roomId' && value === roomId)
-
-const findRoomIdInPath = ({ route, path }: AccessRecord): string | undefined => {
-  const segment = path.split('/')[route.split('/').indexOf('{roomId}')]
-  return segment === undefined ? undefined : unescape(segment)
-}
 
 const toEntry = (event: RecordedEvent): AccessLogEntry => {
   const { method, route, path, query, requestId, requestedBy, status = null, cut = false } = event.data as RecordedAccess
@@ -159,7 +153,7 @@ export type AccessPage = Page<AccessLogEntry>
 /** The maximum number of events that are scanned for one page. */
 const maxScannedPerPage = 20_000
 
-/** Records audit reads and administrator actions in a dedicated stream. */
+/** Records audit reads, administrator actions, and denied writes in a dedicated stream. */
 export const createAccessLog = (store: EventStore, { sdkAppId, now }: EnvelopeContext) => {
   const append = createDeduplicatingAppender(store, { repeats: false })
   return {

@@ -1,13 +1,11 @@
 import { restoresStream } from '#audit/proofs'
-import { onAirStreamPrefix, roomStreamPrefix } from '#room'
+import { accessLogStream, onAirStreamPrefix, roomStreamPrefix } from '#room'
 
 /** The prefix of the streams that store unrecognized callbacks in full. Each callback command has its own stream. */
 export const quarantinePrefix = 'callbackQuarantine-'
 /** The prefix of the streams for callbacks that do not change a room, but are stored because `LIVE_CALLBACK_KEEP` lists their command. */
 export const keptCallbackStreamPrefix = 'callbackKept-'
-/** The access log: audit reads and administrator actions. */
-export const accessLogStream = 'auditAccess'
-export const accessEventType = 'AuditAccessed'
+export { accessEventType, accessLogStream } from '#room'
 
 /** The record of erasures: what was erased, when, why, and by whom. It never contains the account. */
 export const erasuresStream = 'erasures'

@@ -4,7 +4,7 @@ import { Problem } from '../problems/problem.js'
 import type { CredentialResolver, RequestCredentials } from './credential-resolver.js'
 import { attachScopes, type Credential, type Requester, type RequiredScopes, type RouteAccess, type Scope } from './credential.js'
 import { accessTokenParameter, type AuthenticatedRequest } from './decorators.js'
-import { readOnBehalfOf } from './on-behalf-of.js'
+import { parseOnBehalfOf, readOnBehalfOf } from './on-behalf-of.js'
 
 declare module 'fastify' {
   interface FastifyContextConfig {
@@ -28,8 +28,8 @@ export interface GuardRoutesOptions {
   /** Called for a request with a valid credential, after it has passed the concurrency limits. The request waits for the result. */
   readonly onIdentified?: ((request: AuthenticatedRequest) => Promise<void>) | undefined
   /**
-   * Logs requests to routes that require one of `scopes`. The guard awaits `record` after `onIdentified`, and passes it the 403 problem if
-   * the request is denied.
+   * Logs requests to routes that require one of `scopes`, and denied writes to any route. The guard awaits `record` after `onIdentified`,
+   * and passes it the 403 problem if the request is denied.
    *
    * To log the response too, `record` can set the hook `request.recordResponse`, which the guard awaits before the response is sent. Code
    * that bypasses Fastify to send a response must call that hook itself.
@@ -64,7 +64,8 @@ export const guardRoutes = (fastify: FastifyInstance, authenticate: Authenticato
     const isRecorded =
       typeof access === 'object' && ('oneOf' in access ? access.oneOf.every(isRecordedScope) : access.some(isRecordedScope))
     route.config = { ...route.config, effectiveAccess: configuredScope === undefined ? access : [configuredScope], isRecorded }
-    if (isRecorded || route.config.recordsCsv) {
+    const isProtectedWrite = access !== 'public' && ![route.method].flat().every(isReadMethod)
+    if (isRecorded || route.config.recordsCsv || isProtectedWrite) {
       route.onSend = [awaitAccessLog, route.onSend ?? []].flat()
     }
   })
@@ -98,6 +99,16 @@ export const guardRoutes = (fastify: FastifyInstance, authenticate: Authenticato
     }
   }
 
+  /** A handler can deny a write too, such as one to another credential's webhook. */
+  const recordIfHandlerDenies = (request: AuthenticatedRequest): void => {
+    request.recordResponse = async (status) => {
+      delete request.recordResponse
+      if (status === 403) {
+        await options.accessLog?.record(request, new Problem({ type: 'forbidden', detail: 'The handler denied the request.' }))
+      }
+    }
+  }
+
   const guardProtectedRoute = async (
     request: AuthenticatedRequest,
     reply: FastifyReply,
@@ -112,8 +123,12 @@ export const guardRoutes = (fastify: FastifyInstance, authenticate: Authenticato
       if (options.onIdentified) {
         await options.onIdentified(request)
       }
-      if (isRecorded || (recordsCsv && (request.query as { readonly format?: unknown }).format === 'csv')) {
+      const isWrite = !isReadMethod(request.method)
+      const isRecordedDownload = recordsCsv && (request.query as { readonly format?: unknown }).format === 'csv'
+      if (isRecorded || isRecordedDownload || (isWrite && rejection)) {
         await options.accessLog?.record(request, rejection)
+      } else if (isWrite) {
+        recordIfHandlerDenies(request)
       }
     }
     if (rejection) {
@@ -141,6 +156,8 @@ export const guardRoutes = (fastify: FastifyInstance, authenticate: Authenticato
   })
 }
 
+const isReadMethod = (method: string): boolean => method === 'GET' || method === 'HEAD'
+
 const awaitAccessLog: onSendHookHandler = (request: AuthenticatedRequest, reply, payload, done) => {
   if (request.recordResponse) {
     const { statusCode } = reply
@@ -161,7 +178,7 @@ const readKeyFromQuery = (query: unknown): string | undefined => {
 
 export interface AuthenticationRequest extends RequestCredentials {
   readonly onBehalfOf?: string | string[] | undefined
-  /** Called once the credential is known to be valid, before its scopes are checked. */
+  /** Called once the credential is known to be valid, before its scopes are checked. It names only a person whom it may act for. */
   readonly onIdentified?: (requester: Requester) => void
 }
 
@@ -173,7 +190,8 @@ export const createAuthenticator =
     const { onBehalfOf } = request
     const { kind, id, name, scopes, mayActFor } = await resolveCredential(request)
     const identity = { kind, id, ...(name !== undefined && { name }) }
-    request.onIdentified?.(identity)
+    const person = mayActFor && onBehalfOf !== undefined ? parseOnBehalfOf(onBehalfOf) : undefined
+    request.onIdentified?.(person === undefined ? identity : { ...identity, onBehalfOf: person })
     const required =
       'oneOf' in requiredScopes ? [requiredScopes.oneOf.find((scope) => scopes.includes(scope)) ?? requiredScopes.oneOf[0]] : requiredScopes
     const missing = required.filter((scope) => !scopes.includes(scope))

@@ -9,9 +9,9 @@ const maxBytes = 128
  * Three encodings are accepted, in this order: percent-encoded UTF-8 (which browsers can send for any name), raw UTF-8 (which curl
  * sends), and Latin-1.
  *
- * @throws Problem 400
+ * @returns undefined if the value is invalid.
  */
-export const readOnBehalfOf = (header: string | readonly string[]): string => {
+export const parseOnBehalfOf = (header: string | readonly string[]): string | undefined => {
   const value = String(header)
   const isPercentEncoded = /^[^%]*(%[\da-f]{2}[^%]*)+$/i.test(value)
   const latin1 = isPercentEncoded ? value.replace(/%(..)/g, (_, hex: string) => String.fromCharCode(parseInt(hex, 16))) : value
@@ -19,7 +19,14 @@ export const readOnBehalfOf = (header: string | readonly string[]): string => {
   // A percent-encoded name must be UTF-8, so it has no Latin-1 fallback.
   const fallback = isPercentEncoded ? '' : value
   const name = (isUtf8(bytes) ? bytes.toString() : fallback).trim()
-  if (name === '' || bytes.length > maxBytes || /[\p{Cc}\p{Zl}\p{Zp}]/u.test(name)) {
+  const isInvalid = name === '' || bytes.length > maxBytes || /[\p{Cc}\p{Zl}\p{Zp}]/u.test(name)
+  return isInvalid ? undefined : name
+}
+
+/** @throws Problem 400 if `parseOnBehalfOf` finds no valid name. */
+export const readOnBehalfOf = (header: string | readonly string[]): string => {
+  const name = parseOnBehalfOf(header)
+  if (name === undefined) {
     throw invalidFieldProblem('On-Behalf-Of', `must be 1 to ${maxBytes} bytes of printable UTF-8 (optionally percent-encoded) or Latin-1`)
   }
   return name

@@ -5,6 +5,7 @@ import { Problem } from '../problems/problem.js'
 import type { Settings } from '../settings/load-settings.js'
 import type { ApiKeys } from './api-keys.js'
 import type { Credential, Scope } from './credential.js'
+import type { AuthenticatedRequest } from './decorators.js'
 import { createSealedCookie, type CookieContent } from './sealed-cookie.js'
 import { hasGrantExpired, limitGrant, type Grant, type RenewableSession, type SessionRenewer } from './session-renewer.js'
 
@@ -137,7 +138,7 @@ export const createSessionManager = ({ secret, apiKeys, signOuts, renewer, oidc,
     return session && content.value.renewal && hasGrantExpired(content.until) ? renew(request, reply, session, content) : session
   }
 
-  const requireSession = async (request: FastifyRequest, reply: FastifyReply): Promise<Session> => {
+  const requireSession = async (request: AuthenticatedRequest, reply: FastifyReply): Promise<Session> => {
     const session = await find(request, reply)
     // An invalid session does not count as a failed authentication attempt. Browsers resend cookies automatically, and a valid cookie
     // cannot be guessed.
@@ -145,6 +146,9 @@ export const createSessionManager = ({ secret, apiKeys, signOuts, renewer, oidc,
       throw new Problem({ type: 'unauthorized', detail: 'The session has ended. Sign in again.' })
     }
     if (!safeMethods.includes(request.method) && classifyOrigin(request, publicUrl) !== 'same-origin') {
+      // The credential is known, so the access log records the denial.
+      const { kind, id, name } = session
+      request.identified = { kind, id, ...(name !== undefined && { name }) }
       throw new Problem({
         type: 'forbidden',
         detail: `Cross-site request blocked. A write request that uses a session cookie must have an Origin or Sec-Fetch-Site header showing that it is same-origin. ${proxyHint}`,

@@ -20,7 +20,7 @@ export class AccessLogController {
 
   @Get()
   @ApiOperation({
-    summary: 'List audit and admin requests, downloads of broadcasts, and changes of API keys, newest first',
+    summary: 'List audit and admin requests, denied writes, downloads of broadcasts, and changes of API keys, newest first',
     description:
       'Reads are logged before the response is sent, and writes are logged before they take effect. At most 20,000 entries are scanned per page, so a page may be short or empty even if more results exist. Continue until `nextCursor` is null.',
   })

@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common'
-import type { AccessLog } from '#ledger'
+import type { AccessLog, RoomLedger } from '#ledger'
 import {
   type AuthenticatedRequest,
   createFailedAuthLimiter,
@@ -10,7 +10,10 @@ import {
   type GuardRoutesOptions,
   type Scope,
 } from '#platform'
+import { accessLogStream, isReadMethod } from '#room'
+import { readLastOwnEvent, type EventStore } from '#store'
 import { ErasedIdentifierDetector } from '../../erasure/erased-names.service.js'
+import { EVENT_STORE, ROOM_LEDGER } from '../../infrastructure/tokens.js'
 import { describeAccess, maskErasedIdentifiers, roomAndAccountParameters } from './describe-access.js'
 import { ACCESS_LOG } from '../tokens.js'
 
@@ -35,8 +38,8 @@ const consolePageRoutes = [
 ]
 
 /**
- * Writes an access log entry for every request that requires the `audit:read`, `audit:hold`, or `admin` scope, and for CSV downloads of
- * broadcasts. Called by the route guard.
+ * Writes an access log entry for every request that requires the `audit:read`, `audit:hold`, or `admin` scope, for every denied write,
+ * and for CSV downloads of broadcasts. Called by the route guard.
  */
 @Injectable()
 export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog']> {
@@ -45,6 +48,8 @@ export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog
 
   constructor(
     @Inject(ACCESS_LOG) private readonly accessLog: AccessLog,
+    @Inject(EVENT_STORE) private readonly store: EventStore,
+    @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
     private readonly erasedNames: ErasedIdentifierDetector,
     @Inject(LOGGER) rootLogger: Logger,
   ) {
@@ -61,8 +66,8 @@ export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog
   /**
    * Writes a request to the access log. A read is logged with its status just before the response is sent, and any other request is
    * logged before it is handled. If logging fails, no data is returned or changed.
-   * @param rejection Set if the credential is valid but lacks the scope. Because entries are permanent, at most 100 rejections are logged
-   * per credential per minute.
+   * @param rejection Set if the credential is valid but the request is denied. Because entries are permanent, at most 100 rejections are
+   * logged per credential per minute.
    */
   async record(request: AuthenticatedRequest, rejection?: Problem): Promise<void> {
     if (!rejection && unrecordedRoutes.includes(request.routeOptions.url!)) {
@@ -82,6 +87,9 @@ export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog
       ...(isAutomaticRead(request) && { automatic: true }),
       requestedBy: { ...requester },
     }
+    if (rejection && !isRead(request)) {
+      return this.recordDeniedWrite(access)
+    }
     if (rejection || !isRead(request)) {
       return this.accessLog.record(access, rejection?.status)
     }
@@ -91,9 +99,16 @@ export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog
       return this.accessLog.record(access, status)
     }
   }
+
+  /** The room index lists a denied write under its person, so the next query must wait for the index to have the entry. */
+  private async recordDeniedWrite(access: Parameters<AccessLog['record']>[0]): Promise<void> {
+    await this.accessLog.record(access, 403)
+    const newestEntry = await readLastOwnEvent(this.store, accessLogStream)
+    this.ledger.noteWrittenPosition(newestEntry?.position ?? -1n)
+  }
 }
 
-const isRead = ({ method }: AuthenticatedRequest): boolean => method === 'GET' || method === 'HEAD'
+const isRead = ({ method }: AuthenticatedRequest): boolean => isReadMethod(method)
 
 /** Returns true if the console sent the request automatically. Requests that filter by room or account are treated as user actions. */
 const isAutomaticRead = (request: AuthenticatedRequest): boolean => {

@@ -1,6 +1,7 @@
 import { unescape } from 'node:querystring'
 import { getParameterKind } from '#ledger'
 import type { AuthenticatedRequest } from '#platform'
+import { unknownIdPlaceholder } from '#room'
 
 /** The details of an HTTP request that are stored in the access log. */
 export interface AccessDescription {
@@ -22,7 +23,6 @@ const maxLength = { path: 1_000, name: 100, value: 500 }
 const maxParameters = 30
 
 const redactedPlaceholder = '[redacted]'
-const erasedPlaceholder = '[unknown]'
 
 /** Matches parameter names that look like secrets. Their values are redacted, because the access log is permanent. */
 const secretParameterPattern = /token|secret|passw|authorization|credential|api[-_]?key|usersig|^(key|sign|signature)$/i
@@ -73,12 +73,12 @@ export const maskErasedIdentifiers = async (
   const routeSegments = access.route.split('/')
   const pathSegments = access.path.split('/').map(async (segment, index) => {
     const parameter = /^\{(\w+)\}$/.exec(routeSegments[index] ?? '')?.[1]
-    return parameter !== undefined && (await mayBeErased(parameter, unescape(segment))) ? erasedPlaceholder : segment
+    return parameter !== undefined && (await mayBeErased(parameter, unescape(segment))) ? unknownIdPlaceholder : segment
   })
   const isGrouping = (name: string): boolean => name === 'by' && getParameterKind(name, access.route) === 'other'
   const parameters = Object.entries(access.query).map(async ([name, value]): Promise<[string, string]> => [
     name,
-    value !== redactedPlaceholder && !isGrouping(name) && (await mayBeErased(name, value)) ? erasedPlaceholder : value,
+    value !== redactedPlaceholder && !isGrouping(name) && (await mayBeErased(name, value)) ? unknownIdPlaceholder : value,
   ])
   const [maskedSegments, maskedParameters] = await Promise.all([Promise.all(pathSegments), Promise.all(parameters)])
   return { ...access, path: maskedSegments.join('/'), query: Object.fromEntries(maskedParameters) }

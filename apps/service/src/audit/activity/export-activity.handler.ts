@@ -25,6 +25,7 @@ const buildColumns = (person: string): CsvColumns<ActivityItem> => ({
   requestedBy: ({ requestedBy }) => requestedBy?.id,
   onBehalfOf: ({ requestedBy }) => requestedBy?.onBehalfOf,
   requestedByName: ({ requestedBy }) => requestedBy?.name,
+  call: ({ call }) => call,
 })
 
 /** Returns the lines of a CSV file with all matching actions. */
