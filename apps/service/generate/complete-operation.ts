@@ -56,8 +56,9 @@ export const enrichOpenApiOperation = (
     })),
   ]
   const requestContent = requestBody && 'content' in requestBody ? requestBody.content['application/json'] : undefined
+  const fullRequest = requestContent && buildExample(requestContent.schema as JsonSchema, named)
   if (requestContent) {
-    requestContent.example = buildExample(requestContent.schema as JsonSchema, named)
+    requestContent.example = keepRequiredFields(fullRequest as object, requestContent.schema as JsonSchema, named)
   }
   const schema = selectJsonSchema(responseSchema)
   if (schema && completeness) {
@@ -71,7 +72,7 @@ export const enrichOpenApiOperation = (
   ]
   const describeJson = (status: number, handlerSchema: JsonSchema) => {
     const body = status in schemaNames ? { $ref: `#/components/schemas/${schemaNames[status]}` } : handlerSchema
-    const commandFields = getCommandExampleFields(kind, status, requestContent?.example)
+    const commandFields = getCommandExampleFields(kind, status, fullRequest)
     return { schema: body, example: { ...(buildExample(body, named, '', id) as object), ...commandFields } }
   }
   const buildContent = (status: number) => ({
@@ -110,6 +111,16 @@ export const enrichOpenApiOperation = (
     ]),
   ])
   return [...byStatus.values(), genericProblems]
+}
+
+/**
+ * Swagger UI sends a request's example as its body, so an optional field there would change something that the user did not enter.
+ * @returns undefined if the required fields alone are not a valid body. Swagger UI then starts with the schema's `default`.
+ */
+const keepRequiredFields = (example: object, { $ref }: JsonSchema, named: Named): object | undefined => {
+  const { required = [], minProperties = 0 } = named[String($ref).split('/').at(-1)!]!
+  const fields = Object.entries(example).filter(([name]) => (required as string[]).includes(name))
+  return fields.length < Number(minProperties) ? undefined : Object.fromEntries(fields)
 }
 
 /** The problem types that every endpoint can return. */

@@ -69,8 +69,9 @@ export const generateOpenApiDocument = async (): Promise<object> => {
     operationIdFactory: (_, method) => method,
     autoTagControllers: false,
   })
-  // The service rejects unknown fields. It also rejects an update that is empty or has only a reason.
-  const requiresChange = { minProperties: 1, not: { properties: { reason: {} }, required: ['reason'], maxProperties: 1 } }
+  // The service rejects unknown fields. It also rejects an update that is empty or has only a reason. Without a default, Swagger
+  // UI would fill in every field of an update.
+  const requiresChange = { default: {}, minProperties: 1, not: { properties: { reason: {} }, required: ['reason'], maxProperties: 1 } }
   const bodies = Object.fromEntries(
     Object.entries(components?.schemas ?? {}).map(([name, schema]) => [
       name,

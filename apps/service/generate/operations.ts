@@ -78,17 +78,14 @@ export const responseHeaders = {
   'WWW-Authenticate': { required: true, description: 'A Bearer challenge (RFC 6750).', schema: text, example: 'Bearer' },
 }
 
+/** These headers are optional, so they have no examples. Swagger UI would send an example as if the user had entered it. */
 export const requestHeaders = {
   'On-Behalf-Of': {
     description:
       'The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.',
-    example: 'nadia@example.org',
   },
-  'If-None-Match': { description: 'One or more ETags. The response is 304 if one of them is still current.', example: '"4"' },
-  'Last-Event-ID': {
-    description: 'The `id` of the last event received. Takes precedence over `lastEventId` and `after`.',
-    example: 'AAAAAAAAAAQ',
-  },
+  'If-None-Match': { description: 'One or more ETags. The response is 304 if one of them is still current.' },
+  'Last-Event-ID': { description: 'The `id` of the last event received. Takes precedence over `lastEventId` and `after`.' },
 }
 
 export const tagDescriptions = {
