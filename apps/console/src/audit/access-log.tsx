@@ -1,7 +1,7 @@
 import { useQueryClient } from '@tanstack/react-query'
 import { ScrollText } from 'lucide-react'
 import { useState } from 'react'
-import { formatCredential } from '#room'
+import { findRoomIdInPath, formatCredential } from '#room'
 import { api, type Schemas } from '../api/client.js'
 import { buildCsvUrl } from '../api/download-urls.js'
 import { paginationOptions, type PagedQuery } from '../api/pagination.js'
@@ -23,8 +23,8 @@ const options = { ...paginationOptions, getNextPageParam: (page: Page | string) 
 const filters = ['by', 'onBehalfOf', 'roomId'] as const
 
 /**
- * Lists who read audit data and who acted as an administrator. The list loads only when the user asks for it, because viewing it adds an
- * entry to the access log.
+ * Lists who read audit data, acted as an administrator, or was denied a write. The list loads only when the user asks for it, because
+ * viewing it adds an entry to the access log.
  */
 export const AccessLogPage = () => {
   const { audit: texts, fields, downloadCsv } = useUiStrings()
@@ -57,6 +57,13 @@ export const AccessLogPage = () => {
   )
 }
 
+/** Lists the room in a request's path, and its query parameters. */
+const listParameters = ({ route, path, filter }: Pick<AccessEntry, 'route' | 'path' | 'filter'>): readonly string[] => {
+  const roomId = findRoomIdInPath(route, path)
+  const query = Object.entries(filter).map((entry) => entry.join('='))
+  return roomId === undefined ? query : [`roomId=${roomId}`, ...query]
+}
+
 const AccessTable = ({ query }: { readonly query: Readonly<Record<string, string>> }) => {
   const { audit: texts, history, actor } = useUiStrings()
   const entries = api.useInfiniteQuery('get', '/v1/audit/access-log', { params: { query } }, options) as unknown as PagedQuery<AccessEntry>
@@ -73,13 +80,11 @@ const AccessTable = ({ query }: { readonly query: Readonly<Record<string, string
     {
       title: texts.request,
       className: 'text',
-      cell: ({ call, filter, status }) => (
+      cell: ({ call, route, path, filter, status }) => (
         <>
           {describeCall({ call, filter, status })}{' '}
           {status !== null && status >= 400 && <Badge tone="warn">{status === 403 ? texts.denied : texts.failed(status)}</Badge>}
-          <code className={texts.calls[call] ? 'line quiet' : 'line'}>
-            {[call, ...Object.entries(filter).map((entry) => entry.join('='))].join(' ')}
-          </code>
+          <code className={texts.calls[call] ? 'line quiet' : 'line'}>{[call, ...listParameters({ route, path, filter })].join(' ')}</code>
         </>
       ),
     },

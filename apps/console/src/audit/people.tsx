@@ -33,7 +33,7 @@ export const PeoplePage = () => {
 }
 
 const Activity = ({ person }: { readonly person: string }) => {
-  const { people: texts, history, rooms, fields, eventTypes, operations, actor } = useUiStrings()
+  const { people: texts, history, rooms, fields, eventTypes, operations, actor, audit, event } = useUiStrings()
   const filter = { ...useAuditPeriod().range, person }
   const query = api.useInfiniteQuery('get', path, { params: { query: { ...filter, count: true, limit: 200 } } }, auditListOptions)
   const columns: readonly TableColumn<Schemas['ActivityItem']>[] = [
@@ -41,15 +41,17 @@ const Activity = ({ person }: { readonly person: string }) => {
     {
       title: history.event,
       className: 'text',
-      cell: ({ eventId, type, newOwner, reason, reasonErased, imported }) => (
+      cell: ({ eventId, type, newOwner, reason, reasonErased, imported, call }) => (
         <>
-          <EventLink eventId={eventId}>{eventTypes[type]}</EventLink> {imported && <ImportedBadge />}
+          <EventLink eventId={eventId}>{type === 'AuditAccessed' ? event.deniedWrite : eventTypes[type]}</EventLink>{' '}
+          {imported && <ImportedBadge />}
+          {call && <code className="line">{call}</code>}
           {newOwner !== undefined && <span className="line">{texts.newOwner(newOwner)}</span>}
           <Reason reason={reason} reasonErased={reasonErased} />
         </>
       ),
     },
-    { title: rooms.room, cell: ({ roomId }) => <RoomLink roomId={roomId} /> },
+    { title: rooms.room, cell: ({ roomId }) => roomId && <RoomLink roomId={roomId} /> },
     {
       title: texts.role,
       cell: ({ role, requestedBy }) => (
@@ -62,7 +64,7 @@ const Activity = ({ person }: { readonly person: string }) => {
     {
       title: fields.status,
       className: 'narrow corner',
-      cell: ({ status }) => status && <Badge tone={toneByStatus[status]}>{operations.statuses[status]}</Badge>,
+      cell: ({ status, call }) => status && <Badge tone={toneByStatus[status]}>{call ? audit.denied : operations.statuses[status]}</Badge>,
     },
   ]
   return (

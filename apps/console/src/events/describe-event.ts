@@ -22,6 +22,8 @@ export interface EventData {
   /** Null if it was erased. */
   readonly reason?: string | null
   readonly vendor?: { readonly errorCode?: number; readonly errorInfo?: string }
+  /** The HTTP status of a request in the access log. */
+  readonly status?: number
 }
 
 /** The parts that stored events and feed events have in common. */
@@ -36,7 +38,13 @@ export interface DescribedEvent {
 }
 
 /** Each of these types must have a sentence of its own. Any other type gets a generic sentence. */
-type SummarizedType = RoomEvent['type'] | OnAirReport['type'] | 'LegalHoldPlaced' | 'LegalHoldReleased'
+type SummarizedType =
+  | RoomEvent['type']
+  | OnAirReport['type']
+  | 'LegalHoldPlaced'
+  | 'LegalHoldReleased'
+  | 'AnomalyReviewed'
+  | 'AuditAccessed'
 
 const actorKinds = { app_user: 'account', api_key: 'apiClient', system: 'system', unknown: undefined } as const
 
@@ -56,7 +64,7 @@ const maxNamedFields = 3
 
 /** Returns functions that describe an event's type, actor, and content. Display the descriptions with `Sentence`. */
 export const useEventDescriptions = () => {
-  const { eventTypes, eventSummaries: texts, actor: actorTexts, fields, problems } = useUiStrings()
+  const { eventTypes, event: eventTexts, eventSummaries: texts, actor: actorTexts, fields, problems } = useUiStrings()
 
   const describeActor = (actor: Schemas['Actor'] | undefined): string => {
     if (!actor || (actor.kind === 'system' && actor.id === 'unknown')) {
@@ -107,9 +115,12 @@ export const useEventDescriptions = () => {
       case 'RoomCreationRequested':
       case 'RoomUpdateRequested':
       case 'RoomDestructionRequested':
+      case 'AnomalyReviewed':
         return texts[type](who)
       case 'OwnerChangeRequested':
         return texts[type](who, markName(data.parameters?.newOwner ?? '–'))
+      case 'AuditAccessed':
+        return data.status === 403 ? texts.accessDenied(who) : texts.accessed(who)
       case 'RequestRejected':
         return texts[type](problems.vendorError(data.vendor ?? {}))
       case 'RequestAccepted':
@@ -128,5 +139,10 @@ export const useEventDescriptions = () => {
   /** Chinese puts a space after a Latin name, but not after a Chinese one such as 服务商. */
   const summarize = (event: DescribedEvent): string => buildSummary(event).replace(/^(\p{Script=Han}+) (?=\p{Script=Han})/u, '$1')
 
-  return { getTitle: (type: string): string => getFieldLabel(eventTypes, type), describeActor, describeRequester, summarize }
+  return {
+    getTitle: (type: string): string => getFieldLabel({ ...eventTypes, ...eventTexts.otherTypes }, type),
+    describeActor,
+    describeRequester,
+    summarize,
+  }
 }

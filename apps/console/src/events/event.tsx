@@ -1,5 +1,5 @@
 import { useParams } from '@tanstack/react-router'
-import { formatCredential, parseRoomStreamName, roomStreamPrefix } from '#room'
+import { formatCredential, getRoomIdOfStream } from '#room'
 import type { Schemas } from '../api/client.js'
 import { AccountWithAvatar, DescriptionItem, Erased, OperationLink, RoomLink } from '../components/inline.js'
 import { CopyableText, Page, QueryResult, Section } from '../components/page.js'
@@ -7,6 +7,7 @@ import { Time, useUiStrings } from '../preferences/preferences.js'
 import { SystemActor, TimeOrRange } from '../room/shared.js'
 import { useEventDescriptions, type DescribedEvent, type EventData } from './describe-event.js'
 import { EventSummary } from './event-summary.js'
+import { EventValues } from './event-values.js'
 import { StoredEventJson, useStoredEvent } from './stored-event.js'
 
 interface EventMetadata extends Pick<DescribedEvent, 'actor' | 'source' | 'operationId' | 'attribution'> {
@@ -35,7 +36,7 @@ const EventDetails = ({ event }: { readonly event: Schemas['KeptEvent'] }) => {
   const isReasonErased = event.reasonErased ?? data.reason === null
   const { actor, source, attribution, occurredAt, occurredAfter, operationId = data.operationId } = content.metadata as EventMetadata
   const describedEvent = { type: content.type, data, actor, source, operationId, attribution }
-  const roomId = content.stream.startsWith(roomStreamPrefix) ? parseRoomStreamName(content.stream) : undefined
+  const roomId = getRoomIdOfStream(content.stream) ?? storedData.roomId
   const within = occurredAt && occurredAfter ? { after: occurredAfter, by: occurredAt } : undefined
   return (
     <>
@@ -56,6 +57,7 @@ const EventDetails = ({ event }: { readonly event: Schemas['KeptEvent'] }) => {
           <DescriptionItem name={texts.source} value={callback ? history.sender(callback) : source && sources[source]} />
         </dl>
       </div>
+      <EventValues data={content.data} />
       <Section title={texts.stored}>
         <StoredEventJson event={event} />
       </Section>

@@ -40,7 +40,10 @@ export const auditListTexts = {
     },
     count: (count: number) => [pluralize(count, 'action', 'actions'), `${formatNumber(count)} 次操作`],
     empty: ['No actions are recorded for this exact name in this period.', '该时段内没有与此名称完全匹配的操作记录。'],
-    accessLogHint: ['Audit and administration requests are listed separately.', '审计和管理请求另行列出。'],
+    accessLogHint: [
+      'Denied changes are included. Other audit and administration requests are listed separately.',
+      '其中包括被拒绝的更改。其他审计和管理请求另行列出。',
+    ],
     viewRequests: ['View those requests', '查看这些请求'],
   },
   evidenceDownload: {

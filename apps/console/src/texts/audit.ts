@@ -102,8 +102,8 @@ export const auditTexts = {
     unreviewedCount: (count: number) => [`${pluralize(count, 'anomaly', 'anomalies')} to review`, `${formatNumber(count)} 个异常待审核`],
     accessLog: ['Access log', '访问日志'],
     accessLogDetail: [
-      'Shows who read audit data, downloaded earnings, or acted as an administrator, and when API keys changed. Viewing this log is also recorded.',
-      '谁查阅过审计内容、下载过收益数据或以管理员身份操作过，以及 API 密钥何时变更。您的查阅也会被记录。',
+      'Shows who read audit data, downloaded earnings, acted as an administrator, or was denied a change, and when API keys changed. Viewing this log is also recorded.',
+      '谁查阅过审计内容、下载过收益数据、以管理员身份操作过或被拒绝过更改，以及 API 密钥何时变更。您的查阅也会被记录。',
     ],
     accessLogLimits: [
       'Ordinary reads of a room, its history, or its owner trail are not logged. A search by room finds only requests that name it, not lists and downloads of a period that contain it.',
@@ -113,6 +113,10 @@ export const auditTexts = {
     request: ['Request', '请求'],
     /** Descriptions of the most common requests in the access log. Any other request is shown only by its route. */
     calls: {
+      'POST /v1/rooms': ['Tried to create a room', '尝试创建房间'],
+      'PATCH /v1/rooms/{roomId}': ['Tried to edit a room', '尝试编辑房间'],
+      'PUT /v1/rooms/{roomId}/owner': ['Tried to change a room’s owner', '尝试变更房主'],
+      'DELETE /v1/rooms/{roomId}': ['Tried to destroy a room', '尝试解散房间'],
       'GET /v1/broadcasts': ['Downloaded broadcasts', '下载了直播场次'],
       'GET /v1/broadcasts/summary': ['Downloaded broadcast totals', '下载了直播汇总'],
       'FOUND /v1/keys': ['An existing API key was found', '发现了已有的 API 密钥'],
