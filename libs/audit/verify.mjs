@@ -1175,10 +1175,12 @@ var englishMessages = {
 	absent: "absent",
 	"field-changed": "{where}: {field} was {before} and is now {after}.",
 	"not-an-erasure": "{change} Neither an erasure nor retention can make this change.",
+	"unknown-field-changed": "{change} This verifier does not know that field. A newer verifier may explain the change.",
 	"placeholder-shared": "{change} A placeholder stands for one account, but {placeholder} also replaced another. {other}",
 	"placeholder-reused": "{change} A placeholder stands for one account, and the earlier export already has {placeholder}.",
 	"id-misplaced": "{change} The new ID repeats another or reorders simultaneous events, which an erasure never does.",
 	"forgery-advice": "Not verified, although the ledger signed both files: its past was changed between them. Keep both files as evidence.",
+	"newer-verifier-advice": "Not verified, although the ledger signed both files. Verify them again with the verifier of the ledger's current release, from a source that you trust. If that fails too, the past was changed. Keep both files as evidence.",
 	"in-earlier-export": "The earlier export does not verify, so nothing was compared. {problem}",
 	"earlier-of-another": "The earlier export belongs to another ledger: {earlierOrigin}. The new one belongs to {origin}.",
 	"unrelated-keys": "The two files are signed by different keys. Either one belongs to another ledger, or the statement of a key rotation is missing (--rotations).",
@@ -1275,7 +1277,7 @@ var englishMessages = {
 	"no-key": "The ledger's public key is missing. Provide the key (--key on the command line), or use the whole evidence ZIP file.",
 	"invalid-checkpoint": "The older checkpoint cannot be read. Provide the original file, or a UTF-8 copy with the signature on one line and no other text. On the command line, pass an earlier export as --earlier.",
 	"no-export": "None of these files is an export. Use an evidence ZIP file, or a file that ends in .ndjson.",
-	"several-exports": "These files contain several exports. Extract them, and verify one at a time.",
+	"several-exports": "These files contain several exports. Select only the new one here, and the earlier one in the second field, \"The ZIP file or checkpoint.txt that you kept from your last audit\" (--earlier on the command line). If one ZIP file contains both, extract it first.",
 	"damaged-archive": "{file} is damaged or incomplete. Get the file again.",
 	"unsupported-archive": "{file} has a password, or is packed in a way that cannot be opened here. Extract it, and verify the extracted files.",
 	"other-archive": "{file} is packed with {format}, and only ZIP files can be opened here. Extract it, and verify the extracted files.",
@@ -3864,6 +3866,28 @@ var findMisplaced = (sortKeys, changes) => {
 	}
 	return [...misplaced];
 };
+// libs/audit/src/export/verify/comparison/known-fields.ts
+var toSet = (names) => new Set(names.split(/\s+/));
+var metadataFields = toSet(`schema occurredAt recordedAt source timeSource occurredAfter claimedAt roomCreatedAt ignored salt erasure
+  actor sdkAppId operationId attribution life callback remains $correlationId $causationId`);
+var callbackFields = toSet(`command clientIp optPlatform receivedFrom importedBy receivedAt bodySha256 contentSha256 body roomId
+  eventTime request`);
+/** The data of the ledger's own records, such as access log entries, stored callbacks, erasures, holds, and restores. */
+var recordFields = toSet(`requestedBy reason method route path query requestId status cut automatic command why response eventId
+  erasureId rooms events holdId roomId account scope number checkpoint lostRoots intactSize logSize logRoot missingEvents omittedRanges
+  skippedRevisions`);
+var hasRule = (rules, [key, ...rest]) => {
+	if (key === void 0) return true;
+	if (/^\d+$/.test(key)) return hasRule(rules, rest);
+	const rule = Object.hasOwn(rules, key) ? rules[key] : void 0;
+	return rule !== void 0 && (rule.fields === void 0 || hasRule(rule.fields, rest));
+};
+var isKnownField = (type, [part, name, ...rest]) => {
+	if (name === void 0) return true;
+	if (part === "metadata") return name === "callback" && rest[0] !== void 0 ? callbackFields.has(rest[0]) : metadataFields.has(name);
+	const rules = findEventRules(type);
+	return rules ? hasRule(rules, [name, ...rest]) : recordFields.has(name);
+};
 // libs/audit/src/export/verify/comparison/match-text.ts
 /** Matches the substitute for a whole host name, or one of a placeholder's three spellings. */
 var spellingPattern = /((?<=\/\/)erased-\d+\.invalid(?![^\s/?#"'<>])|erased(?::|-|%3A)\d+)/;
@@ -4035,11 +4059,14 @@ var EventComparison = class {
 			field: path.join("."),
 			before,
 			after
-		}, () => this.#allows(path, before, after));
+		}, () => this.#allows(path, before, after), path);
 	}
-	#check(change, isAllowed) {
+	#check(change, isAllowed, path) {
 		this.#change = change;
-		if (!isAllowed()) this.differences.push(change);
+		if (!isAllowed()) this.differences.push({
+			...change,
+			isUnknownField: !isKnownField(this.#before.type, path)
+		});
 	}
 	#compareObjects(path, before, after) {
 		const addedKeys = Object.keys(after).filter((key) => !Object.hasOwn(before, key));
@@ -4058,7 +4085,7 @@ var EventComparison = class {
 					field: path.join("."),
 					before: key,
 					after: newKey
-				}, () => this.#allowsText(key, newKey));
+				}, () => this.#allowsText(key, newKey), path);
 			}
 			this.#compare([...path, key], getOwn(before, key), getOwn(after, newKey));
 		}
@@ -4296,7 +4323,7 @@ var EventComparer = class {
 					other: this.#context.placeholders.find(placeholder).source
 				}
 			} : {
-				code: "not-an-erasure",
+				code: difference.isUnknownField ? "unknown-field-changed" : "not-an-erasure",
 				values: { change }
 			};
 			this.findings.add("forged", sentence, {
@@ -5121,10 +5148,12 @@ var messageCatalogs = {
 		absent: "（无）",
 		"field-changed": "{where}：{field} 原为 {before}，现为 {after}。",
 		"not-an-erasure": "{change}抹除和保留策略都不会造成这一改动。",
+		"unknown-field-changed": "{change}本验证程序不认识该字段。更新的验证程序也许能解释这一改动。",
 		"placeholder-shared": "{change}一个占位符只代表一个账号，而 {placeholder} 还替换了另一个账号。{other}",
 		"placeholder-reused": "{change}一个占位符只代表一个账号，而旧导出中已有 {placeholder}。",
 		"id-misplaced": "{change}新 ID 与另一个事件的 ID 重复，或改变了同一时刻事件的顺序，抹除不会如此。",
 		"forgery-advice": "两个文件都有账本的签名，但其间过去的记录被改动，因此未通过验证。请保存这两个文件作为证据。",
+		"newer-verifier-advice": "两个文件都有账本的签名，但未通过验证。请从可信的来源获取账本当前版本的验证程序，并重新验证。如果仍未通过，则过去的记录已被改动。请保存这两个文件作为证据。",
 		"in-earlier-export": "旧导出未通过验证，因此未作比对。{problem}",
 		"earlier-of-another": "旧导出属于另一个账本：{earlierOrigin}。新导出属于 {origin}。",
 		"unrelated-keys": "两个文件由不同的密钥签名：其中之一属于另一个账本，或缺少密钥轮换声明（--rotations）。",
@@ -5221,7 +5250,7 @@ var messageCatalogs = {
 		"no-key": "缺少账本的公钥。请提供公钥（命令行中为 --key），或使用完整的证据包 ZIP 文件。",
 		"invalid-checkpoint": "无法读取旧检查点。请提供原始文件，或签名不换行且不含其他文字的 UTF-8 副本。在命令行中，旧导出请使用 --earlier。",
 		"no-export": "其中没有导出文件。请使用证据包 ZIP 文件或 .ndjson 文件。",
-		"several-exports": "其中有多个导出文件。请解压后逐个验证。",
+		"several-exports": "其中有多个导出文件。请在此只选择新文件，并在第二栏“您在上次审计时保存的 ZIP 文件或检查点（checkpoint.txt）”中选择旧文件（命令行中为 --earlier）。如果两者在同一个 ZIP 文件中，请先解压。",
 		"damaged-archive": "{file} 已损坏或不完整。请重新获取该文件。",
 		"unsupported-archive": "{file} 设有密码，或其压缩方式在此无法打开。请先解压，再验证解压出的文件。",
 		"other-archive": "{file} 是 {format} 格式的压缩包，此处只能打开 ZIP 文件。请先解压，再验证解压出的文件。",
@@ -5272,10 +5301,12 @@ var buildReport = (verdict, language, maxRows = 1e400) => {
 	const { say, format } = wording;
 	const { ok, checkpoint, findings, count, events, filtered, fingerprint } = verdict;
 	if (!ok || !checkpoint) {
+		const forgeries = findings.filter(({ kind }) => kind === "forged");
+		const advice = say(forgeries.every(({ sentence }) => sentence.code === "unknown-field-changed") ? "newer-verifier-advice" : "forgery-advice");
 		const paragraphs = [
 			count > findings.length && say("more", { count: count - findings.length }),
 			verdict.earlier?.filterNote && format(verdict.earlier.filterNote),
-			...findings.some(({ kind }) => kind === "forged") ? [say("forgery-advice"), say("names-erased-people")] : []
+			...forgeries.length > 0 ? [advice, say("names-erased-people")] : []
 		].filter((line) => typeof line === "string");
 		return {
 			outcome: "rejected",

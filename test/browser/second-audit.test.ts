@@ -48,6 +48,23 @@ withRequiredPrograms(['chromium'], 'a second audit', () => {
       writeFileSync(toPath('checkpoint.txt'), note)
     })
 
+    it.each(['en', 'zh'])('points to the second field if both files are selected in the first (%s)', async (language) => {
+      const page = await setup.browser.open()
+      await page.goto(pathToFileURL('libs/audit/verify.html').href)
+      if (language === 'zh') {
+        await page.getByText(verifierTexts.en.otherLanguage).click()
+      }
+      const { exportToVerify, keptCheckpoint } = verifierTexts[language]
+      await page.getByLabel(exportToVerify).setInputFiles([toPath('whole.zip'), toPath('earlier.zip')])
+      await page.getByRole('alert').getByText(keptCheckpoint).waitFor()
+
+      await page.getByLabel(exportToVerify).setInputFiles(toPath('whole.zip'))
+      await page.getByLabel(keptCheckpoint).setInputFiles(toPath('earlier.zip'))
+      await page.getByText(messageCatalogs[language]['own-export']).waitFor()
+      const guide = readFileSync('docs/how-to/verify-an-export.md', 'utf8')
+      expect([verifierTexts.en.exportToVerify, verifierTexts.en.keptCheckpoint].filter((label) => !guide.includes(label))).toEqual([])
+    })
+
     it.each(['en', 'zh'])('gives the same report in the command, the script, the console, and the offline page (%s)', async (language) => {
       const [texts, messages] = [verifierTexts[language], messageCatalogs[language]]
       const verify = async (name: string, option: string, kept: string, ...extraArgs: string[]) => {

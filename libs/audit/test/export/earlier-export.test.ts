@@ -48,6 +48,27 @@ describe('a forgery beside a real erasure', () => {
     const text = await compare(audited, rewrite(erased, index, changes))
     expect(text).toMatch(/^NOT VERIFIED/)
     expect(text).toMatch(message)
+    expect(text).not.toContain('newer verifier')
+  })
+
+  it.each([
+    ['an attribute', 'RoomUpdated', (topic) => ({ data: { info: { topic } } })],
+    ['a parameter', 'RoomUpdateRequested', (topic) => ({ data: { parameters: { topic } } })],
+    ['a field of a fact', 'OwnerChanged', (topic) => ({ data: { topic } })],
+    ['a field of a seat', 'SeatsChanged', (topic) => ({ data: { seats: [{ index: 0, account: null, topic }] } })],
+    ['a field of a new type', 'TopicSet', (topic) => ({ data: { topic } })],
+    ['a field of a record', 'LegalHoldPlaced', (topic) => ({ data: { topic } })],
+    ['a field of the metadata', 'RoomUpdated', (topic) => ({ metadata: { topic } })],
+    ['a detail of the callback', 'RoomUpdated', (topic) => ({ metadata: { callback: { topic } } })],
+  ])('fails, and suggests a newer verifier, if it removes %s that the verifier does not know', async (_, type, build) => {
+    const { data, metadata } = build('Tea with ben')
+    const earlier = append(audited, 'room-solo', type, { roomId: 'solo', ...data }, metadata)
+    const current = rewrite(earlier, 9, build(null))
+
+    const text = await compare(earlier, current)
+    expect(text).toMatch(/^NOT VERIFIED[^]*topic was "Tea with ben" and is now null.*A newer verifier may explain/)
+    expect(text).not.toMatch(/Neither an erasure|its past was changed/)
+    expect(await compare(earlier, rewrite(current, 6, { data: { owner: 'zora' } }))).toMatch(/Neither an erasure[^]*its past was changed/)
   })
 
   it('fails if it uses the placeholder of an erasure from before the earlier export', async () => {

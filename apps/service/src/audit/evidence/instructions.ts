@@ -39,7 +39,7 @@ How to verify it, without a network
 4. Compare the key fingerprint in the result with one that you obtained separately. A key inside
    this archive proves nothing by itself. If you do not trust the sender, also take the verifier
    from a release of Room Ledger.
-5. Also select the ZIP file that you kept from your last audit, or pass it as --earlier.
+5. In the second field, select the ZIP file that you kept from your last audit, or pass it as --earlier.
    A change that no erasure can make then fails. Read "Changes since your last audit", and ask for
    the request behind each erasure. Without that file or its ${names.checkpoint},
    the report shows only what the ledger signs today.${warning.en}

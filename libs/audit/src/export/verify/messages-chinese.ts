@@ -110,10 +110,13 @@ export const chineseMessages: VerifierMessageCatalog = {
   absent: '（无）',
   'field-changed': '{where}：{field} 原为 {before}，现为 {after}。',
   'not-an-erasure': '{change}抹除和保留策略都不会造成这一改动。',
+  'unknown-field-changed': '{change}本验证程序不认识该字段。更新的验证程序也许能解释这一改动。',
   'placeholder-shared': '{change}一个占位符只代表一个账号，而 {placeholder} 还替换了另一个账号。{other}',
   'placeholder-reused': '{change}一个占位符只代表一个账号，而旧导出中已有 {placeholder}。',
   'id-misplaced': '{change}新 ID 与另一个事件的 ID 重复，或改变了同一时刻事件的顺序，抹除不会如此。',
   'forgery-advice': '两个文件都有账本的签名，但其间过去的记录被改动，因此未通过验证。请保存这两个文件作为证据。',
+  'newer-verifier-advice':
+    '两个文件都有账本的签名，但未通过验证。请从可信的来源获取账本当前版本的验证程序，并重新验证。如果仍未通过，则过去的记录已被改动。请保存这两个文件作为证据。',
   'in-earlier-export': '旧导出未通过验证，因此未作比对。{problem}',
   'earlier-of-another': '旧导出属于另一个账本：{earlierOrigin}。新导出属于 {origin}。',
   'unrelated-keys': '两个文件由不同的密钥签名：其中之一属于另一个账本，或缺少密钥轮换声明（--rotations）。',
@@ -214,7 +217,8 @@ export const chineseMessages: VerifierMessageCatalog = {
   'no-key': '缺少账本的公钥。请提供公钥（命令行中为 --key），或使用完整的证据包 ZIP 文件。',
   'invalid-checkpoint': '无法读取旧检查点。请提供原始文件，或签名不换行且不含其他文字的 UTF-8 副本。在命令行中，旧导出请使用 --earlier。',
   'no-export': '其中没有导出文件。请使用证据包 ZIP 文件或 .ndjson 文件。',
-  'several-exports': '其中有多个导出文件。请解压后逐个验证。',
+  'several-exports':
+    '其中有多个导出文件。请在此只选择新文件，并在第二栏“您在上次审计时保存的 ZIP 文件或检查点（checkpoint.txt）”中选择旧文件（命令行中为 --earlier）。如果两者在同一个 ZIP 文件中，请先解压。',
   'damaged-archive': '{file} 已损坏或不完整。请重新获取该文件。',
   'unsupported-archive': '{file} 设有密码，或其压缩方式在此无法打开。请先解压，再验证解压出的文件。',
   'other-archive': '{file} 是 {format} 格式的压缩包，此处只能打开 ZIP 文件。请先解压，再验证解压出的文件。',

@@ -129,10 +129,13 @@ export const englishMessages = {
   absent: 'absent',
   'field-changed': '{where}: {field} was {before} and is now {after}.',
   'not-an-erasure': '{change} Neither an erasure nor retention can make this change.',
+  'unknown-field-changed': '{change} This verifier does not know that field. A newer verifier may explain the change.',
   'placeholder-shared': '{change} A placeholder stands for one account, but {placeholder} also replaced another. {other}',
   'placeholder-reused': '{change} A placeholder stands for one account, and the earlier export already has {placeholder}.',
   'id-misplaced': '{change} The new ID repeats another or reorders simultaneous events, which an erasure never does.',
   'forgery-advice': 'Not verified, although the ledger signed both files: its past was changed between them. Keep both files as evidence.',
+  'newer-verifier-advice':
+    "Not verified, although the ledger signed both files. Verify them again with the verifier of the ledger's current release, from a source that you trust. If that fails too, the past was changed. Keep both files as evidence.",
   'in-earlier-export': 'The earlier export does not verify, so nothing was compared. {problem}',
   'earlier-of-another': 'The earlier export belongs to another ledger: {earlierOrigin}. The new one belongs to {origin}.',
   'unrelated-keys':
@@ -250,7 +253,8 @@ export const englishMessages = {
   'invalid-checkpoint':
     'The older checkpoint cannot be read. Provide the original file, or a UTF-8 copy with the signature on one line and no other text. On the command line, pass an earlier export as --earlier.',
   'no-export': 'None of these files is an export. Use an evidence ZIP file, or a file that ends in .ndjson.',
-  'several-exports': 'These files contain several exports. Extract them, and verify one at a time.',
+  'several-exports':
+    'These files contain several exports. Select only the new one here, and the earlier one in the second field, "The ZIP file or checkpoint.txt that you kept from your last audit" (--earlier on the command line). If one ZIP file contains both, extract it first.',
   'damaged-archive': '{file} is damaged or incomplete. Get the file again.',
   'unsupported-archive':
     '{file} has a password, or is packed in a way that cannot be opened here. Extract it, and verify the extracted files.',

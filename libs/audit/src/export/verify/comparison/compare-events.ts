@@ -101,7 +101,7 @@ export class EventComparer {
       // Either use of the placeholder can be the forged one, so the message shows both.
       const sentence: VerifierMessage = placeholder
         ? { code: 'placeholder-shared', values: { change, placeholder, other: this.#context.placeholders.find(placeholder)!.source } }
-        : { code: 'not-an-erasure', values: { change } }
+        : { code: difference.isUnknownField ? 'unknown-field-changed' : 'not-an-erasure', values: { change } }
       this.findings.add('forged', sentence, { line, eventId: after.id })
     }
   }

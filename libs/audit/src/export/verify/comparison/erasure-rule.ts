@@ -9,6 +9,7 @@ import { isObject } from '../parse-line.js'
 import { isClearedForeignEvent, isEmptiedByRetention } from './cleared-events.js'
 import { isDerivedId, isUuid, type EventIds } from './event-ids.js'
 import { getFieldKind, maxFieldDepth, type EventContent, type FieldPath } from './field-kinds.js'
+import { isKnownField } from './known-fields.js'
 import { decodeUrlPath, listReadings, splitChangedText, type Reading, type TextPair } from './match-text.js'
 import { placeholderPattern, type Placeholders } from './placeholders.js'
 
@@ -28,6 +29,8 @@ export interface Difference {
   readonly after: unknown
   /** The placeholder in `after`, if the only fault is that it stands for another account. */
   takenPlaceholder?: string | undefined
+  /** True if a later release may have added the field, together with a rule for its erasure. */
+  readonly isUnknownField?: boolean
 }
 
 const bodyFieldsByKey = new Map(Object.entries({ roomId: 'RoomId', eventTime: 'EventTime' }))
@@ -116,14 +119,14 @@ export class EventComparison {
     } else if (isObject(before) && isObject(after)) {
       this.#compareObjects(path, before, after)
     } else {
-      this.#check({ field: path.join('.'), before, after }, () => this.#allows(path, before, after))
+      this.#check({ field: path.join('.'), before, after }, () => this.#allows(path, before, after), path)
     }
   }
 
-  #check(change: Difference, isAllowed: () => boolean): void {
+  #check(change: Difference, isAllowed: () => boolean, path: FieldPath): void {
     this.#change = change
     if (!isAllowed()) {
-      this.differences.push(change)
+      this.differences.push({ ...change, isUnknownField: !isKnownField(this.#before.type, path) })
     }
   }
 
@@ -141,7 +144,7 @@ export class EventComparison {
       const newKey = candidates.find((candidate) => unmatchedKeys.has(candidate)) ?? candidates[0] ?? key
       if (newKey !== key) {
         unmatchedKeys.delete(newKey)
-        this.#check({ field: path.join('.'), before: key, after: newKey }, () => this.#allowsText(key, newKey))
+        this.#check({ field: path.join('.'), before: key, after: newKey }, () => this.#allowsText(key, newKey), path)
       }
       this.#compare([...path, key], getOwn(before, key), getOwn(after, newKey))
     }

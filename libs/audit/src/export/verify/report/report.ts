@@ -30,10 +30,13 @@ export const buildReport = (verdict: ExportVerdict, language: ReportLanguage, ma
   const { say, format } = wording
   const { ok, checkpoint, findings, count, events, filtered, fingerprint } = verdict
   if (!ok || !checkpoint) {
+    const forgeries = findings.filter(({ kind }) => kind === 'forged')
+    const mayBeOutdated = forgeries.every(({ sentence }) => sentence.code === 'unknown-field-changed')
+    const advice = say(mayBeOutdated ? 'newer-verifier-advice' : 'forgery-advice')
     const paragraphs = [
       count > findings.length && say('more', { count: count - findings.length }),
       verdict.earlier?.filterNote && format(verdict.earlier.filterNote),
-      ...(findings.some(({ kind }) => kind === 'forged') ? [say('forgery-advice'), say('names-erased-people')] : []),
+      ...(forgeries.length > 0 ? [advice, say('names-erased-people')] : []),
     ].filter((line) => typeof line === 'string')
     return {
       outcome: 'rejected',
