@@ -104,9 +104,13 @@ describe('request body parsing', () => {
     expect(response.body).toMatchObject({ detail: `${Object.values(errors)[0]![0]}.`, errors })
   })
 
-  it('reports a type error when a required field is null', async () => {
-    const { body } = await send('{"name":null}')
-    expect(body.errors.name).toContain('name must be a string')
+  it.each([
+    ['{"name":null}', 'name', 'name must not be null. Omit the field, or send a value'],
+    ['{"name":"a","count":null}', 'count', 'count must not be null. Omit the field, or send a value'],
+    ['{"name":"a","inner":{"size":null}}', 'inner.size', 'inner.size must not be null. Omit the field, or send a value'],
+    ['{"name":"a","other":null}', 'other', 'other is not recognized'],
+  ])('says what to do about the null in %s', async (text, field, message) => {
+    expect((await send(text)).body.errors).toEqual({ [field]: [message] })
   })
 
   it('accepts a string that contains JSON syntax', async () => {

@@ -40,6 +40,7 @@ describe('the HTTP API', () => {
           400,
           expect.arrayContaining([field]),
         ])
+        expect(response.body.errors[field]).toEqual([`${field} must not be null. Omit the field, or send a value`])
       }
     }
     expect(fieldCount).toBeGreaterThan(20)

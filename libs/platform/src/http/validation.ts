@@ -17,7 +17,8 @@ class StrictValidationPipe extends ValidationPipe {
   private readonly queryCaches = new WeakMap<object, LRUCache<string, object>>()
 
   constructor() {
-    super({ transform: true, whitelist: true, forbidNonWhitelisted: true, forbidUnknownValues: true, exceptionFactory: toProblem })
+    const exceptionFactory = (errors: ValidationError[]): AggregateError => new AggregateError(errors)
+    super({ transform: true, whitelist: true, forbidNonWhitelisted: true, forbidUnknownValues: true, exceptionFactory })
   }
 
   override async transform(value: unknown, metadata: ArgumentMetadata): Promise<unknown> {
@@ -65,7 +66,7 @@ class StrictValidationPipe extends ValidationPipe {
       return super.transform(value, metadata)
     }
     if (metadata.type === 'body' && value === undefined && isOptional(metadata.metatype)) {
-      return super.transform({}, metadata)
+      return this.checkFields({}, metadata)
     }
     // Nest would treat a missing body as an empty object.
     if (metadata.type === 'body' && (typeof value !== 'object' || value === null)) {
@@ -83,7 +84,15 @@ class StrictValidationPipe extends ValidationPipe {
         errors: Object.fromEntries(prototypeKeys.map((name) => [name, [`${name} is not recognized`]])),
       })
     }
-    return super.transform(value, metadata)
+    return this.checkFields(value, metadata)
+  }
+
+  private async checkFields(input: unknown, metadata: ArgumentMetadata): Promise<unknown> {
+    try {
+      return await super.transform(input, metadata)
+    } catch (error) {
+      throw error instanceof AggregateError ? toProblem(error.errors, input) : error
+    }
   }
 }
 
@@ -102,21 +111,31 @@ const isBlank = (value: unknown): boolean => typeof value === 'string' && value.
 const keepsBlankValues = (type: ArgumentMetadata['metatype']): boolean =>
   (type as { readonly keepsBlankValues?: boolean }).keepsBlankValues === true
 
-const toProblem = (errors: readonly ValidationError[]): Problem => {
-  const fields = errors.flatMap((error) => flattenErrors(error, ''))
+const toProblem = (errors: readonly ValidationError[], input: unknown): Problem => {
+  const fields = errors.flatMap((error) => flattenErrors(error, '', input))
   const firstMessage = fields[0]?.[1][0] ?? 'The request is malformed'
   return new Problem({ type: 'invalid-request', detail: `${firstMessage}.`, errors: Object.fromEntries(fields) })
 }
 
 type FieldMessages = readonly [field: string, messages: readonly string[]]
 
-const flattenErrors = ({ property, value, constraints, children = [] }: ValidationError, prefix: string): readonly FieldMessages[] => {
+/** @param input The enclosing object as the client sent it. `value` has been converted, which turns an invalid time into null. */
+const flattenErrors = (
+  { property, value, constraints, children = [] }: ValidationError,
+  prefix: string,
+  input: unknown,
+): readonly FieldMessages[] => {
   const field = prefix + (property || 'body')
   // A missing field fails every constraint with a misleading message, so report only that the field is required.
   if (property && value === undefined && constraints) {
     return [[field, [`${field} is required`]]]
   }
-  const nested = children.flatMap((child) => flattenErrors(child, `${field}.`))
+  const sentValue: unknown = Object(input)[property]
+  // A message about the type would invite an empty string, which clears the field. Some serializers send null for every unset field.
+  if (sentValue === null && constraints && !('whitelistValidation' in constraints)) {
+    return [[field, [`${field} must not be null. Omit the field, or send a value`]]]
+  }
+  const nested = children.flatMap((child) => flattenErrors(child, `${field}.`, sentValue))
   const messages = Object.values(constraints ?? {}).map((message) =>
     message.replace(/^property (.*) should not exist$/s, '$1 is not recognized'),
   )
