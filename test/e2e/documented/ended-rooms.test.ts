@@ -1,0 +1,35 @@
+import { expect, it, onTestFinished } from 'vitest'
+import { readCodeBlock, startExternalProgram } from '../../support/documented-programs.js'
+import { withRequiredPrograms } from '../../support/required-programs.js'
+import { createRoomSteps } from '../../support/room-steps.js'
+import { createWorld } from '../../support/world.js'
+
+withRequiredPrograms(['curl', 'jq'], 'the list of rooms that staff have ended', () => {
+  it('has the person and the reason of each confirmed destroy command, and no other room', async () => {
+    const world = await createWorld()
+    onTestFinished(() => world.close())
+    const steps = createRoomSteps(world)
+    for (const roomId of ['by-host', 'by-staff', 'by-key', 'by-leaver']) {
+      await steps.prepare('destroy-room', roomId)
+    }
+    const destroy = (roomId: string, reason?: string) => steps.destroy(roomId).query({ reason }).set('Prefer', 'wait=30')
+    await steps.actAtVendor('dissolve', 'by-host')
+    await destroy('never-existed').expect(404)
+    await destroy('by-staff', 'Spam,\n"again"').set('On-Behalf-Of', 'staff-17').expect(200)
+    await destroy('by-key').expect(200)
+    await destroy('by-leaver', 'Fraud').set('On-Behalf-Of', 'leaver').expect(200)
+    await world.api('post', '/v1/erasures').send({ account: 'leaver', reason: 'Request 17' }).expect(202)
+
+    const script = await readCodeBlock('docs/reference/audit-http.md', 'destroy-room')
+    for (const code of [script, script.replace('limit=500', 'limit=2')]) {
+      const shell = startExternalProgram('sh', ['-euc', code], { env: { LEDGER_URL: world.url, API_KEY: world.secret } })
+      expect(await shell.ended).toEqual([0, null])
+      expect(
+        shell
+          .output()
+          .replaceAll(/^\S+Z\t/gm, '')
+          .split('\n'),
+      ).toEqual(['by-leaver\terased:1\t[erased]', 'by-key\tall\t-', 'by-staff\tstaff-17\tSpam,\\n"again"', ''])
+    }
+  })
+})
