@@ -39,9 +39,8 @@ withRequiredPrograms(['chromium'], 'the API documentation page', () => {
         if (operationId !== 'createRoom' && operationId !== 'listRooms') {
           await section.getByPlaceholder('roomId').fill('live-42')
         }
-        if (expectedBody) {
-          expect(JSON.parse(await section.locator('textarea').inputValue())).toEqual(expectedBody)
-        }
+        const prefilledBody = expectedBody && JSON.parse(await section.locator('textarea').inputValue())
+        expect(prefilledBody).toEqual(expectedBody)
         if (enteredBody) {
           await section.locator('textarea').fill(JSON.stringify(enteredBody))
         }

@@ -153,7 +153,7 @@ describe('a denied write', () => {
       expect((await download(path)).text).not.toMatch(/zq_host|zq_staff/)
     }
     // On EventStoreDB, the data leaves the disk later.
-    const files = engineUnderTest === 'sqlite' ? [host, staff].map((name) => findFilesContaining(world.directory, name)) : []
-    expect((await Promise.all(files)).flat()).toEqual([])
+    const files = engineUnderTest === 'sqlite' ? [host, staff].flatMap((name) => findFilesContaining(world.directory, name)) : []
+    expect(files).toEqual([])
   })
 })
