@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { Database } from '../../../apps/cli/src/sync/database.js'
 import { findFreePort } from '../../support/free-port.js'
 import { startPgBouncer } from '../../support/pgbouncer.js'
@@ -16,6 +16,8 @@ withRequiredPrograms(['psql', 'initdb', 'postgres', 'pgbouncer'], 'sync on a sil
     port = await findFreePort()
     postgres = await startPostgres({ port })
     postgres.query(`ALTER ROLE loader PASSWORD 'secret'`)
+    postgres.query(`CREATE ROLE owners; CREATE ROLE member LOGIN PASSWORD 'secret' IN ROLE owners; ALTER ROLE member SET role = 'owners'`)
+    postgres.query(`CREATE ROLE switcher LOGIN NOINHERIT PASSWORD 'secret' IN ROLE owners`)
   })
   afterAll(() => postgres.close())
 
@@ -42,6 +44,28 @@ withRequiredPrograms(['psql', 'initdb', 'postgres', 'pgbouncer'], 'sync on a sil
 
     await expect(transaction).rejects.toMatchObject(silence)
     await expectToFinish(proxy.url, 0, fault)
+  })
+
+  describe.each([
+    ['its role settings', 'member', ''],
+    ['the URL', 'switcher', '?options=-c%20role%3Downers'],
+  ])('with a group role from %s', (_source, user, query) => {
+    it.each(['SELECT 1', 'COMMIT'])('gives up if the response to %s is lost, and frees its lock', async (statement) => {
+      const proxy = await startProxy(user)
+      const schema = randomUUID()
+      await using database = await Database.connect(proxy.url + query, schema, watchOptions)
+
+      const transaction = database.inTransaction(async () => {
+        expect(await database.query('SELECT current_user')).toEqual([{ current_user: 'owners' }])
+        proxy.discardResponses()
+        return database.query(statement)
+      })
+
+      await expect(transaction).rejects.toMatchObject(silence)
+      await expectToFinish(proxy.url + query, 0, schema)
+    })
+
+    it('finishes a slow statement', async () => expectToFinish((await startProxy(user)).url + query, 6))
   })
 
   it('gives up if the server disappears during a slow statement', async () => {

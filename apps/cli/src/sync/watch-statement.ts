@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream'
-import { DatabaseError } from 'pg'
+import { DatabaseError, escapeLiteral } from 'pg'
 import { withTimeout } from '#async'
 import { pauseFor } from '#store'
 import { printError } from '../run-command.js'
@@ -20,11 +20,13 @@ export interface ServerTransaction {
 }
 
 export const selectTransaction = 'SELECT pg_backend_pid() AS pid, extract(epoch FROM now())::text AS start'
-const fromTransaction = 'FROM pg_stat_activity WHERE pid = $1 AND pid <> pg_backend_pid()'
-const hasSameStart = 'extract(epoch FROM xact_start)::text = $2'
+const fromSession = ({ pid }: ServerTransaction): string => `FROM pg_stat_activity WHERE pid = ${Number(pid)} AND pid <> pg_backend_pid()`
+const hasSameStart = ({ start }: ServerTransaction): string => `extract(epoch FROM xact_start)::text = ${escapeLiteral(start)}`
 /** Without `track_activities`, the server reports no start. */
-const selectIfWorking = `SELECT ${fromTransaction} AND coalesce(${hasSameStart}, true) AND wait_event_type IS DISTINCT FROM 'Client'`
-const terminateTransaction = `SELECT pg_terminate_backend(pid) ${fromTransaction} AND ${hasSameStart}`
+const selectIfWorking = (transaction: ServerTransaction): string =>
+  `SELECT ${fromSession(transaction)} AND coalesce(${hasSameStart(transaction)}, true) AND wait_event_type IS DISTINCT FROM 'Client'`
+const terminateTransaction = (transaction: ServerTransaction): string =>
+  `SELECT pg_terminate_backend(pid) ${fromSession(transaction)} AND ${hasSameStart(transaction)}`
 
 export interface WatchOptions {
   /** After this signal, a statement is abandoned at its next check. */
@@ -54,7 +56,7 @@ export const watchStatement = async (
   let streak = 0
   for (;;) {
     await pauseFor(checkIntervalMs, finished)
-    const result = transaction && !finished.aborted ? await findOnServer(url, selectIfWorking, transaction) : 'absent'
+    const result = transaction && !finished.aborted ? await findOnServer(url, selectIfWorking(transaction)) : 'absent'
     if (finished.aborted) {
       return
     }
@@ -72,22 +74,26 @@ export const watchStatement = async (
   socket.destroy(new Error(describeSilence()))
   if (transaction) {
     // The server may not notice that the connection is gone, and the transaction's locks would keep the next attempt out.
-    await findOnServer(url, terminateTransaction, transaction)
+    await findOnServer(url, terminateTransaction(transaction))
   }
 }
 
 /** `absent` includes an unreachable server. A check is `inconclusive` if it is rejected, or if a full pooler lets it log in and then wait. */
 type CheckResult = 'found' | 'absent' | 'inconclusive'
 
-const findOnServer = async (url: string, sql: string, { pid, start }: ServerTransaction): Promise<CheckResult> => {
+/**
+ * Runs a query as the login role, because a group role can neither see nor end the login's sessions. Both statements are one message, which
+ * cannot have parameters. They then share a transaction, so the role does not stay on a pooler's connection.
+ */
+const findOnServer = async (url: string, sql: string): Promise<CheckResult> => {
   await using cleanup = new AsyncDisposableStack()
   try {
     const client = cleanup.adopt(await connectToPostgres(url, connectTimeoutMs), disconnectFromPostgres)
-    const result = await withTimeout(queryTimeoutMs, () => client.query(sql, [pid, start]), { fallback: undefined })
-    if (!result) {
+    const results = await withTimeout(queryTimeoutMs, () => client.query(`SET LOCAL ROLE NONE; ${sql}`), { fallback: undefined })
+    if (!results) {
       return 'inconclusive'
     }
-    return result.rows.length > 0 ? 'found' : 'absent'
+    return [results].flat().at(-1)!.rows.length > 0 ? 'found' : 'absent'
   } catch (error) {
     return error instanceof DatabaseError ? 'inconclusive' : 'absent'
   }
