@@ -71,8 +71,16 @@ export interface Double {
   scavenge(): void
   /** Takes a backup. Returns a function that stops the double, restores the backup, and starts it again. */
   backUp(): () => Promise<void>
-  /** Restarts on the same port. Unless `forgetIds` is false, the cache of event IDs is cleared, as on a restarted server. */
-  start(options?: { readonly forgetIds?: boolean }): Promise<void>
+  /**
+   * Restarts on the same port. Unless `forgetIds` is false, the cache of event IDs is cleared, as on a restarted server.
+   *
+   * A server with users denies every stream to those outside `$admins` until it has loaded its access policy. The double measures that
+   * moment in calls instead of time: it denies the first `startupDenials` calls, 10 by default, unless `finishStarting` is called earlier.
+   */
+  start(options?: { readonly forgetIds?: boolean; readonly startupDenials?: number }): Promise<void>
+  finishStarting(): void
+  /** The number of calls that were denied because the double was starting. */
+  readonly startupDenialCount: number
   close(): Promise<void>
 }
 
@@ -164,11 +172,16 @@ export const startDouble = async (options: DoubleOptions = {}): Promise<Double> 
         await listener.open()
       }
     },
-    start: async ({ forgetIds = true } = {}) => {
+    start: async ({ forgetIds = true, startupDenials = 10 } = {}) => {
       if (forgetIds) {
         log.forgetIds()
       }
+      node.access.unloadPolicy(startupDenials)
       await listener.open()
+    },
+    finishStarting: () => node.access.unloadPolicy(0),
+    get startupDenialCount() {
+      return node.access.startupDenialCount
     },
     close: async () => {
       if (!options.backend) {

@@ -30,18 +30,28 @@ export const readVisibleEventAt = async (
   stream: string,
   revision: number,
 ): Promise<RecordedEvent | 'hidden' | undefined> => {
+  const result = await readUnlessDenied(store, stream, revision)
+  if (result !== undefined && result !== 'hidden') {
+    return result
+  }
+  const inspection = await store.inspectStream?.(stream)
+  if (inspection?.restriction !== undefined) {
+    return 'hidden'
+  }
+  // A denial that ended before the inspection says nothing about whether the event exists.
+  return result === 'hidden' ? readUnlessDenied(store, stream, revision) : undefined
+}
+
+const readUnlessDenied = async (store: RawEventLog, stream: string, revision: number): Promise<RecordedEvent | 'hidden' | undefined> => {
   try {
     const [event] = await Array.fromAsync(store.readStream(stream, { from: revision, limit: 1 }))
-    if (event?.revision === revision) {
-      return event
-    }
+    return event?.revision === revision ? event : undefined
   } catch (error) {
     if (!(error instanceof StreamAccessDeniedError)) {
       throw error
     }
+    return 'hidden'
   }
-  const inspection = await store.inspectStream?.(stream)
-  return inspection?.restriction === undefined ? undefined : 'hidden'
 }
 
 /**

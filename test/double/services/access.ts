@@ -21,6 +21,10 @@ export interface AccessControl {
    * @throws Failure for any other caller
    */
   checkUser(call: Metadata, requiredRole: 'anyUser' | 'admin'): void
+  /** Denies the next calls on streams to users outside `$admins`, as a server does until it has loaded its access policy. */
+  unloadPolicy(denials: number): void
+  /** The number of calls that were denied because the policy was not loaded. */
+  readonly startupDenialCount: number
 }
 
 const allUsersRole = '$all'
@@ -51,7 +55,13 @@ export const createAccessControl = (log: InMemoryLog, users: Users | undefined):
     }
     return [allUsersRole, name, ...user.groups]
   }
+  let remainingStartupDenials = 0
+  let startupDenialCount = 0
   return {
+    unloadPolicy: (denials) => void (remainingStartupDenials = denials),
+    get startupDenialCount() {
+      return startupDenialCount
+    },
     checkUser: (call, requiredRole) => {
       if (!users) {
         return
@@ -68,6 +78,11 @@ export const createAccessControl = (log: InMemoryLog, users: Users | undefined):
       const roles = authenticate(call)
       if (roles.includes(adminRole)) {
         return
+      }
+      if (remainingStartupDenials > 0) {
+        remainingStartupDenials -= 1
+        startupDenialCount += 1
+        throw failures.accessDenied()
       }
       const isMetadataStream = isMetastream(stream)
       const acl = log.metadata(isMetadataStream ? toOriginalStreamName(stream) : stream).acl ?? {}

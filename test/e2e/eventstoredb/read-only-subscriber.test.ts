@@ -1,7 +1,7 @@
 import { AccessDeniedError, EventStoreDBClient, jsonEvent, START, streamNameFilter } from '@eventstore/db-client'
 import { expect, it, onTestFinished } from 'vitest'
-import { startDouble } from '../../double/index.js'
-import { readCodeBlock, startExternalProgram } from '../../support/documented-programs.js'
+import { startExternalProgram } from '../../support/documented-programs.js'
+import { readAclCommands, startSecuredDouble } from '../../support/secured-server.js'
 import { startTwoInstances } from '../../support/two-instances.js'
 
 /** The admin URL of a real, empty server with TLS. */
@@ -13,23 +13,16 @@ const connect = (url: string): EventStoreDBClient => {
   return client
 }
 
-/** Runs the manual's commands on a real server. The double has no HTTP API, so it gets their JSON arguments. @returns the admin URL */
+/** Runs the manual's commands on a real server, or starts a double. @returns the admin URL */
 const startSecuredServer = async (): Promise<string> => {
-  const commands = await readCodeBlock('docs/how-to/run-on-eventstoredb.md', '$userStreamAcl')
-  if (realAdminUrl) {
-    const { host, password, searchParams } = new URL(realAdminUrl)
-    const script = commands.replace('admin:PASSWORD', `admin:${password}`).replace('HOST:2113', host)
-    const shell = startExternalProgram('sh', ['-euc', script], { env: { CURL_CA_BUNDLE: searchParams.get('tlsCAFile')! } })
-    expect([await shell.ended, shell.output()]).toEqual([[0, null], expect.any(String)])
-    return realAdminUrl
+  if (!realAdminUrl) {
+    return (await startSecuredDouble()).urlAs('admin', 'changeit')
   }
-  const [ledger, analytics, settings, metadata] = Array.from(commands.matchAll(/'(\{[^']+\})'/g), ([, json]) => JSON.parse(json!))
-  const double = await startDouble({ tls: true, users: { admin: { password: 'changeit', groups: ['$admins'] }, ledger, analytics } })
-  onTestFinished(() => double.close())
-  const admin = connect(double.urlAs('admin', 'changeit'))
-  await admin.appendToStream('$settings', jsonEvent({ type: 'update-default-acl', data: settings }))
-  await admin.appendToStream('$$$all', jsonEvent({ type: '$metadata', data: metadata }))
-  return double.urlAs('admin', 'changeit')
+  const { host, password, searchParams } = new URL(realAdminUrl)
+  const script = (await readAclCommands()).replace('admin:PASSWORD', `admin:${password}`).replace('HOST:2113', host)
+  const shell = startExternalProgram('sh', ['-euc', script], { env: { CURL_CA_BUNDLE: searchParams.get('tlsCAFile')! } })
+  expect([await shell.ended, shell.output()]).toEqual([[0, null], expect.any(String)])
+  return realAdminUrl
 }
 
 it("lets a subscriber only read under the manual's ACLs, while two instances record, erase, back up, and restore", async () => {

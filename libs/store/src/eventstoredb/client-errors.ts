@@ -33,6 +33,13 @@ const unavailableCodes = new Set([1, 2, 4, 8, 10, 13, 14])
 const deniedCodes = new Set([7, 16])
 const unauthenticatedCode = 16
 
+/** The server accepts the password but denies every stream. Either it is still starting, or the user has no permissions. */
+export class AllStreamsDeniedError extends Error {
+  override readonly name = 'AllStreamsDeniedError'
+  /** The gRPC status code PERMISSION_DENIED. */
+  readonly code = 7
+}
+
 /**
  * Classifies a client error by its type, or by its gRPC code if the type is not specific enough. For example, a server that is down causes
  * a plain `Error` with code 14. A server that is shutting down causes an `UnknownError` with code 13.
@@ -69,6 +76,10 @@ export const classifyClientError = (error: unknown): ClientErrorKind => {
 /** Returns true if a retry may succeed. */
 export const isTransient = (error: unknown): boolean => ['unavailable', 'stuck'].includes(classifyClientError(error))
 
+/** Returns true if the server denied the call for a reason other than a wrong user or password. */
+export const isPermissionDenied = (error: unknown): boolean =>
+  classifyClientError(error) === 'denied' && (error as { code?: unknown }).code !== unauthenticatedCode
+
 /**
  * Converts a client error that will not be retried to the error that the `EventStore` port documents.
  *
@@ -82,7 +93,7 @@ export const translateClientError = (error: unknown, stream?: string): unknown =
       return createUnavailableError(`the server is not responding. ${diagnoseMisconfiguration(error) ?? defaultConnectionHint}`)
     case 'denied': {
       const problem = `access denied. Check the user and password in the connection string, and the ACLs. The user must be able to read $all and to read and write streams. ${passwordEncodingHint}`
-      if (stream === undefined || (error as { code?: unknown }).code === unauthenticatedCode) {
+      if (stream === undefined || !isPermissionDenied(error) || error instanceof AllStreamsDeniedError) {
         return createUnavailableError(problem)
       }
       return new StreamAccessDeniedError(stream, `EventStoreDB store: ${problem}. Access was denied for the stream ${stream}`, {
@@ -97,6 +108,10 @@ export const translateClientError = (error: unknown, stream?: string): unknown =
       return error
   }
 }
+
+/** Returns true if a call was given up because an ACL denies it, while the server allows other calls. */
+export const isDeniedByAcl = (error: unknown): boolean =>
+  error instanceof StoreUnavailableError && isPermissionDenied(error.cause) && !(error.cause instanceof AllStreamsDeniedError)
 
 /** Returns true if the server may still be starting: it is not responding, and the error does not suggest a wrong setting. */
 export const isServerStarting = (error: unknown): boolean =>

@@ -25,6 +25,8 @@ export interface EsdbConnection {
   readonly closing: AbortSignal
   /** Await its `verify` before each attempt to read or append. */
   readonly guard: ServerGuard
+  /** Without TLS, a server has no users and no access policy. */
+  readonly usesTls: boolean
   /** Replaces the client with a new one. Call this after an error that the client cannot recover from. */
   readonly renew: () => void
   readonly close: () => Promise<void>
@@ -46,6 +48,7 @@ export const openEsdbConnection = (connectionString: string, logger?: Logger): E
     },
     closing: closing.signal,
     guard: new ServerGuard(),
+    usesTls: usesTls(connectionString),
     renew: () => {
       if (closing.signal.aborted || performance.now() - clientCreatedAt < minRenewalIntervalMs) {
         return
@@ -89,6 +92,8 @@ const withRedactedWarnings = <T>(connectionString: string, logger: Logger | unde
   }
 }
 
+const usesTls = (connectionString: string): boolean => !/[?&]tls=false/i.test(connectionString)
+
 const createInvalidError = (problem: string): InvalidConnectionStringError =>
   new InvalidConnectionStringError(`EventStoreDB connection string: ${problem}. Example: esdb://user:password@host:2113?tls=true`)
 
@@ -105,7 +110,7 @@ const createClient = (connectionString: string, logger?: Logger): EventStoreDBCl
     throw createInvalidError('throwOnAppendFailure=false is not supported')
   }
   disableGrpcCompression()
-  if (!/[?&]tls=false/i.test(connectionString)) {
+  if (usesTls(connectionString)) {
     disableGrpcSniForIpAddresses()
   }
   try {
@@ -123,4 +128,4 @@ const createClient = (connectionString: string, logger?: Logger): EventStoreDBCl
 
 /** Returns true if the connection string has credentials but disables TLS. The client then silently omits the credentials. */
 export const hasCredentialsWithoutTls = (connectionString: string): boolean =>
-  /^[^:]+:\/\/[^/?]*@/.test(connectionString) && /[?&]tls=false/i.test(connectionString)
+  /^[^:]+:\/\/[^/?]*@/.test(connectionString) && !usesTls(connectionString)

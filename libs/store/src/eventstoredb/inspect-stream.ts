@@ -1,6 +1,13 @@
 import { BACKWARDS, END, type ResolvedEvent } from '@eventstore/db-client'
-import { StreamAccessDeniedError, type RawEventStore, type EventToAppend, type StreamInspection, type StreamRestriction } from '#store'
-import { classifyClientError } from './client-errors.js'
+import {
+  StreamAccessDeniedError,
+  StreamDeleted,
+  type RawEventStore,
+  type EventToAppend,
+  type StreamInspection,
+  type StreamRestriction,
+} from '#store'
+import { isDeniedByAcl } from './client-errors.js'
 import type { EsdbConnection } from './connection.js'
 import { iterateStreamingCall } from './iterate-call.js'
 import type { EsdbReader, StreamChange } from './read.js'
@@ -36,16 +43,13 @@ export const createStreamInspector = ({ connection, reader, append, retryForMs }
     withRetry(connection, retryForMs, async () => {
       const options = { direction: BACKWARDS, fromRevision: END, maxCount: 1 } as const
       const startCall = () => connection.client.readStream(toMetadataStream(stream), options)
-      try {
-        const [last] = await Array.fromAsync(iterateStreamingCall<ResolvedEvent>(startCall, connection.closing, idleTimeoutMs))
-        return (last?.event?.data ?? {}) as StreamSettings
-      } catch (error) {
-        const kind = classifyClientError(error)
-        if (kind !== 'denied' && kind !== 'deleted') {
-          throw error
-        }
-        return {}
+      const [last] = await Array.fromAsync(iterateStreamingCall<ResolvedEvent>(startCall, connection.closing, idleTimeoutMs))
+      return (last?.event?.data ?? {}) as StreamSettings
+    }).catch((error: unknown) => {
+      if (!isDeniedByAcl(error) && !(error instanceof StreamDeleted)) {
+        throw error
       }
+      return {}
     })
 
   /** Tests write access by attempting an append. Reading the ACL is not enough, because only the server knows the user's roles. */

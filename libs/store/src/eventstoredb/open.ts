@@ -5,7 +5,7 @@ import { diagnoseCertificates } from './certificate.js'
 import { hasCredentialsWithoutTls, openEsdbConnection, withoutGuard, type EsdbConnection } from './connection.js'
 import { createEsdbEventStore } from './esdb-event-store.js'
 import { createEsdbProjections, type EsdbProjectionsOptions } from './projections/esdb-projections.js'
-import { isHostUnresolved, isServerStarting, isTransient } from './client-errors.js'
+import { AllStreamsDeniedError, isHostUnresolved, isServerStarting, isTransient } from './client-errors.js'
 import { withStreamPrefix } from './prefixed-store.js'
 import { withReadAfterConflict } from './read-after-conflict.js'
 import { createEsdbReader } from './read.js'
@@ -119,7 +119,8 @@ const enableGuard = (connection: EsdbConnection, namePrefix: string, check: (log
   connection.guard.enable(() =>
     check(log).catch((error: unknown) => {
       // The check does not retry. With the client's own error, the call that waits for it retries within its own time limit.
-      throw error instanceof StoreUnavailableError && isTransient(error.cause) ? error.cause : error
+      const cause = error instanceof StoreUnavailableError ? error.cause : undefined
+      throw isTransient(cause) || cause instanceof AllStreamsDeniedError ? cause : error
     }),
   )
 }

@@ -2,7 +2,15 @@ import { NotLeaderError } from '@eventstore/db-client'
 import { Backoff } from '#async'
 import { pauseFor, StoreUnavailableError } from '#store'
 import type { EsdbConnection } from './connection.js'
-import { translateClientError, classifyClientError, isTransient } from './client-errors.js'
+import { AllStreamsDeniedError, translateClientError, classifyClientError, isPermissionDenied, isTransient } from './client-errors.js'
+import { probeAccess } from './probe-access.js'
+import { isProjectionRejection } from './projections/errors.js'
+
+/**
+ * How long a starting server may deny every stream. It usually takes under 2 s, and pauses for 3 s after each failed attempt to load its
+ * access policy. After this time, the user's permissions count as wrong.
+ */
+const startupDenialMs = 10_000
 
 interface JitteredBackoff {
   /** Waits for the next delay, or until the signal aborts. */
@@ -31,16 +39,13 @@ interface RetryPolicy {
 }
 
 /**
- * Creates the retry state for one call.
+ * Creates the retry state for one call. A denial is blamed on an ACL only while the server allows other reads.
  *
- * @param retryForMs How long to keep retrying without progress.
+ * @param retryForMs How long to keep retrying without progress. Unless it is 0, a server that denies every stream gets `startupDenialMs`.
  * @throws StoreUnavailableError if the store is closed
  */
-export const createRetryPolicy = (
-  { closing, renew, guard }: EsdbConnection,
-  retryForMs: number,
-  isRetryable = isTransient,
-): RetryPolicy => {
+export const createRetryPolicy = (connection: EsdbConnection, retryForMs: number, isRetryable = isTransient): RetryPolicy => {
+  const { closing, renew, guard } = connection
   const assertOpen = (): void => {
     if (closing.aborted) {
       throw createStoreClosedError()
@@ -49,16 +54,39 @@ export const createRetryPolicy = (
   assertOpen()
   const backoff = createJitteredBackoff(closing)
   let lastProgressAt = performance.now()
+  let allDeniedSince: number | undefined
+  /** The server can finish starting between a denial and the probe, so the call must be denied once more. */
+  let mayDenialBeOutdated = connection.usesTls
+
+  const shouldRetry = (error: unknown): boolean => {
+    if (error instanceof AllStreamsDeniedError) {
+      allDeniedSince ??= performance.now()
+      return retryForMs > 0 && performance.now() - allDeniedSince <= startupDenialMs
+    }
+    allDeniedSince = undefined
+    return isRetryable(error) && performance.now() - lastProgressAt <= retryForMs
+  }
+
   return {
-    waitOrThrow: async (error, stream) => {
+    waitOrThrow: async (callError, stream) => {
       assertOpen()
-      if (isTransient(error)) {
+      let error = callError
+      if (isUnexplainedDenial(callError)) {
+        error = (await probeAccess(connection)) ?? callError
+        assertOpen()
+        if (error === callError && mayDenialBeOutdated) {
+          mayDenialBeOutdated = false
+          return
+        }
+      }
+      if (isTransient(error) || error instanceof AllStreamsDeniedError) {
+        mayDenialBeOutdated = true
         guard.invalidate()
       }
       if (classifyClientError(error) === 'stuck') {
         renew()
       }
-      if (!isRetryable(error) || performance.now() - lastProgressAt > retryForMs) {
+      if (!shouldRetry(error)) {
         throw translateClientError(error, stream)
       }
       // This error names the newly elected leader, so there is no reason to wait long.
@@ -70,10 +98,15 @@ export const createRetryPolicy = (
     },
     recordProgress: () => {
       lastProgressAt = performance.now()
+      allDeniedSince = undefined
       backoff.reset()
     },
   }
 }
+
+/** Managing projections includes reads of system streams, so a starting server denies that too. */
+const isUnexplainedDenial = (error: unknown): boolean =>
+  isProjectionRejection(error, 'NotAuthorized') || (isPermissionDenied(error) && !(error instanceof AllStreamsDeniedError))
 
 /** Retries an idempotent operation until it succeeds or the retry policy gives up. See `createRetryPolicy`. */
 export const withRetry = async <T>(

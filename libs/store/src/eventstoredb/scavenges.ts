@@ -1,5 +1,5 @@
 import { BACKWARDS, END, type ResolvedEvent } from '@eventstore/db-client'
-import { classifyClientError } from './client-errors.js'
+import { isDeniedByAcl } from './client-errors.js'
 import type { EsdbConnection } from './connection.js'
 import { iterateStreamingCall } from './iterate-call.js'
 import { withRetry } from './retry.js'
@@ -14,13 +14,11 @@ const hourMs = 3_600_000
 export const readLastScavenge = (connection: EsdbConnection, retryForMs: number): Promise<string | undefined> =>
   withRetry(connection, retryForMs, async () => {
     const startCall = () => connection.client.readStream('$scavenges', { direction: BACKWARDS, fromRevision: END, maxCount: 1 })
-    try {
-      const [last] = await Array.fromAsync(iterateStreamingCall<ResolvedEvent>(startCall, connection.closing, idleTimeoutMs))
-      return (last?.link ?? last?.event)?.id
-    } catch (error) {
-      if (classifyClientError(error) === 'denied') {
-        return `hour ${Math.floor(Date.now() / hourMs)}`
-      }
-      throw error
+    const [last] = await Array.fromAsync(iterateStreamingCall<ResolvedEvent>(startCall, connection.closing, idleTimeoutMs))
+    return (last?.link ?? last?.event)?.id
+  }).catch((error: unknown) => {
+    if (isDeniedByAcl(error)) {
+      return `hour ${Math.floor(Date.now() / hourMs)}`
     }
+    throw error
   })
