@@ -25,7 +25,7 @@ describe('the guide to subscribing to EventStoreDB', () => {
     }))
 })
 
-it('removes an erased name from the copy of a ledger with a prefix', async () => {
+it('removes an erased name from the copy of a ledger with a prefix and a kurrentdb:// URL', async () => {
   const prefix = { EVENT_STORE_PREFIX: `p${randomUUID().slice(0, 8)}` }
   const world = await createWorld(prefix, {}, 'eventstoredb')
   onTestFinished(() => world.close())
@@ -34,7 +34,7 @@ it('removes an erased name from the copy of a ledger with a prefix', async () =>
   await writeFile(join(cwd, 'follow-store.mjs'), await readCodeBlock('docs/how-to/subscribe-to-eventstoredb.md', 'follow-store.mjs:'))
   const program = startExternalProgram(process.execPath, ['follow-store.mjs'], {
     cwd,
-    env: { ...prefix, EVENT_STORE_URL: world.store.url },
+    env: { ...prefix, EVENT_STORE_URL: world.store.url.replace(/^esdb/, 'kurrentdb') },
   })
   onTestFinished(() => program.kill())
   const start = Date.now() - 60_000
