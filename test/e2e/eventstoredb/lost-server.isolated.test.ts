@@ -5,10 +5,9 @@ import { openLedger } from '#ledger/open'
 import { loadSettings } from '#platform/settings'
 import { startService } from '../../../apps/service/src/startup/start.js'
 import { getPrefixFilePath } from '../../../libs/ledger/src/open/last-used-prefix.js'
-import { buildCreateCallback } from '../../support/on-air-steps.js'
 import { serve } from '../../support/program.js'
 import { startRestorableServer } from '../../support/restorable-server.js'
-import { buildSignedQuery } from '../../support/signed-query.js'
+import { sendCreateCallback } from '../../support/send-create-callback.js'
 import { collectMessages } from '../../support/test-logger.js'
 import { readServerEvents } from '../../support/test-store.js'
 import { createPrefix, startTwoInstances } from '../../support/two-instances.js'
@@ -30,18 +29,12 @@ const start = async () => {
   }
 }
 
-const createRoom = async (url: string, roomId: string): Promise<void> => {
-  const body = buildCreateCallback(roomId, 'benjamin', Date.now())
-  const query = buildSignedQuery({ CallbackCommand: body.CallbackCommand })
-  expect((await fetch(`${url}/callbacks/live?${query}`, { method: 'POST', body: JSON.stringify(body) })).status).toBe(200)
-}
-
 it.each(['running', 'stopped'])('keeps both inboxes out of an empty server, until a restore while the instances are %s', async (state) => {
   const { world, second, get, readServer, restoreBackup, restartBoth, listRoomIds, verify, ...steps } = await start()
 
   await steps.replaceWithEmptyServer()
-  await createRoom(world.url, 'first')
-  await createRoom(second.url, 'second')
+  await sendCreateCallback(world.url, 'first')
+  await sendCreateCallback(second.url, 'second')
 
   // An erasure first tries to drain the inbox.
   for (const instance of [world, second]) {
@@ -64,7 +57,7 @@ it('reports its inbox if the server is lost right after a write', async () => {
   // The server is usually gone before the room index has read this write. `/v1/callbacks` is then slow, because it waits for the index.
   await recordOldBroadcast('last', 'benjamin')
   await replaceWithEmptyServer()
-  await createRoom(world.url, 'waiting')
+  await sendCreateCallback(world.url, 'waiting')
 
   expect((await get('/v1/callbacks')).inbox.waiting).toBe(1)
 })
@@ -77,7 +70,7 @@ it('accepts callbacks after a restart beside the empty server, and becomes ready
   const program = serve(world.directory, { ...getEnv(), DATA_DIR: second.dataDir, LOG_LEVEL: 'info' })
   onTestFinished(() => program.kill('SIGKILL'))
   const [, url] = await program.waitForOutput(/accepting callbacks at (http\S+)/)
-  await createRoom(url!, 'waiting')
+  await sendCreateCallback(url!, 'waiting')
 
   await expect.poll(program.stderr).toContain("does not have this instance's ledger")
   expect((await run(['doctor'])).stdout).toContain('run room-ledger restore')
@@ -93,7 +86,7 @@ it('does not join the ledger that a new instance has begun on the empty server',
   const newInstance = await startService({ ...getEnv(), DATA_DIR: join(backups, 'new') })
   onTestFinished(() => newInstance.stop())
 
-  await createRoom(world.url, 'first')
+  await sendCreateCallback(world.url, 'first')
 
   await world.api('post', '/v1/erasures').send({ account: 'annabelle', reason: 'Requested' }).expect(503)
   expect((await get('/v1/callbacks')).inbox.waiting).toBe(1)
@@ -110,7 +103,7 @@ it('refuses to drain a backlog into a ledger at another address', async () => {
   await (await startService({ ...getEnv(), ...otherLedger, DATA_DIR: join(backups, 'other') })).stop()
   await second.stop()
   const inboxOnly = await startService({ ...getEnv(), DATA_DIR: second.dataDir }, { inboxOnly: true })
-  await createRoom(inboxOnly.url, 'waiting').finally(() => inboxOnly.stop())
+  await sendCreateCallback(inboxOnly.url, 'waiting').finally(() => inboxOnly.stop())
 
   await expect(second.start(otherLedger)).rejects.toThrow(/the callbacks in the inbox belong to/)
 
@@ -123,7 +116,7 @@ it('announces a new ledger only if it starts one', async () => {
   await second.stop()
   const env = { ...getEnv(), DATA_DIR: second.dataDir }
   const inboxOnly = await startService(env, { inboxOnly: true })
-  await createRoom(inboxOnly.url, 'waiting').finally(() => inboxOnly.stop())
+  await sendCreateCallback(inboxOnly.url, 'waiting').finally(() => inboxOnly.stop())
   const messages: string[] = []
   const open = () => openLedger(loadSettings({ ...env, EVENT_STORE_PREFIX: createPrefix() }), collectMessages(messages))
   // Without these files, only the backlog prevents a new ledger.

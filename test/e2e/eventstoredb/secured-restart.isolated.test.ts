@@ -1,9 +1,8 @@
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { buildCreateCallback } from '../../support/on-air-steps.js'
 import { serve, waitForUrl } from '../../support/program.js'
 import { startSecuredDouble } from '../../support/secured-server.js'
-import { buildSignedQuery } from '../../support/signed-query.js'
+import { sendCreateCallback } from '../../support/send-create-callback.js'
 import { startTwoInstances } from '../../support/two-instances.js'
 
 const slowly = { interval: 250 }
@@ -21,12 +20,6 @@ const start = async () => {
   return { ...steps, double, startProgram }
 }
 
-const createRoom = async (url: string, roomId: string): Promise<void> => {
-  const body = buildCreateCallback(roomId, 'benjamin', Date.now())
-  const query = buildSignedQuery({ CallbackCommand: body.CallbackCommand })
-  expect((await fetch(`${url}/callbacks/live?${query}`, { method: 'POST', body: JSON.stringify(body) })).status).toBe(200)
-}
-
 it('records the callbacks of a running instance through restarts, and reports neither data loss nor a restricted stream', async () => {
   const { double, world, get, listRoomIds, startProgram } = await start()
   await world.restart({}, async () => {
@@ -34,9 +27,9 @@ it('records the callbacks of a running instance through restarts, and reports ne
     const url = await waitForUrl(program)
     for (const startupDenials of [1, 4, 20]) {
       await double.stop()
-      await createRoom(url, `down-${startupDenials}`)
+      await sendCreateCallback(url, `down-${startupDenials}`)
       await double.start({ startupDenials })
-      await createRoom(url, `starting-${startupDenials}`)
+      await sendCreateCallback(url, `starting-${startupDenials}`)
       const countEvents = () => double.log.records.filter(({ stream }) => stream.endsWith(`.room-starting-${startupDenials}`)).length
       await expect.poll(countEvents, slowly).toBeGreaterThan(0)
     }

@@ -148,7 +148,7 @@ it('finds an event whose read is denied only once', async () => {
   const { store } = await open(double)
   const event = numberedEvent()
   await appendOk(store, 'ledger', [event], 'noStream')
-  const readStream = vi.fn(store.readStream).mockImplementationOnce(() => {
+  const readStream = vi.fn<typeof store.readStream>(store.readStream).mockImplementationOnce(() => {
     throw new StreamAccessDeniedError('ledger', 'Access denied')
   })
 
