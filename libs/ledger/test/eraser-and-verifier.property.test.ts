@@ -63,6 +63,12 @@ it('accepts every spelling of a replaced mention', { timeout: 300_000 }, async (
   await fc.assert(property, { numRuns: scaleCaseCount(2_000), seed: testSeed })
 })
 
+it.each([1, 2, 3])('accepts the erasure of a mention that is encoded %i times', async (layers) => {
+  const mention = Array.from({ length: layers }).reduce((text) => encodeURIComponent(text), 'siti@example.org')
+  const events = append([], 'room-r', 'RoomUpdated', { roomId: 'r', info: { notice: `https://cdn.test/?next=${mention}` } })
+  expect(await expectNoAlarm(events, ['siti@example.org'])).toMatchObject([{ people: ['siti@example.org'] }])
+})
+
 it('accepts a long text that repeats two accounts', async () => {
   const events = append([], 'room-r', 'RoomUpdated', { roomId: 'r', info: { notice: 'ann bob '.repeat(500) } })
   expect(await expectNoAlarm(events, ['ann', 'bob'])).toMatchObject([{ people: ['ann'] }, { people: ['bob'] }])
