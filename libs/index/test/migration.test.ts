@@ -18,6 +18,16 @@ const createOldIndex = async (damageSql = '') => {
   return { store, file }
 }
 
+/** Builds the current index, and makes a copy for a test to downgrade. */
+const copyCurrentIndex = async (store) => {
+  const [currentFile, file] = [createTempDirectory(), createTempDirectory()].map((directory) => join(directory, 'directory.db'))
+  const current = await startTestIndex(store, { file: currentFile })
+  await waitUntilCaughtUp(current)
+  await current.stop()
+  fs.copyFileSync(currentFile, file)
+  return { file, currentFile }
+}
+
 const readTables = (file: string) => {
   using db = new DatabaseSync(file, { readOnly: true })
   const tables = db.prepare("SELECT name FROM sqlite_schema WHERE type = 'table'").all()
@@ -113,11 +123,7 @@ describe('the room index of version 0.8.0', () => {
     const seats = { type: 'SeatsChanged', data: { roomId: 'show', seats: [{ index: 0, account: 'anna' }] } }
     const presence = { type: 'PresenceChanged', data: { roomId: 'show', accounts: ['anna'], online: false, cause: 'HeartbeatInterrupt' } }
     await store.append('onAir-show', [roomEvent(seats, 1), roomEvent(presence, 10)], 'any')
-    const [currentFile, file] = [createTempDirectory(), createTempDirectory()].map((directory) => join(directory, 'directory.db'))
-    const current = await startTestIndex(store, { file: currentFile })
-    await waitUntilCaughtUp(current)
-    await current.stop()
-    fs.copyFileSync(currentFile, file)
+    const { file } = await copyCurrentIndex(store)
     const db = new DatabaseSync(file)
     db.function('drop_warnings', (view) => packJson({ ...unpackJson(view), onAirWarnings: undefined }))
     db.exec(
@@ -141,11 +147,7 @@ describe('the room index of version 0.9.0', () => {
     const data = { method: 'POST', route: '/v1/rooms/{roomId}/reconcile', path: '/v1/rooms/show/reconcile', status: 403, requestedBy }
     await store.append('auditAccess', [roomEvent({ type: 'AuditAccessed', data }, 0)], 'any')
     await record(store, 'later', roomEvent(created('later', 'anna'), 1))
-    const [currentFile, file] = [createTempDirectory(), createTempDirectory()].map((directory) => join(directory, 'directory.db'))
-    const current = await startTestIndex(store, { file: currentFile })
-    await waitUntilCaughtUp(current)
-    await current.stop()
-    fs.copyFileSync(currentFile, file)
+    const { file, currentFile } = await copyCurrentIndex(store)
     const db = new DatabaseSync(file)
     db.exec(`DROP TABLE settled_on_air; DELETE FROM actions WHERE person = 'nosy'; PRAGMA user_version = 29`)
     db.close()
