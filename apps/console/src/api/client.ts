@@ -2,6 +2,7 @@ import { MutationCache, QueryCache, QueryClient } from '@tanstack/react-query'
 import createQueryClient from 'openapi-react-query'
 import { createLedgerClient, isRetryableStatus, LedgerError, type Problem } from '#client'
 import { addGapPeriod } from './completeness.js'
+import { fetchUnlessSilent, SilenceError } from './silence.js'
 
 export type { Problem, Schemas } from '#client'
 
@@ -21,9 +22,9 @@ export const serviceUrl = (path: string): string => location.origin + withBasePa
 /** Something other than the service responded, usually a gateway whose own session has expired. */
 export class ForeignResponseError extends Error {}
 
-/** Like `fetch`, but rejects a redirect or a web page. No request of the console gets either from the service. */
+/** Like `fetch`, but gives up on a silent connection, and rejects a redirect or a web page, which the service never sends here. */
 export const fetchFromService = async (input: Request | string, init?: RequestInit): Promise<Response> => {
-  const response = await fetch(input, { ...init, redirect: 'manual' })
+  const response = await fetchUnlessSilent(new Request(input, { ...init, redirect: 'manual' }))
   // A proxy's 5xx page means that the service is unreachable, which has its own message.
   const isWebPage = response.status < 500 && response.headers.get('Content-Type')?.includes('html')
   if (response.type === 'opaqueredirect' || isWebPage) {
@@ -73,6 +74,7 @@ export const queryClient: QueryClient = new QueryClient({
   queryCache: new QueryCache({ onError }),
   mutationCache: new MutationCache({ onError }),
   defaultOptions: {
-    queries: { staleTime: 5_000, retry: (failures, error) => failures < 3 && canRetry(error) },
+    // After a silence, the user has waited long enough to be told.
+    queries: { staleTime: 5_000, retry: (failures, error) => failures < 3 && canRetry(error) && !(error instanceof SilenceError) },
   },
 })

@@ -3,6 +3,7 @@ import { Check, CircleAlert, CircleCheck, Compass, Copy, Download, Info, Triangl
 import { use, useEffect, useRef, useState, type ComponentProps, type ReactNode } from 'react'
 import { canRetry, isNotCaughtUp, isStoreUnavailable, ForeignResponseError, toProblem } from '../api/client.js'
 import { hasIndexLag } from '../api/completeness.js'
+import { SilenceError } from '../api/silence.js'
 import { usePreferences, useUiStrings, useTimeFormat } from '../preferences/preferences.js'
 import { getFieldLabel, omitManualPaths } from '../texts/format.js'
 import { describeFieldErrors, FieldErrorsContext } from './field-errors.js'
@@ -154,7 +155,9 @@ export const ErrorNotice = ({ error, onRetry }: { readonly error: unknown; reado
   }
   const problem = toProblem(error)
   const { type, status, title, detail, vendor, requestId } = problem
-  const titlesByStatus: Readonly<Record<number, string>> = { 0: texts.unreachable, 403: texts.forbidden }
+  const [failureTitle, failureDetail] =
+    error instanceof SilenceError ? [texts.silent, texts.silentDetail] : [texts.unreachable, texts.unreachableDetail]
+  const titlesByStatus: Readonly<Record<number, string>> = { 0: failureTitle, 403: texts.forbidden }
   const isTranslated = language !== 'en'
   const originalMessage = omitManualPaths(detail ?? '')
   const fieldLines = [...describeFieldErrors(problem, strings)]
@@ -171,7 +174,7 @@ export const ErrorNotice = ({ error, onRetry }: { readonly error: unknown; reado
   )
   return (
     <Notice role="alert" title={titlesByStatus[status] ?? problems.title(type, title)} footer={footer}>
-      {status === 0 ? texts.unreachableDetail : !hasFieldErrors && message}
+      {status === 0 ? failureDetail : !hasFieldErrors && message}
       <TextLines lines={fieldLines} />
       {requestId && <span className="line quiet">{texts.requestId(requestId)}</span>}
       {onRetry && canRetry(error) && <Button label={texts.retry} onClick={() => void onRetry()} />}
@@ -194,6 +197,8 @@ interface Query<Data> {
   readonly failureReason?: unknown
   /** When `data` was fetched, in Unix milliseconds. */
   readonly dataUpdatedAt?: number
+  /** How often the query has failed. */
+  readonly errorUpdateCount?: number
   readonly refetch: () => unknown
 }
 
@@ -209,12 +214,19 @@ export const QueryResult = <Data,>({ query, showsIncomplete, children }: QueryRe
   const { data, error, dataUpdatedAt, refetch } = query
   const { states: texts, completeness } = useUiStrings()
   const formatTime = useTimeFormat()
+  const [lastSilence, setLastSilence] = useState<SilenceError>()
+  const silence = error instanceof SilenceError ? error : undefined
+  if (error && silence !== lastSilence) {
+    setLastSilence(silence)
+  }
+  // A query without data drops its error when it polls again. After a silence, the notice would then be gone for most of the time.
+  const isRetrying = data === undefined && Boolean(query.errorUpdateCount)
   if ((hasIndexLag(data) && !showsIncomplete) || isNotCaughtUp(query.failureReason)) {
     return <EmptyState title={isStoreUnavailable(query.failureReason ?? error) ? completeness.storeDown : completeness.waiting} />
   }
   return (
     <>
-      <ErrorNotice error={error} onRetry={refetch} />
+      <ErrorNotice error={error ?? (isRetrying && lastSilence)} onRetry={refetch} />
       {error !== null && dataUpdatedAt ? <p>{texts.staleData(formatTime(new Date(dataUpdatedAt).toISOString()))}</p> : null}
       {data === undefined ? error === null && <LoadingIndicator /> : children(data)}
     </>

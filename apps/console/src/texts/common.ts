@@ -67,6 +67,8 @@ export const commonTexts = {
     retry: ['Try again', '重试'],
     unreachable: ['The service is unreachable', '无法连接服务'],
     unreachableDetail: ['Check your network connection.', '请检查网络连接。'],
+    silent: ['The service did not respond', '服务没有响应'],
+    silentDetail: ['Check your network connection, and then try again.', '请检查网络连接，然后重试。'],
     foreignResponse: ['The response did not come from Room Ledger', '此响应并非来自 Room Ledger'],
     foreignResponseDetail: [
       'A gateway may need you to sign in again. Reload the page, and then try again.',

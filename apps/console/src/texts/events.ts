@@ -58,6 +58,7 @@ export const eventsPageTexts = {
       online: ['Online', '在线'],
       note: ['Note', '备注'],
       erasureId: ['Erasure ID', '抹除 ID'],
+      scope: ['Scope', '范围'],
       holdId: ['Hold ID', '保全 ID'],
       method: ['Method', '方法'],
       path: ['Path', '路径'],
