@@ -31,6 +31,12 @@ it('names the places that a new room field needs', async () => {
   )
 })
 
+it("names the console's form once a command can set a new field", async () => {
+  const files = await insertAfter('libs/client/src/generated/schema.ts', '    UpdateRoomBody: {', 'planted?: string')
+
+  expect(await listRejectedFiles(files, ['apps/console/tsconfig.check.json'])).toEqual(['apps/console/src/commands/dialogs.tsx'])
+})
+
 it('names the places that a new fact needs', async () => {
   const fact = "| { readonly type: 'Planted'; readonly data: { readonly roomId: string; readonly member: string } }"
 

@@ -1,4 +1,4 @@
-import type { RoomInfo, Statistics } from '#room'
+import { updateOnlyFields, type RoomInfo, type Statistics, type UpdateOnlyField } from '#room'
 import type { FieldReader } from './translate/field-reader.js'
 import { readCreateTime, toRfc3339 } from './translate/time.js'
 import type { VendorNewRoomInfo, VendorRoomInfo, VendorStatistic } from './wire/requests.js'
@@ -52,7 +52,7 @@ const settableFields = [
 export type UpdatableRoomInfo = Pick<RoomInfo, (typeof settableFields)[number]>
 
 /** The attributes that can be set when a room is created. */
-export interface NewRoomInfo extends Omit<UpdatableRoomInfo, 'notice'> {
+export interface NewRoomInfo extends Omit<UpdatableRoomInfo, UpdateOnlyField> {
   /** The number of seats for the `AudioSalon` and `Karaoke` seat templates. A video template may use its own seat count instead. */
   readonly maxSeatCount?: number
   /** If true (the default), the room is eligible for the vendor's automatic recording. */
@@ -107,7 +107,7 @@ export const toVendorRoomUpdate = (info: UpdatableRoomInfo): VendorRoomInfo =>
 
 /** Converts the attributes of a new room to the vendor's field names. */
 export const toVendorNewRoomInfo = (info: NewRoomInfo): VendorNewRoomInfo => {
-  const { Notice: _notice, ...sharedFields } = toVendorRoomUpdate(info)
+  const sharedFields = toVendorRoomUpdate({ ...info, ...Object.fromEntries(updateOnlyFields.map((name) => [name, undefined])) })
   const createOptions = omitUndefined([
     ['MaxSeatCount', info.maxSeatCount],
     // The REST API defaults to false, but the vendor's own clients send true, and our rooms should behave like theirs.

@@ -22,6 +22,10 @@ export interface RoomInfo {
   readonly isUnlimitedRoomEnabled?: boolean
 }
 
+/** The attributes that an update can set, but that the vendor does not accept when a room is created. */
+export const updateOnlyFields = ['notice'] as const satisfies readonly (keyof RoomInfo)[]
+export type UpdateOnlyField = (typeof updateOnlyFields)[number]
+
 export interface Statistics {
   readonly totalViewers?: Integer
   readonly totalGiftsSent?: Integer

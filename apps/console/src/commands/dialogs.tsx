@@ -1,5 +1,6 @@
 import { useNavigate } from '@tanstack/react-router'
 import { useState } from 'react'
+import { updateOnlyFields } from '#room'
 import type { Schemas } from '../api/client.js'
 import { Field, MultilineField, Select } from '../components/form.js'
 import { IdField } from '../components/pickers.js'
@@ -107,7 +108,7 @@ export const CreateRoomDialog = ({ onClose }: Pick<DialogProps, 'onClose'>) => {
       <details>
         <summary>{more}</summary>
         <div className="stack">
-          <InfoFields info={{}} omitField="notice" />
+          <InfoFields info={{}} omittedFields={updateOnlyFields} />
         </div>
       </details>
     </CommandDialog>
@@ -116,17 +117,22 @@ export const CreateRoomDialog = ({ onClose }: Pick<DialogProps, 'onClose'>) => {
 
 type RoomInfo = Schemas['KnownInfo']
 
-const infoFields = [
-  ['roomName', 'text'],
-  ['notice', 'lines'],
-  ['maxMemberCount', 'number'],
-  ['activityStatus', 'number'],
-  ['category', 'numbers'],
-  ['coverUrl', 'text'],
-  ['isPublicVisible', 'boolean'],
-  ['isMessageDisabled', 'boolean'],
-  ['takeSeatMode', 'seatMode'],
-] as const
+type EditableField = Exclude<keyof Schemas['UpdateRoomBody'], 'reason'>
+type ControlKind = 'text' | 'lines' | 'number' | 'numbers' | 'boolean' | 'seatMode'
+
+/** In the order of the form. */
+const controlKinds: Readonly<Record<EditableField, ControlKind>> = {
+  roomName: 'text',
+  notice: 'lines',
+  maxMemberCount: 'number',
+  activityStatus: 'number',
+  category: 'numbers',
+  coverUrl: 'text',
+  isPublicVisible: 'boolean',
+  isMessageDisabled: 'boolean',
+  takeSeatMode: 'seatMode',
+}
+const infoFields = Object.entries(controlKinds) as readonly (readonly [EditableField, ControlKind])[]
 
 const asText = (value: unknown): string => (value === null || value === undefined ? '' : String(value))
 
@@ -136,7 +142,7 @@ const parseInteger = (text: string): number | string => {
   return /^[+-]?\d+$/.test(digits) ? Number(digits) : text
 }
 
-const parseField = (kind: (typeof infoFields)[number][1], text: string): unknown => {
+const parseField = (kind: ControlKind, text: string): unknown => {
   if (kind === 'number') {
     return parseInteger(text)
   }
@@ -147,8 +153,7 @@ const parseField = (kind: (typeof infoFields)[number][1], text: string): unknown
 }
 
 /** Returns what a control shows for a value that nobody has edited: an input drops line breaks, and a text area normalizes them. */
-const toControlText = (kind: (typeof infoFields)[number][1], text: string): string =>
-  text.replaceAll(/\r\n?|\n/g, kind === 'lines' ? '\n' : '')
+const toControlText = (kind: ControlKind, text: string): string => text.replaceAll(/\r\n?|\n/g, kind === 'lines' ? '\n' : '')
 
 /** Returns the form fields whose values differ from the room's. A cleared number field counts as unchanged. */
 const readChangedFields = (form: FormData, info: RoomInfo): Schemas['UpdateRoomBody'] =>
@@ -163,10 +168,10 @@ const readChangedFields = (form: FormData, info: RoomInfo): Schemas['UpdateRoomB
   )
 
 /** Renders an input for each editable room property. */
-const InfoFields = ({ info, omitField }: { readonly info: RoomInfo; readonly omitField?: string }) => {
+const InfoFields = ({ info, omittedFields = [] }: { readonly info: RoomInfo; readonly omittedFields?: readonly EditableField[] }) => {
   const texts = useUiStrings()
   return infoFields
-    .filter(([name]) => name !== omitField)
+    .filter(([name]) => !omittedFields.includes(name))
     .map(([name, kind]) => {
       const [label, value] = [texts.fields[name], asText(info[name])]
       if (kind === 'lines') {

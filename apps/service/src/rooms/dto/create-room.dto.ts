@@ -1,4 +1,5 @@
 import { ApiSchema, IntersectionType, OmitType } from '@nestjs/swagger'
+import { updateOnlyFields } from '#room'
 import { int32Range, OptionalBoolean, OptionalIdentifier, OptionalInteger, RequiredIdentifier } from '../../common/dto/body-fields.js'
 import { ReasonDto } from './reason.dto.js'
 import { RoomInfoDto } from './room-info.dto.js'
@@ -31,6 +32,5 @@ class NewRoomDto {
   isCloudRecordEnabled?: boolean
 }
 
-/** `notice` is omitted because the vendor's create API does not support it. */
 @ApiSchema({ name: 'CreateRoomBody' })
-export class CreateRoomDto extends IntersectionType(NewRoomDto, OmitType(RoomInfoDto, ['notice'] as const), ReasonDto) {}
+export class CreateRoomDto extends IntersectionType(NewRoomDto, OmitType(RoomInfoDto, updateOnlyFields), ReasonDto) {}
