@@ -36,7 +36,7 @@ it('records the callbacks of a running instance through restarts, and reports ne
     program.kill('SIGTERM')
 
     expect(await program.ended).toMatchObject({ code: 0 })
-    expect(program.output()).not.toMatch(/lost its data|room-ledger restore|denie|ACL/)
+    expect(program.output()).not.toMatch(/lost its data|room-ledger restore|denie|\bACL\b/)
   })
 
   await expect.poll(listRoomIds, slowly).toHaveLength(7)
