@@ -1,4 +1,4 @@
-import { updateOnlyFields, type RoomInfo, type Statistics, type UpdateOnlyField } from '#room'
+import type { RoomInfo, Statistics, UpdateOnlyField } from '#room'
 import type { FieldReader } from './translate/field-reader.js'
 import { readCreateTime, toRfc3339 } from './translate/time.js'
 import type { VendorNewRoomInfo, VendorRoomInfo, VendorStatistic } from './wire/requests.js'
@@ -105,9 +105,12 @@ export const readVendorRoom = (reader: FieldReader, requestedRoomId?: string): V
 export const toVendorRoomUpdate = (info: UpdatableRoomInfo): VendorRoomInfo =>
   omitUndefined(settableFields.map((name) => [infoFields[name][0], info[name]]))
 
+/** This library imports only types from `#room`, so the compiler keeps these names equal to `updateOnlyFields`. */
+const clearedOnCreate: object = { notice: undefined } satisfies Record<UpdateOnlyField, undefined>
+
 /** Converts the attributes of a new room to the vendor's field names. */
 export const toVendorNewRoomInfo = (info: NewRoomInfo): VendorNewRoomInfo => {
-  const sharedFields = toVendorRoomUpdate({ ...info, ...Object.fromEntries(updateOnlyFields.map((name) => [name, undefined])) })
+  const sharedFields = toVendorRoomUpdate({ ...info, ...clearedOnCreate })
   const createOptions = omitUndefined([
     ['MaxSeatCount', info.maxSeatCount],
     // The REST API defaults to false, but the vendor's own clients send true, and our rooms should behave like theirs.
