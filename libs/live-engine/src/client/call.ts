@@ -2,6 +2,7 @@ import type { ProxySettings } from '#outbound'
 import { randomInt } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { backoffDelay, withTimeout } from '#async'
+import type { VendorClock } from '../vendor-clock.js'
 import { getCommandPath, restCommands } from '../wire/commands.js'
 import { classifyErrorCode, vendorErrorCodes } from '../wire/error-codes.js'
 import { signUserSig } from '../wire/user-sig.js'
@@ -69,6 +70,8 @@ export interface LiveEngineSettings {
   readonly proxy?: ProxySettings | undefined
   /** The clock for UserSig timestamps, in Unix milliseconds. */
   readonly now?: () => number
+  /** Receives the `Date` of each response. */
+  readonly vendorClock?: VendorClock
   /** Called after every attempt, including retries and attempts that got no response. */
   readonly onAttempt?: (command: string, outcome: VendorResult['outcome'], durationMs: number) => void
   /** Called when a call is dropped without being sent, because the queue is full (`busy`) or the vendor is unreachable (`away`). */
@@ -106,7 +109,7 @@ export type VendorCaller = ReturnType<typeof createVendorCaller>
  */
 export const createVendorCaller = (settings: LiveEngineSettings) => {
   const { sdkAppId, adminAccount, secretKey, timeoutMs, rateLimit = 200, now = Date.now } = settings
-  const transport = createTransport(settings.baseUrl, timeoutMs, settings.proxy)
+  const transport = createTransport(settings.baseUrl, timeoutMs, settings.proxy, settings.vendorClock)
   const faults = createConfigurationFaultTracker(settings.onConfigurationFault, now)
   const breaker = createCircuitBreaker()
   const limiters = new Map<string, ReturnType<typeof createRateLimiter>>()

@@ -1,4 +1,5 @@
 import type { ProxySettings } from '#outbound'
+import type { VendorClock } from '../vendor-clock.js'
 
 /** The result of an HTTP request: the response body if the status is 200, or else a failure code and any error body. */
 export type HttpResult =
@@ -23,7 +24,7 @@ const maxResponseBytes = 1024 * 1024
  * A failed request never throws. It returns a failure code without the HTTP client's error message, because that message could contain the
  * URL, which includes the secret UserSig.
  */
-export const createTransport = (baseUrl: string, connectTimeoutMs: number, proxy?: ProxySettings) => {
+export const createTransport = (baseUrl: string, connectTimeoutMs: number, proxy?: ProxySettings, vendorClock?: VendorClock) => {
   const { origin, pathname } = new URL(baseUrl)
   const prefix = pathname.replace(/\/+$/, '')
   // Disable the pool's own timeouts, so that only the abort signal sets the deadline.
@@ -41,10 +42,15 @@ export const createTransport = (baseUrl: string, connectTimeoutMs: number, proxy
       let status: number | undefined
       try {
         const pool = await poolPromise
+        const sentAt = performance.now()
         const response = await pool.request({ origin, method: 'POST', path: prefix + path, headers, body, signal })
         status = response.statusCode
         const time = Date.parse(String(response.headers['date']))
         clockReading = Number.isNaN(time) ? undefined : { time, readAt: performance.now() }
+        // An error page may come from a proxy of ours.
+        if (clockReading && status === 200) {
+          vendorClock?.noteResponse(time, sentAt)
+        }
         // Always consume the body, or the connection cannot be reused.
         const bytes = await response.body.bytes()
         return status === 200 ? { ok: true, body: bytes } : { ok: false, cause: `http-${status}`, body: bytes }

@@ -1,0 +1,142 @@
+/** The range in which the vendor's time minus ours lies, in milliseconds. It is positive if the vendor's clock is ahead. */
+export interface ClockOffset {
+  readonly earliestMs: number
+  readonly latestMs: number
+}
+
+/** `Date` and `RequestTime` are rounded down to a whole second. */
+const precisionMs = 1_000
+/** A callback that takes longer than this looks like one from a clock that was set back. */
+const maxCallbackDelayMs = 10_000
+/** Signed callbacks are rejected beyond this offset. */
+const maxPlausibleOffsetMs = 60_000
+const maxSamples = 64
+
+/**
+ * Estimates the vendor's time from the `Date` of its responses, or else from the `RequestTime` of its signed callbacks. The estimate runs
+ * on the monotonic clock, so it stays right when the system clock is corrected.
+ */
+export class VendorClock {
+  readonly #responses = new OffsetEstimate()
+  readonly #callbacks = new OffsetEstimate()
+  readonly #localNow: () => number
+  #lastSignedAt = NaN
+
+  /** @param localNow The clock that offsets refer to, in Unix milliseconds. It can be ahead of a system clock that was set back. */
+  constructor(localNow: () => number = Date.now) {
+    this.#localNow = localNow
+  }
+
+  /**
+   * Call this as soon as a response has arrived.
+   * @param date Its `Date` in Unix milliseconds.
+   * @param sentAt The value of `performance.now()` when the request was sent.
+   */
+  noteResponse(date: number, sentAt: number): void {
+    this.#responses.add({ earliestMs: date - performance.now(), latestMs: date + precisionMs - sentAt })
+  }
+
+  /** @param signedAt The `RequestTime` of a verified callback that has just arrived, in Unix milliseconds. */
+  noteCallback(signedAt: number): void {
+    // The first callback of each second says the most, so the others cost nothing.
+    if (signedAt !== this.#lastSignedAt && this.#responses.sampleCount === 0) {
+      this.#lastSignedAt = signedAt
+      const earliestMs = signedAt - performance.now()
+      this.#callbacks.add({ earliestMs, latestMs: earliestMs + precisionMs + maxCallbackDelayMs })
+    }
+  }
+
+  /** Returns the offset from the local clock. The system clock counts as right unless the vendor's times rule that out. */
+  getOffset(): ClockOffset {
+    const localLeadMs = Math.max(0, this.#localNow() - Date.now())
+    const { earliestMs, latestMs } = this.#getSystemOffset()
+    return { earliestMs: earliestMs - localLeadMs, latestMs: latestMs - localLeadMs }
+  }
+
+  /** Returns the earliest time that the vendor's clock can show now, in Unix milliseconds. */
+  now(): number {
+    return Date.now() + this.#getSystemOffset().earliestMs
+  }
+
+  /** Returns how far the system clock is at least ahead of the vendor's, or behind it if negative. One time alone proves nothing. */
+  getSystemLeadMs(): number {
+    const { earliestMs, latestMs } = this.#getSystemOffset()
+    return this.#getSource().sampleCount < 2 || latestMs === 0 ? 0 : -(earliestMs > 0 ? earliestMs : latestMs)
+  }
+
+  #getSource(): OffsetEstimate {
+    return this.#responses.sampleCount > 0 ? this.#responses : this.#callbacks
+  }
+
+  #getSystemOffset(): ClockOffset {
+    const source = this.#getSource()
+    const { range } = source
+    if (range === undefined) {
+      return noOffset
+    }
+    const startedAt = readMonotonicOrigin()
+    // Both clocks are read to the millisecond.
+    const earliestMs = Math.floor(range.earliestMs - startedAt) - 1
+    // Callbacks give no useful upper bound, so the fastest of them counts as instant.
+    const latestMs = source === this.#callbacks ? earliestMs + precisionMs : Math.ceil(range.latestMs - startedAt) + 1
+    return earliestMs <= 0 && latestMs >= 0 ? noOffset : { earliestMs, latestMs }
+  }
+}
+
+const maxUnreportedLeadMs = 5_000
+
+/** Completes the sentence "The clock …" with what is wrong and what to do. Returns undefined if the offset is small. */
+export const describeClockLead = (leadMs: number): string | undefined => {
+  if (Math.abs(leadMs) <= maxUnreportedLeadMs) {
+    return undefined
+  }
+  const offset = `${Math.round(Math.abs(leadMs) / 1000)} s ${leadMs > 0 ? 'ahead of' : 'behind'}`
+  return `is ${offset} the vendor's clock: synchronize it with NTP. Callbacks are rejected from 60 s`
+}
+
+const noOffset: ClockOffset = { earliestMs: 0, latestMs: 0 }
+
+/** Returns the system clock's time at which the monotonic clock was 0. */
+const readMonotonicOrigin = (): number => Date.now() - performance.now()
+
+/** Narrows the vendor's time minus `performance.now()` with each sample. It takes two samples to move an existing estimate. */
+class OffsetEstimate {
+  #range: ClockOffset | undefined
+  #samples: ClockOffset[] = []
+  #monotonicOrigin = 0
+
+  get range(): ClockOffset | undefined {
+    return this.#mayHaveSlept() ? undefined : this.#range
+  }
+
+  get sampleCount(): number {
+    return this.#samples.length === 0 || this.#mayHaveSlept() ? 0 : this.#samples.length
+  }
+
+  /** The monotonic clock misses the time in which the machine sleeps, so the system clock then seems to jump forward. */
+  #mayHaveSlept(): boolean {
+    return readMonotonicOrigin() - this.#monotonicOrigin > maxPlausibleOffsetMs
+  }
+
+  add(sample: ClockOffset): void {
+    const monotonicOrigin = readMonotonicOrigin()
+    const hasClockJumped = Math.abs(monotonicOrigin - this.#monotonicOrigin) > precisionMs
+    const isPlausible = ({ earliestMs }: ClockOffset): boolean => Math.abs(earliestMs - monotonicOrigin) <= maxPlausibleOffsetMs
+    const wasFirstWrong = this.#samples.length === 1 && !isPlausible(this.#samples[0]!) && isPlausible(sample)
+    if (hasClockJumped || wasFirstWrong) {
+      this.#samples = []
+      this.#range = undefined
+    }
+    this.#monotonicOrigin = monotonicOrigin
+
+    const { earliestMs: previousMs } = this.#range ?? sample
+    const samples = [...this.#samples, sample]
+    const wasSetBack = samples.slice(-2).every(({ latestMs }) => latestMs < previousMs)
+    this.#samples = samples.slice(wasSetBack ? -2 : -maxSamples)
+
+    const [highest, secondHighest = highest] = this.#samples.map(({ earliestMs }) => earliestMs).toSorted((a, b) => b - a)
+    const earliestMs = Math.min(highest!, Math.max(secondHighest!, previousMs))
+    const upperBounds = this.#samples.map(({ latestMs }) => latestMs).filter((latestMs) => latestMs >= earliestMs)
+    this.#range = { earliestMs, latestMs: Math.min(...upperBounds) }
+  }
+}
