@@ -52,7 +52,9 @@ export function authenticateRestCall({ settings, now }: SandboxContext, query: R
 const LIST_CALLS_PER_SECOND = 10
 
 /** Creates a function that counts calls to each API. The function throws if an API exceeds its per-second rate limit. */
-export function createRateLimitCheck({ settings: { rateLimit }, now }: SandboxContext) {
+export function createRateLimitCheck({ settings: { rateLimit }, faults, now: readVendorClock }: SandboxContext) {
+  // A change of the offset must not lengthen the second.
+  const now = (): number => readVendorClock() - faults.settings().clockOffsetMs
   const callTimes = new Map<string, number[]>()
   return (command: string): void => {
     const limit = command === restCommands.getRoomList ? Math.min(LIST_CALLS_PER_SECOND, rateLimit) : rateLimit

@@ -95,7 +95,7 @@ export function createCallbackSender(settings: SandboxSettings, target: Callback
   const deliver = async ({ delivery, json, actor, notBefore }: PendingCallback, signal: AbortSignal): Promise<void> => {
     try {
       await actor.responseSent
-      const delayMs = notBefore - now()
+      const delayMs = notBefore - performance.now()
       if (delayMs > 0) {
         await sleep(delayMs, undefined, { signal, ref: false })
       }
@@ -185,7 +185,7 @@ export function createCallbackSender(settings: SandboxSettings, target: Callback
         delivery,
         json: JSON.stringify(body),
         actor,
-        notBefore: now() + faults.settings().callbacks.delayMs,
+        notBefore: performance.now() + faults.settings().callbacks.delayMs,
       }
       const callbacks = fault.duplicate ? [callback, { ...callback }] : [callback]
       if (fault.shuffle) {

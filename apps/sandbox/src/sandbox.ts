@@ -4,6 +4,7 @@ import { registerControlRoutes } from './control/routes.js'
 import { createFaultInjector } from './control/faults.js'
 import { defaultTimers, createAutoDestroyScheduler, type AutoDestroyTimers } from './rooms/auto-destroy.js'
 import { rejectCrossOriginRequests } from './reject-cross-origin.js'
+import { createReadReplica } from './rooms/read-replica.js'
 import { createRoomStore } from './rooms/room-store.js'
 import type { SandboxContext } from './rooms/context.js'
 import { defaultSandboxSettings, type SandboxSettings } from './settings.js'
@@ -16,7 +17,7 @@ export type SandboxOptions = Partial<SandboxSettings> & { readonly now?: () => n
 export type Sandbox = ReturnType<typeof createSandbox>
 
 /** Creates a sandbox. It accepts no requests until `listen` is called. */
-export function createSandbox({ now = Date.now, ...options }: SandboxOptions = {}) {
+export function createSandbox({ now: readMachineClock = Date.now, ...options }: SandboxOptions = {}) {
   const overrides = Object.entries(options).filter(([, value]) => value !== undefined)
   const settings: SandboxSettings = { ...defaultSandboxSettings, ...Object.fromEntries(overrides) }
   const savedState = settings.stateFile === undefined ? undefined : readStateFile(settings.stateFile)
@@ -31,6 +32,7 @@ export function createSandbox({ now = Date.now, ...options }: SandboxOptions = {
 
   const timers: AutoDestroyTimers = { ...(savedState?.timers ?? defaultTimers) }
   const faults = createFaultInjector()
+  const now = (): number => readMachineClock() + faults.settings().clockOffsetMs
   const sender = createCallbackSender(settings, target, faults, now)
   const rooms = createRoomStore(now, savedState?.rooms)
   const getState = () => ({ version: 1, rooms: [...rooms.destroyed(), ...rooms.active()], timers, callbacks: target }) as const
@@ -42,6 +44,7 @@ export function createSandbox({ now = Date.now, ...options }: SandboxOptions = {
   const context: SandboxContext = {
     settings,
     rooms,
+    replica: createReadReplica(rooms, () => faults.settings().rest.readLagMs),
     target,
     faults,
     sender,
@@ -53,6 +56,7 @@ export function createSandbox({ now = Date.now, ...options }: SandboxOptions = {
 
   // Force connections closed on shutdown, because fault injection can leave requests hanging.
   const app = Fastify({ forceCloseConnections: true })
+  app.addHook('onSend', async (_request, reply) => void reply.header('date', new Date(now()).toUTCString()))
   rejectCrossOriginRequests(app)
   registerVendorRoutes(app, context)
   registerControlRoutes(app, context, timers)

@@ -82,7 +82,8 @@ export function registerVendorRoutes(app: FastifyInstance, context: SandboxConte
       clientIp: request.ip,
       responseSent: isResponseLost ? Promise.resolve() : waitForResponse(reply),
     }
-    return successEnvelope(run(fault.kind === 'acceptWithoutEffect' ? withoutSideEffects(context) : context, actor, body))
+    const visibleContext = isWrite ? context : { ...context, rooms: context.replica.view() }
+    return successEnvelope(run(fault.kind === 'acceptWithoutEffect' ? withoutSideEffects(context) : visibleContext, actor, body))
   }
   app.post<CommandRoute>(`/v4/${roomApiServiceName}/:command`, (request, reply) => runRoomCommand(roomCommandHandlers, request, reply))
   app.post<CommandRoute>(`/v4/${seatApiServiceName}/:command`, (request, reply) => runRoomCommand(seatCommandHandlers, request, reply))

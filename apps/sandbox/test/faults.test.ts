@@ -37,11 +37,43 @@ describe('fault injection', () => {
       .map((info) => info.ActivityStatus ?? 0)
   }
 
+  it('shifts the times of callbacks, signatures, and responses by the clock offset', async () => {
+    const hourMs = 3_600_000
+    sandbox.setCallback(receiver.url, 'xxxxyyyy')
+    await setFaults({ clockOffsetMs: -hourMs })
+    const [startedAt, , , { headers }, endedAt] = [
+      Date.now(),
+      await vendor.create('r'),
+      await sandbox.idle(),
+      await fetch(sandbox.url),
+      Date.now(),
+    ]
+
+    const [{ body, query }] = receiver.received
+    for (const time of [body['RoomInfo'].CreateTime * 1000, Number(query['RequestTime']) * 1000, Date.parse(headers.get('date'))]) {
+      expect(time).toBeGreaterThan(startedAt - hourMs - 1000)
+      expect(time).toBeLessThanOrEqual(endedAt - hourMs)
+    }
+  })
+
+  it('shows reads the rooms as they were before the lag, while writes see the present', async () => {
+    await vendor.create('old')
+    await setFaults({ readLagMs: 600_000 })
+    await vendor.create('new')
+    expect(await vendor.code('destroy_room', { RoomId: 'old' })).toBe(0)
+    const readCodes = () => Promise.all(['old', 'new'].map((RoomId) => vendor.code('get_room_info', { RoomId })))
+
+    expect(await readCodes()).toEqual([0, 100004])
+    await setFaults({})
+    expect(await readCodes()).toEqual([100004, 0])
+  })
+
   it('starts with no faults and replaces all settings on each PUT', async () => {
     const noFaults = {
       seed: 1,
+      clockOffsetMs: 0,
       callbacks: { drop: 0, duplicate: 0, delayMs: 0, shuffle: 0, retry: 0 },
-      rest: { failWith: null, timeout: 0, acceptThenTimeout: 0, acceptWithoutEffect: 0, http502: 0, commands: null },
+      rest: { failWith: null, timeout: 0, acceptThenTimeout: 0, acceptWithoutEffect: 0, http502: 0, readLagMs: 0, commands: null },
     }
     expect((await vendor.control('GET', 'faults')).body).toEqual(noFaults)
     await setFaults({ seed: 7, callbacks: { drop: 0.5 }, rest: { failWith: 60007 } })

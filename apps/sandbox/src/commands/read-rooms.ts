@@ -4,10 +4,10 @@ import { toVendorRoomInfo } from '../rooms/room.js'
 import { withRoom, type CommandHandler } from '../rooms/context.js'
 
 const roomInfoFields = `RoomId RoomName RoomType Owner_Account CreateTime IsSeatEnabled TakeSeatMode MaxSeatCount MaxMemberCount
-  IsMessageDisabled CoverURL Category ActivityStatus ViewCount IsPublicVisible Notice`
+  IsMessageDisabled CoverURL Category ActivityStatus ViewCount IsPublicVisible Notice SeatTemplate`
 const roomListFields = 'RoomName RoomId Owner_Account CoverURL Category CreateTime ActivityStatus ViewCount'
 
-/** `get_room_info` (see https://www.tencentcloud.com/document/product/1071/76887). This is the only API that returns a room's notice. */
+/** `get_room_info` (see https://www.tencentcloud.com/document/product/1071/76887). No callback has `Notice` or `SeatTemplate`. */
 export const getRoomInfo = withRoom((_context, _actor, room) => ({ RoomInfo: toVendorRoomInfo(room, roomInfoFields) }))
 
 /**

@@ -1,9 +1,11 @@
 import { isJsonObject, isStringArray } from '../read-json.js'
 import { SeededRandom } from '../seeded-random.js'
 
-/** The faults to inject. Every number is a probability from 0 to 1, except `seed`, `delayMs`, `retry`, and the error code. */
-interface FaultSettings {
+/** The faults to inject. Every number is a probability from 0 to 1, except `seed`, `retry`, the error code, and those in `Ms`. */
+export interface FaultSettings {
   readonly seed: number
+  /** How far the sandbox's clock is ahead of the machine's, or behind it if negative. */
+  readonly clockOffsetMs: number
   readonly callbacks: {
     /** The probability that a callback is never sent. */
     readonly drop: number
@@ -30,15 +32,18 @@ interface FaultSettings {
     readonly acceptWithoutEffect: number
     /** The probability that a call has no effect and gets an HTML 502 response, as if from a gateway. */
     readonly http502: number
-    /** Limits the faults to these commands. Null means all room and seat commands. */
+    /** Every read shows the rooms as they were this long ago. */
+    readonly readLagMs: number
+    /** Limits the other faults to these commands. Null means all room and seat commands. */
     readonly commands: readonly string[] | null
   }
 }
 
 export const noFaults: FaultSettings = {
   seed: 1,
+  clockOffsetMs: 0,
   callbacks: { drop: 0, duplicate: 0, delayMs: 0, shuffle: 0, retry: 0 },
-  rest: { failWith: null, timeout: 0, acceptThenTimeout: 0, acceptWithoutEffect: 0, http502: 0, commands: null },
+  rest: { failWith: null, timeout: 0, acceptThenTimeout: 0, acceptWithoutEffect: 0, http502: 0, readLagMs: 0, commands: null },
 }
 
 type RestFault = { kind: 'none' | 'timeout' | 'acceptThenTimeout' | 'acceptWithoutEffect' | 'http502' } | { kind: 'failWith'; code: number }
@@ -149,11 +154,18 @@ const groups: Readonly<Record<'callbacks' | 'rest', Readonly<Record<string, Fiel
     acceptThenTimeout: parseProbability,
     acceptWithoutEffect: parseProbability,
     http502: parseProbability,
+    readLagMs: integerParser(600_000),
     failWith: parseFailWith,
     commands: (value) => (value === null || isStringArray(value) ? value : undefined),
   },
 }
-const topLevel = { seed: integerParser(Number.MAX_SAFE_INTEGER, Number.MIN_SAFE_INTEGER), ...groups.callbacks, ...groups.rest }
+const dayMs = 86_400_000
+const topLevel = {
+  seed: integerParser(Number.MAX_SAFE_INTEGER, Number.MIN_SAFE_INTEGER),
+  clockOffsetMs: integerParser(dayMs, -dayMs),
+  ...groups.callbacks,
+  ...groups.rest,
+}
 
 /**
  * Parses the body of `PUT /_sandbox/faults`. A fault can be set in its group (`callbacks`, `callback`, or `rest`) or at the top level.
@@ -188,6 +200,6 @@ export function parseFaultSettings(body: Record<string, unknown>): { settings: F
   if (Object.keys(errors).length > 0) {
     return { errors }
   }
-  const { seed } = withOverrides({ seed: noFaults.seed })
-  return { settings: { seed, callbacks: withOverrides(noFaults.callbacks), rest: withOverrides(noFaults.rest) } }
+  const { seed, clockOffsetMs } = withOverrides(noFaults)
+  return { settings: { seed, clockOffsetMs, callbacks: withOverrides(noFaults.callbacks), rest: withOverrides(noFaults.rest) } }
 }

@@ -5,20 +5,28 @@ import { parseTimers, type AutoDestroyTimers } from '../rooms/auto-destroy.js'
 import { describeSandboxRoom } from '../rooms/room.js'
 import type { SandboxContext } from '../rooms/context.js'
 import { runClientAction } from './client-actions.js'
-import { noFaults, parseFaultSettings } from './faults.js'
+import { noFaults, parseFaultSettings, type FaultSettings } from './faults.js'
 
 /**
  * Registers the `/_sandbox/…` routes, which the real vendor does not have. They use plain JSON and real status codes, and need no
  * credentials.
  */
 export function registerControlRoutes(app: FastifyInstance, context: SandboxContext, timers: AutoDestroyTimers): void {
-  const { faults, sender, markChanged: changed } = context
+  const { faults, sender, replica, markChanged: changed } = context
+  const replaceFaults = (settings: FaultSettings): FaultSettings => {
+    const previousLagMs = faults.settings().rest.readLagMs
+    faults.replace(settings)
+    if (settings.rest.readLagMs !== previousLagMs) {
+      replica.catchUp()
+    }
+    return settings
+  }
   app.get('/_sandbox/faults', async () => faults.settings())
   app.put('/_sandbox/faults', async (request, reply) => {
     const parsed = withJsonBody(request.body, parseFaultSettings)
-    return 'errors' in parsed ? sendBadRequest(reply, parsed.errors) : faults.replace(parsed.settings)
+    return 'errors' in parsed ? sendBadRequest(reply, parsed.errors) : replaceFaults(parsed.settings)
   })
-  app.delete('/_sandbox/faults', async () => faults.replace(noFaults))
+  app.delete('/_sandbox/faults', async () => replaceFaults(noFaults))
 
   app.get('/_sandbox/timers', async () => timers)
   app.put('/_sandbox/timers', async (request, reply) => {
@@ -57,11 +65,13 @@ export function registerControlRoutes(app: FastifyInstance, context: SandboxCont
   app.delete('/_sandbox/rooms', async (_request, reply) => {
     sender.cancel()
     context.rooms.clear()
+    replica.catchUp()
     changed()
     return reply.code(204).send()
   })
   app.delete<{ Params: { account: string }; Querystring: { mentions?: string } }>('/_sandbox/accounts/:account', async (request, reply) => {
     context.rooms.deleteAccount(request.params.account, request.query.mentions === 'replace')
+    replica.catchUp()
     changed()
     return reply.code(204).send()
   })

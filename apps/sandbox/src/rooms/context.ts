@@ -3,6 +3,7 @@ import type { FaultInjector } from '../control/faults.js'
 import { invalidParameterError, VendorApiError } from '../vendor-api-error.js'
 import type { SandboxSettings } from '../settings.js'
 import { readRoomId } from './info-rules.js'
+import type { ReadReplica } from './read-replica.js'
 import type { SandboxActor, SandboxRoom } from './room.js'
 import type { RoomStore } from './room-store.js'
 
@@ -18,6 +19,7 @@ export interface SeatReportSettings {
 export interface SandboxContext {
   readonly settings: SandboxSettings
   readonly rooms: RoomStore
+  readonly replica: ReadReplica
   readonly target: CallbackTarget
   readonly faults: FaultInjector
   readonly sender: CallbackSender
@@ -50,7 +52,7 @@ export const withRoom =
   }
 
 /**
- * Sends the callback for a room event.
+ * Sends the callback for a room event. Call it after changing the room.
  * @param at The event's `EventTime`. If omitted, a new time is assigned.
  */
 export function sendCallback(
@@ -61,6 +63,7 @@ export function sendCallback(
   fields: object,
   at = context.rooms.nextEventTime(room.roomId),
 ) {
+  context.replica.noteChange(room)
   context.sender.send({ CallbackCommand: command, Operator_Account: actor.account, ...fields, EventTime: at }, room.roomId, actor)
 }
 
@@ -104,5 +107,6 @@ export const withoutSideEffects = (context: SandboxContext): SandboxContext => (
     // Override `nextEventTime`, because the real method updates the room's `lastEventAt`.
     nextEventTime: () => context.now(),
   },
+  replica: { ...context.replica, noteChange: () => {} },
   sender: { ...context.sender, send: () => {} },
 })
