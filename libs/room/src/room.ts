@@ -28,7 +28,8 @@ import {
   getReportedInfo,
   isDestroyEventFromReconciliation,
   addMilliseconds,
-  hasRoundedTime,
+  maxEarlyDestroyMs,
+  mayMoveAfterDestroy,
   isCreateEventWithoutMilliseconds,
   buildRoomTimeline,
   createNextTimelineEntry,
@@ -36,6 +37,7 @@ import {
   withPlausibleTime,
   type RoomTimelineEntry,
 } from './timeline.js'
+import { toVendorTime } from './vendor-time.js'
 
 /**
  * Applies new events, given in recording order, to a room's state.
@@ -159,7 +161,7 @@ export const foldOperations = (facts: readonly RecordedFact[], calls: readonly R
  * property access.
  */
 export const toInMemoryFact = ({ id, type, data, revision, metadata }: RecordedFact): RecordedFact => {
-  const { source, actor, operationId, attribution, occurredAfter, erasure, callback } = metadata
+  const { source, actor, operationId, attribution, occurredAfter, clockOffsetMs, erasure, callback } = metadata
   const { occurredAt, recordedAt, timeSource, claimedAt } = withPlausibleTime(metadata)
   const { receivedAt, receivedFrom } = callback ?? {}
   const isImported = receivedFrom === 'import'
@@ -168,7 +170,19 @@ export const toInMemoryFact = ({ id, type, data, revision, metadata }: RecordedF
     type,
     data,
     revision,
-    metadata: { occurredAt, recordedAt, timeSource, claimedAt, occurredAfter, source, actor, operationId, attribution, erasure },
+    metadata: {
+      occurredAt,
+      recordedAt,
+      timeSource,
+      claimedAt,
+      occurredAfter,
+      clockOffsetMs,
+      source,
+      actor,
+      operationId,
+      attribution,
+      erasure,
+    },
     knownByBytes: (callback && callback.contentSha256 === undefined) || undefined,
     backfilled: receivedAt !== undefined || isImported ? { receivedAt, isImported } : undefined,
   } as RecordedFact
@@ -248,10 +262,9 @@ export const tryAppendToTimeline = (
     return undefined
   }
   if (type === 'RoomDestroyed') {
-    // Rebuild the timeline if a recent event has a time that comes from a rounded `CreateTime`. That event may belong after this
-    // `RoomDestroyed` event. The search stops at the first event that is more than a second older.
-    const earliest = addMilliseconds(occurredAt, -1000)
-    const last = facts.findLast((known) => known.metadata.occurredAt < earliest || hasRoundedTime(summarizeFact(known)))
+    // Rebuild the timeline if a recent event may belong after this `RoomDestroyed` event. The search stops at the first older event.
+    const earliest = addMilliseconds(occurredAt, -maxEarlyDestroyMs)
+    const last = facts.findLast((known) => known.metadata.occurredAt < earliest || mayMoveAfterDestroy(summarizeFact(known)))
     if (last && last.metadata.occurredAt >= earliest) {
       return undefined
     }
@@ -345,8 +358,8 @@ const applyRepeatedEnd = (life: Life, fact: RecordedFact): Life => {
 export const getOpenOperations = ({ operations }: Pick<RoomState, 'operations'>): readonly Operation[] => operations.filter(isOperationOpen)
 
 /** A destroy whose callback was lost stays open, so the end of a later life can confirm it. Its statistics do not belong to that life. */
-const wasAnsweredBefore = ({ answeredAt }: Operation, { life, createdAt }: Life): boolean =>
-  life > 1 && answeredAt !== null && createdAt !== null && answeredAt < createdAt
+const wasAnsweredBefore = (operation: Operation, { life, createdAt }: Life): boolean =>
+  life > 1 && operation.answeredAt !== null && createdAt !== null && toVendorTime(operation, operation.answeredAt) < createdAt
 
 /** Returns the confirmed destroy that supplies a life's statistics, if its callback did not. */
 export const findDestroyWithStatistics = (life: Life, operations: readonly Operation[]): Operation | undefined =>

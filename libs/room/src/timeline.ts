@@ -147,8 +147,8 @@ type Entry<T> = Pick<RoomTimelineEntry<T>, 'fact' | 'summary'>
  * - Owner changes in the same millisecond are chained together. For example, "Anna to Ben" comes before "Ben to Carla".
  * - Some creation times have no milliseconds. If an open room has a `RoomCreated` event at 10:00:05 and a `RoomDestroyed` event at
  *   10:00:05.300, the room ID was reused immediately. `RoomCreated` is moved after `RoomDestroyed` and gets the same timestamp.
- * - A check that finds a room re-created at 10:00:05 dates its own `RoomDestroyed` 10:00:04.999. If the callback then reports
- *   10:00:05.300, the check's event is moved after the callback's, so that the exact time ends the broadcast.
+ * - A check dates its own `RoomDestroyed` as early as possible, such as 10:00:04.999 if the room was re-created at 10:00:05. If the
+ *   callback then reports 10:00:05.300, the check's event is moved after the callback's, so that the exact time ends the broadcast.
  * - If a room is destroyed a second time long after the first, a create callback was lost. The events in between belong to the re-created
  *   room.
  *
@@ -223,16 +223,16 @@ export const isDestroyEventFromReconciliation = ({ type, source }: FactSummary):
 const isDestroyBeforeWholeSecond = (summary: FactSummary): boolean =>
   isDestroyEventFromReconciliation(summary) && summary.occurredAt.endsWith('.999Z')
 
-/** True if the event's time comes from a `CreateTime` in whole seconds, so that it may move after a destroy in that second. */
-export const hasRoundedTime = (summary: FactSummary): boolean =>
-  isCreateEventWithoutMilliseconds(summary) || isDestroyBeforeWholeSecond(summary)
+/** True if the event's time may be too early, so that it can move after a destroy callback of the next few seconds. */
+export const mayMoveAfterDestroy = (summary: FactSummary): boolean =>
+  isCreateEventWithoutMilliseconds(summary) || isDestroyEventFromReconciliation(summary)
 
 /** Removes each destroy of a check that a destroy callback replaces. `replacedDestroys` has it under that callback. */
 const setAsideReplacedDestroys = <T>(entries: readonly Entry<T>[]) => {
   const sorted: Entry<T>[] = []
   const replacedDestroys = new Map<Entry<T>, Entry<T>>()
   for (const [index, entry] of entries.entries()) {
-    const callback = isDestroyBeforeWholeSecond(entry.summary) ? findDestroyCallbackAfter(entries, index) : undefined
+    const callback = isDestroyEventFromReconciliation(entry.summary) ? findDestroyCallbackAfter(entries, index) : undefined
     if (callback) {
       replacedDestroys.set(callback, entry)
     } else {
@@ -242,15 +242,21 @@ const setAsideReplacedDestroys = <T>(entries: readonly Entry<T>[]) => {
   return { sorted, replacedDestroys }
 }
 
-/** Returns the destroy callback that follows the event at `index` within a second, unless the next life is known to have begun first. */
+/** How much too early a check can date a destroy: the vendor can take 3 s to respond, and its clock is known to about a second. */
+export const maxEarlyDestroyMs = 4_000
+
+/** Returns the destroy callback that closely follows a check's destroy at `index`, unless the next life is known to have begun first. */
 const findDestroyCallbackAfter = <T>(sorted: readonly Entry<T>[], index: number): Entry<T> | undefined => {
-  const limit = addMilliseconds(sorted[index]!.summary.occurredAt, 1000)
+  const finding = sorted[index]!.summary
+  const isBeforeCreateTime = isDestroyBeforeWholeSecond(finding)
+  const limit = addMilliseconds(finding.occurredAt, isBeforeCreateTime ? 1000 : maxEarlyDestroyMs)
   for (let next = index + 1; sorted[next] && sorted[next]!.summary.occurredAt <= limit; next += 1) {
     const { summary } = sorted[next]!
     if (summary.type === 'RoomDestroyed') {
-      return isDestroyEventFromReconciliation(summary) ? undefined : sorted[next]
+      const isExact = !isDestroyEventFromReconciliation(summary) && (isBeforeCreateTime || summary.timeSource !== 'received')
+      return isExact ? sorted[next] : undefined
     }
-    if (summary.exists === true || (summary.type === 'RoomCreated' && !isCreateEventWithoutMilliseconds(summary))) {
+    if (summary.exists === true || (summary.type === 'RoomCreated' && !(isBeforeCreateTime && isCreateEventWithoutMilliseconds(summary)))) {
       return undefined
     }
   }

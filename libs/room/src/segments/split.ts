@@ -1,6 +1,13 @@
 /** Decides where one segment of a room's timeline ends and the next begins. */
 import { hasExactChangeTime } from '../as-of.js'
-import { addMilliseconds, hasRoundedTime, maxVendorClockLeadMs } from '../timeline.js'
+import {
+  addMilliseconds,
+  isCreateEventWithoutMilliseconds,
+  maxEarlyDestroyMs,
+  maxVendorClockLeadMs,
+  mayMoveAfterDestroy,
+  type FactSummary,
+} from '../timeline.js'
 import {
   createNextSnapshot,
   createSegment,
@@ -49,16 +56,19 @@ export const splitIntoSegments = (
 
 const getSecond = (time: string): string => time.slice(0, 'yyyy-mm-ddThh:mm:ss'.length)
 
+const listPossibleSeconds = (summary: FactSummary): readonly string[] => {
+  const count = isCreateEventWithoutMilliseconds(summary) ? 1 : 1 + maxEarlyDestroyMs / 1000
+  return Array.from({ length: count }, (_, index) => getSecond(addMilliseconds(summary.occurredAt, index * 1000)))
+}
+
 /**
  * Yields the index of each fact at which a new segment can safely begin. A boundary is safe if later facts cannot change how the earlier
  * facts are interpreted: their order, their broadcast numbers, and the ownership periods that they start.
  */
 function* findSafeBoundaries({ lifecycle }: SegmentSnapshot, placed: readonly TimelineFact[]): Generator<number> {
   // Never split within a second that contains a `RoomCreated` event whose timestamp has no milliseconds. That event may have to be moved
-  // after a `RoomDestroyed` event in the same second. So may a destroy that a check dated just before that second.
-  const unsafeSeconds = new Set(
-    placed.filter(({ summary }) => hasRoundedTime(summary)).map(({ summary }) => getSecond(addMilliseconds(summary.occurredAt, 1))),
-  )
+  // after a `RoomDestroyed` event in the same second. A destroy that a check has dated may move by a few seconds.
+  const unsafeSeconds = new Set(placed.flatMap(({ summary }) => (mayMoveAfterDestroy(summary) ? listPossibleSeconds(summary) : [])))
   /** Whether the room is known to be open. False does not mean closed: a later fact may show that a destroyed room was re-created. */
   let isKnownOpen = lifecycle.isOpen
   /** True while the order of simultaneous owner changes is undecided. The next fact that reports an owner decides the order. */

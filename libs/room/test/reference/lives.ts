@@ -53,18 +53,23 @@ const movesAfterDestroy = (fact: RecordedFact, following: readonly RecordedFact[
   )
 }
 
-/** A check's destroy in the last millisecond of a second moves after a destroy callback that comes at most a second later. */
+/**
+ * A check's destroy moves after a destroy callback with an exact time that comes at most 4 s later. One in the last millisecond of a second
+ * moves after any destroy callback that comes at most a second later.
+ */
 const findReplacingCallback = (fact: RecordedFact, following: readonly RecordedFact[]): RecordedFact | undefined => {
+  const time = Date.parse(getEffectiveTime(fact))
+  const isRounded = time % 1000 === 999
   const next = following.find(
     (other) =>
       other.type === 'RoomDestroyed' ||
       (other.type === 'RoomObserved' && other.data.exists) ||
-      (other.type === 'RoomCreated' && !hasSecondPrecision(other)),
+      (other.type === 'RoomCreated' && !(isRounded && hasSecondPrecision(other))),
   )
-  const time = Date.parse(getEffectiveTime(fact))
-  const isFromCheck = fact.type === 'RoomDestroyed' && fact.metadata.source === 'reconciliation' && time % 1000 === 999
-  const isCallback = next?.type === 'RoomDestroyed' && next.metadata.source === 'callback'
-  return isFromCheck && isCallback && Date.parse(getEffectiveTime(next)) <= time + 1000 ? next : undefined
+  const isFromCheck = fact.type === 'RoomDestroyed' && fact.metadata.source === 'reconciliation'
+  const isCallback =
+    next?.type === 'RoomDestroyed' && next.metadata.source === 'callback' && (isRounded || next.metadata.timeSource !== 'received')
+  return isFromCheck && isCallback && Date.parse(getEffectiveTime(next)) <= time + (isRounded ? 1000 : 4000) ? next : undefined
 }
 
 const permutations = <T>(items: readonly T[]): T[][] =>
