@@ -4,7 +4,7 @@
  */
 import { getInitialLifecycle } from './emptied-lives.js'
 import type { RecordedFact, RoomInfo } from './events.js'
-import { isSameValue } from './evidence.js'
+import { isSameValue, withoutUnknownSeatMode } from './evidence.js'
 import { FullHistoryRequiredError, type RoomState, type TimeBounds } from './room-state.js'
 import { findLastRecordedFact, buildRoomLifeState, foldOperations } from './room.js'
 import {
@@ -342,7 +342,7 @@ export const findUncertainPeriods = (lives: Lives): readonly UncertainPeriod[] =
   lives.flatMap((span, index) => {
     const owners = getOwnerPeriodsInLife(span)
     const attributes = getObservedFields(span).flatMap((field) => {
-      const spans = buildFieldValuePeriods(span, ({ fact }) => getReportedInfo(fact)[field])
+      const spans = buildFieldValuePeriods(span, ({ fact }) => withoutUnknownSeatMode(getReportedInfo(fact))[field])
       return findUncertainValues(field, spans)
     })
     const fields = [

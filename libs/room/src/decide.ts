@@ -1,17 +1,9 @@
 /** Decides which events to append when the vendor reports a change or responds to a command. */
 import { getInitialLifecycle, isRemovedByRetention } from './emptied-lives.js'
-import {
-  type Actor,
-  type Fact,
-  type OperationParameters,
-  type Outcome,
-  type RecordedFact,
-  type Request,
-  type RoomEventMetadata,
-} from './events.js'
+import type { Actor, Fact, Outcome, RecordedFact, Request, RoomEventMetadata } from './events.js'
 import { isFact } from './fact-types.js'
-import { getParametersToVerify, getMatchingFields, getSharedFields } from './evidence.js'
-import { evolveOperations, isOperationOpen, type Operation } from './operations.js'
+import { findMatchingOperations } from './match-operations.js'
+import { evolveOperations } from './operations.js'
 import { FullHistoryRequiredError, type RoomState } from './room-state.js'
 import { evolveRoomLife, getFactContentKey, tryAppendToTimeline } from './room.js'
 import { compareFacts, getFactSortKey, buildRoomTimeline, summarizeFact, type FactSortKey, type RoomTimelineEntry } from './timeline.js'
@@ -25,7 +17,7 @@ export interface UncommittedRoomEvent {
   readonly id: string
   readonly event: Fact | Request | Outcome
   readonly metadata: Omit<RoomEventMetadata, AppendTimeField> & {
-    /** Defaults to the recording time. */
+    /** Defaults to the vendor's time when the event is recorded. */
     readonly occurredAt?: string
   }
 }
@@ -47,9 +39,6 @@ export interface IncomingFact extends Omit<
   /** The operation that triggered the reconciliation check. Never set for a callback. */
   readonly operationId?: string
 }
-
-/** The maximum expected difference between our clock and the vendor's clock, in milliseconds. */
-export const clockToleranceMs = 5000
 
 /**
  * Decides whether to store a vendor-reported event, and links the event to the operation that it confirms.
@@ -76,6 +65,7 @@ export const decideVendorEvent = (
     ...(occurredAfter !== undefined && { occurredAfter }),
     ...(claimedAt !== undefined && { claimedAt }),
     ...(incoming.roomCreatedAt !== undefined && { roomCreatedAt: incoming.roomCreatedAt }),
+    ...(incoming.clockOffsetMs !== undefined && { clockOffsetMs: incoming.clockOffsetMs }),
     ...(ignored.length > 0 && { ignored }),
     source,
     actor,
@@ -192,44 +182,6 @@ const findInsertionIndex = (facts: readonly RecordedFact[], key: FactSortKey): n
   }
   return low
 }
-
-/** Returns the pending operations that could have caused an event, oldest first. */
-const findMatchingOperations = (
-  { operations }: Pick<RoomState, 'operations'>,
-  { ours, occurredAt, fact }: IncomingFact,
-): readonly Operation[] => {
-  if (!ours || operations.length === 0) {
-    return []
-  }
-  const latestRequestTime = new Date(Date.parse(occurredAt) + clockToleranceMs).toISOString()
-  return operations.filter(
-    (operation) => isOperationOpen(operation) && operation.requestedAt <= latestRequestTime && fulfills(fact, operation),
-  )
-}
-
-const fulfills = (fact: Fact, { kind, parameters, seen }: Operation): boolean => {
-  const { owner, newOwner, ...requested } = getParametersToVerify(parameters)
-  switch (fact.type) {
-    case 'RoomCreated':
-      return kind === 'create-room' && (owner ?? fact.data.owner) === fact.data.owner && isConsistent(requested, fact.data.info)
-    case 'RoomUpdated':
-      return (
-        kind === 'update-room' &&
-        isConsistent(requested, fact.data.info) &&
-        getMatchingFields(requested, fact.data.info).some((field) => !seen.includes(field))
-      )
-    case 'OwnerChanged':
-      return kind === 'change-owner' && fact.data.to === newOwner
-    case 'RoomDestroyed':
-      return kind === 'destroy-room' && fact.data.cause !== 'DestroyBySystem'
-    default:
-      return false
-  }
-}
-
-/** True if every field that was both requested and reported has the requested value. */
-const isConsistent = (requested: OperationParameters, reported: OperationParameters): boolean =>
-  getMatchingFields(requested, reported).length === getSharedFields(requested, reported).length
 
 /**
  * Decides whether to record the outcome of a vendor call. The outcome is ignored if it is a repeat, or if the operation was already

@@ -276,7 +276,10 @@ export type TimeSource = 'eventTime' | 'createTime' | 'received' | 'observed'
 export interface RoomEventMetadata {
   /** The schema version of `data`, currently 1. Older versions are upcast when they are read. */
   readonly schema: Integer
-  /** When the event occurred, in RFC 3339 UTC with milliseconds. For requests and outcomes, this is the recording time. */
+  /**
+   * When the event occurred by the vendor's clock, in RFC 3339 UTC with milliseconds. For requests and outcomes, this is the moment of
+   * recording.
+   */
   readonly occurredAt: string
   /**
    * When the service recorded the event. Within one process, it decreases only if the clock was over an hour ahead at startup, and the
@@ -292,6 +295,8 @@ export interface RoomEventMetadata {
   readonly claimedAt?: string
   /** The vendor's `CreateTime` for the room. Set only on `RoomObserved`. Older events may not have it. */
   readonly roomCreatedAt?: string
+  /** The vendor's time minus the service's when the callback arrived, in milliseconds. Omitted if the clocks agreed, and for an import. */
+  readonly clockOffsetMs?: Integer
   /** The callback fields that were omitted from `data` because they had the wrong type. Uses the vendor's names, such as `RoomInfo.TakeSeatMode`. */
   readonly ignored?: readonly string[]
   /** 32 random bytes in base64, which allow content to be erased later without invalidating proofs. An erasure removes the salt. */

@@ -4,6 +4,7 @@
  */
 import type { Fact, OperationKind, OperationParameters, RecordedFact, RoomInfo } from './events.js'
 import { getReportedInfo, getReportedOwners, withPlausibleTime } from './timeline.js'
+import { getVendorRequestTime, type RequestTimes } from './vendor-time.js'
 
 export interface RequestedChange {
   readonly kind: OperationKind
@@ -60,6 +61,21 @@ export const getErasedFields = (requested: RoomInfo, reported: RoomInfo): readon
 export const getSharedFields = (requested: RoomInfo, reported: RoomInfo): readonly (keyof RoomInfo)[] =>
   (Object.keys(requested) as (keyof RoomInfo)[]).filter((field) => reported[field] !== undefined)
 
+/** A callback can say `TakeSeatMode: None`, which no read returns. It does not tell which mode the room has. */
+export const withoutUnknownSeatMode = (info: RoomInfo): RoomInfo => {
+  if (info.takeSeatMode !== 'None') {
+    return info
+  }
+  const { takeSeatMode: _, ...otherFields } = info
+  return otherFields
+}
+
+/** The vendor can omit an empty `Category`, so its absence means that a request to clear it took effect. */
+export const clearsCategory = ({ parameters }: RequestedChange): boolean => parameters.category?.length === 0
+
+/** True for a value that the vendor may leave out instead of sending it. */
+export const isEmptyValue = (value: unknown): boolean => value === '' || value === 0 || (Array.isArray(value) && value.length === 0)
+
 /** Compares two field values, which are scalars or short lists of integers. */
 export const isSameValue = (a: unknown, b: unknown): boolean =>
   Array.isArray(a) && Array.isArray(b) ? a.length === b.length && a.every((value, i) => value === b[i]) : a === b
@@ -88,8 +104,7 @@ const fieldMatched = (field: string): Finding => ({ kind: 'as-asked', field })
 const lifeEnded: Finding = { kind: 'life-ended' }
 const endReported: Finding = { kind: 'end-reported' }
 
-interface PendingOperation extends RequestedChange {
-  readonly requestedAt: string
+interface PendingOperation extends RequestedChange, RequestTimes {
   /** The fields that the operation's own events have confirmed. A field stays confirmed even if its value changes later. */
   readonly seen: readonly string[]
   readonly evidence?: OperationEvidence
@@ -103,14 +118,14 @@ export const addEvidenceFromFact = <Operation extends PendingOperation>(operatio
   }
   const { occurredAt, timeSource } = withPlausibleTime(fact.metadata)
   // If only the receipt time is known, the event may have occurred before the request.
-  const isAfterRequest = occurredAt > operation.requestedAt && timeSource !== 'received'
+  const isAfterRequest = occurredAt > getVendorRequestTime(operation) && timeSource !== 'received'
   return isAfterRequest ? addFindings(operation, extractFindings(operation, fact), occurredAt) : operation
 }
 
 /**
  * Adds evidence to a pending operation when the vendor accepts a later command for the same room. For example, an accepted update proves
  * that an earlier create command succeeded, and an accepted create command proves that an earlier destroy command succeeded.
- * @param at When the vendor's acceptance was recorded (RFC 3339).
+ * @param at When the vendor's acceptance was recorded, by the vendor's clock (RFC 3339).
  */
 export const addEvidenceFromAcceptedCommand = <Operation extends PendingOperation>(
   operation: Operation,
@@ -167,7 +182,8 @@ const extractFindings = (operation: PendingOperation, fact: RecordedFact): reado
 
 /** True if a room was created with the values that the operation requested. Otherwise, the new room is unrelated to the operation. */
 const matchesCreate = (operation: PendingOperation, { owner, info }: Omit<ObservedRoom, 'exists'>): boolean =>
-  operation.kind === 'create-room' && getMismatchedFields({ ...operation, seen: [] }, { exists: true, owner, info }).length === 0
+  operation.kind === 'create-room' &&
+  getMismatchedFields({ ...operation, seen: [] }, { exists: true, owner, info: info && withoutUnknownSeatMode(info) }).length === 0
 
 /** Returns a finding for each requested value that the event confirms, and for each previous value that the event reports. */
 const extractValueFindings = (operation: PendingOperation, fact: RecordedFact): readonly Finding[] => {
@@ -274,4 +290,25 @@ const getValueSetBy = (command: RequestedChange, field: string): unknown => {
     return command.parameters.newOwner
   }
   return command.kind === 'update-room' ? getRequestedValue(command, field) : undefined
+}
+
+/** True if the room state that the vendor returned is inconsistent with the event. */
+export const contradicts = ({ exists, owner, info = {} }: ObservedRoom, fact: Fact): boolean => {
+  switch (fact.type) {
+    case 'RoomDestroyed':
+      return exists
+    case 'RoomCreated':
+      return !exists
+    case 'OwnerChanged':
+      return exists && typeof owner === 'string' && owner !== fact.data.to
+    case 'RoomUpdated':
+      return (
+        exists &&
+        getSharedFields(withoutUnknownSeatMode(fact.data.info), withoutUnknownSeatMode(info)).some(
+          (field) => !isSameValue(info[field], fact.data.info[field]),
+        )
+      )
+    default:
+      return false
+  }
 }

@@ -10,6 +10,7 @@ import { buildOperations, getOperationId, isOperationOpen, isRequestOrOutcome } 
 import { extractReviews } from './reviews.js'
 import { foldRoom } from './room.js'
 import { buildRoomTimeline, maxTimestamp, summarizeFact, withPlausibleTime } from './timeline.js'
+import { getVendorRequestTime } from './vendor-time.js'
 
 export interface ExpiredRoomLives extends EmptiedEventData {
   /** The number of broadcasts that have expired since the retention policy was last applied to this room. */
@@ -66,7 +67,7 @@ export const findExpiredRoomLives = (events: readonly RoomEvent[], cutoff: strin
     if (confirmation) {
       return eventIds.has(confirmation.eventId)
     }
-    return !operationIdsInUse.has(operationId) && requestedAt < cutoff && requestedAt < nextLifeStart
+    return !operationIdsInUse.has(operationId) && requestedAt < cutoff && getVendorRequestTime(operation) < nextLifeStart
   })
   const expiredOperationIds = new Set<string | undefined>(expiredOperations.map(({ operationId }) => operationId))
   // A single pass is enough, because a review always comes later in the stream than the event that it refers to.

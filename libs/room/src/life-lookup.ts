@@ -5,6 +5,7 @@ import { getOperationId, isRequestOrOutcome } from './operations.js'
 import { extractReviews } from './reviews.js'
 import { foldRoom } from './room.js'
 import { addMilliseconds, buildRoomTimeline, summarizeFact } from './timeline.js'
+import { getVendorRequestTime } from './vendor-time.js'
 
 /** Tells which broadcast (life) of a room an event belongs to. */
 export interface LifeLookup {
@@ -30,7 +31,7 @@ export const createLifeLookup = (events: readonly RoomEvent[]): LifeLookup => {
   for (const event of events) {
     const operation = isRequestOrOutcome(event) ? operationsById.get(getOperationId(event)) : undefined
     const life = operation
-      ? (livesById.get(operation.confirmation?.eventId) ?? findByTime(operation.requestedAt))
+      ? (livesById.get(operation.confirmation?.eventId) ?? findByTime(getVendorRequestTime(operation)))
       : livesById.get(extractReviews(event)[0]?.eventId)
     if (life !== undefined) {
       livesById.set(event.id, life)

@@ -25,8 +25,7 @@ import {
   type ObservedRoom,
   type OperationEvidence,
 } from './evidence.js'
-import { withPlausibleTime } from './timeline.js'
-import { getReportedInfo } from './timeline.js'
+import { getReportedInfo, withPlausibleTime } from './timeline.js'
 
 export type OperationStatus = 'requested' | 'accepted' | 'confirmed' | 'rejected' | 'unresolved'
 
@@ -45,6 +44,8 @@ export interface Operation {
   readonly status: OperationStatus
   readonly requestedBy: Requester
   readonly requestedAt: string
+  /** The vendor's time minus ours when the operation was requested, in milliseconds. Omitted if the clocks agreed. */
+  readonly clockOffsetMs?: number
   readonly reason: string | null
   /** Present if a reason was given, and an erasure has removed it. */
   readonly reasonErased?: true
@@ -64,6 +65,8 @@ export interface Operation {
   readonly evidence?: OperationEvidence
   /** Set if the confirming check found the requested values already in the ledger, so that no callback was due. */
   readonly changedNothing?: true
+  /** Set if the operation has a callback, although that callback did not confirm it: it came after the check, or lacked a field. */
+  readonly hasCallback?: true
   readonly requestEventId: string
   /** The revision of the last event that belongs to this operation. */
   readonly revision: number
@@ -97,9 +100,9 @@ export const notAppliedRejectionCause = 'accepted-but-not-done'
 /** True if the operation is still pending, meaning that it has not been confirmed or rejected yet. */
 export const isOperationOpen = ({ status }: Pick<Operation, 'status'>): boolean => status !== 'confirmed' && status !== 'rejected'
 
-/** True if only a reconciliation check confirmed the operation, although it should have caused a callback. */
-export const lacksCallback = ({ confirmation, changedNothing }: Operation): boolean =>
-  confirmation?.source === 'reconciliation' && !changedNothing
+/** True if only a reconciliation check confirmed the operation, although it should have caused a callback. A `notice` alone need not. */
+export const lacksCallback = ({ confirmation, changedNothing, hasCallback, parameters }: Operation): boolean =>
+  confirmation?.source === 'reconciliation' && !changedNothing && !hasCallback && Object.keys(parameters).join() !== 'notice'
 
 /** True if the vendor accepted the operation but did not carry it out, or did not report it. */
 export const isAnomalousOperation = (operation: Operation): boolean =>
@@ -171,8 +174,11 @@ const collectEvidence = (operation: Operation, event: RoomEvent, operations: rea
   if (acceptedIndex <= operations.indexOf(operation)) {
     return operation
   }
-  return addEvidenceFromAcceptedCommand(operation, operations[acceptedIndex]!.kind, event.metadata.recordedAt)
+  return addEvidenceFromAcceptedCommand(operation, operations[acceptedIndex]!.kind, event.metadata.occurredAt)
 }
+
+const readClockOffset = ({ occurredAt, recordedAt }: RoomEventMetadata): Pick<Operation, 'clockOffsetMs'> =>
+  occurredAt === recordedAt ? {} : { clockOffsetMs: Date.parse(occurredAt) - Date.parse(recordedAt) }
 
 const createOperation = ({ id, type, data, metadata, revision }: RoomEvent & Request): Operation => ({
   operationId: data.operationId,
@@ -181,6 +187,7 @@ const createOperation = ({ id, type, data, metadata, revision }: RoomEvent & Req
   status: 'requested',
   requestedBy: data.requestedBy,
   requestedAt: metadata.recordedAt,
+  ...readClockOffset(metadata),
   reason: data.reason ?? null,
   ...(data.reason === null && { reasonErased: true }),
   parameters: data.parameters,
@@ -196,9 +203,15 @@ const createOperation = ({ id, type, data, metadata, revision }: RoomEvent & Req
 const evolveOperation = (previous: Operation, event: RoomEvent, operations: readonly Operation[]): Operation => {
   const operation = { ...previous, revision: event.revision }
   if (isFact(event)) {
-    return isOperationOpen(operation) ? applyAttributedFact(operation, event, operations) : operation
+    const updated = isOperationOpen(operation) ? applyAttributedFact(operation, event, operations) : operation
+    return event.metadata.source === 'callback' && updated.confirmation?.eventId !== event.id ? { ...updated, hasCallback: true } : updated
   }
-  const responded = { ...operation, answeredAt: event.metadata.recordedAt }
+  // The vendor's response can be the first sign that the clocks differ.
+  const responded = {
+    ...(operation.answeredAt === null && readClockOffset(event.metadata)),
+    ...operation,
+    answeredAt: event.metadata.recordedAt,
+  }
   switch (event.type) {
     case 'RequestAccepted': {
       const { vendor, statistics } = event.data

@@ -1,10 +1,10 @@
-import { clockToleranceMs } from './decide.js'
 import type { RecordedFact } from './events.js'
 import type { Operation } from './operations.js'
 import { addMilliseconds } from './timeline.js'
+import { clockToleranceMs, getVendorRequestTime } from './vendor-time.js'
 
 /**
- * True if a fact certainly happened before an operation was requested. The vendor's clock may differ from ours, so a fact from the last few
+ * True if a fact certainly happened before an operation was requested. The offset of the clocks is only an estimate, so a fact from the last few
  * seconds counts only if it was already recorded, or if one of our earlier operations caused it.
  * @param operations All operations of the room, in request order.
  */
@@ -13,7 +13,7 @@ export const precedesRequest = ({ metadata, revision }: RecordedFact, operation:
   if (metadata.recordedAt <= requestedAt && revision < operation.revision) {
     return true
   }
-  if (metadata.occurredAt <= addMilliseconds(requestedAt, -clockToleranceMs)) {
+  if (metadata.occurredAt <= addMilliseconds(getVendorRequestTime(operation), -clockToleranceMs)) {
     return true
   }
   const causeIndex =

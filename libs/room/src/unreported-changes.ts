@@ -1,12 +1,19 @@
 /** Finds changes that were discovered by reconciliation and never reported by a callback. */
 import { getOwnerPeriodsInLife, groupByRoomLife } from './as-of.js'
-import { clockToleranceMs } from './decide.js'
 import { getInitialLifecycle } from './emptied-lives.js'
 import type { RecordedFact, RoomInfo } from './events.js'
 import { getErasedFields, getMatchingFields } from './evidence.js'
 import type { Operation } from './operations.js'
 import type { RoomState, TimeBounds } from './room-state.js'
-import { maxTimestamp, maxVendorClockLeadMs, buildRoomTimeline, summarizeFact, type RoomTimelineEntry } from './timeline.js'
+import {
+  getReportedInfo,
+  maxTimestamp,
+  maxVendorClockLeadMs,
+  buildRoomTimeline,
+  summarizeFact,
+  type RoomTimelineEntry,
+} from './timeline.js'
+import { clockToleranceMs, wasRequestedBy } from './vendor-time.js'
 
 /** An owner change that a reconciliation check discovered. The last known owner was `expected`, but the check returned `found`. */
 export interface ReconciledOwnerChange {
@@ -51,15 +58,14 @@ export const findReconciledOwnerChanges = (placed: readonly RoomTimelineEntry<Re
 export const wasOwnerChangeRequested = (
   operations: readonly Operation[],
   { found, occurredAt, recordedAt }: ReconciledOwnerChange,
-): boolean => {
-  const latestRequestTime = new Date(Date.parse(occurredAt) + clockToleranceMs).toISOString()
-  return operations.some(({ kind, status, parameters, requestedAt, confirmation }) => {
+): boolean =>
+  operations.some((operation) => {
+    const { kind, status, parameters, confirmation } = operation
     // A create command that does not specify an owner matches any owner.
     const requestedOwner = kind === 'create-room' ? (parameters.owner ?? found) : parameters.newOwner
     const wasConfirmedEarlier = confirmation !== null && confirmation.recordedAt < recordedAt
-    return requestedOwner === found && status !== 'rejected' && requestedAt <= latestRequestTime && !wasConfirmedEarlier
+    return requestedOwner === found && status !== 'rejected' && wasRequestedBy(operation, occurredAt) && !wasConfirmedEarlier
   })
-}
 
 /** A change that a reconciliation check found, and whose callback has not arrived. */
 export interface UnreportedChange {
@@ -99,7 +105,12 @@ export const findUnreportedChanges = ({
     }
     const isCallbackExpected =
       fact.type === 'RoomDestroyed' || (fact.type === 'RoomUpdated' && updateCallbackFields.some((field) => field in fact.data.info))
-    return isCallbackExpected && !callbacks.some((callback) => reportsSameChange(callback, finding))
+    // The callback of an operation can omit the value that was requested, such as an empty category.
+    const { operationId } = fact.metadata
+    const isReportOf = (callback: RoomTimelineEntry<RecordedFact>): boolean =>
+      (operationId !== undefined && callback.fact.metadata.operationId === operationId && isExplainedBy(operations, fact)) ||
+      reportsSameChange(callback, finding)
+    return isCallbackExpected && !callbacks.some(isReportOf)
   })
   return [
     ...ownerChanges,
@@ -121,6 +132,12 @@ const updateCallbackFields: readonly (keyof RoomInfo)[] = [
   'takeSeatMode',
   'customInfo',
 ]
+
+/** True if the finding has only values that its operation requested. */
+const isExplainedBy = (operations: readonly Operation[], finding: RecordedFact): boolean => {
+  const { parameters = {} } = operations.find(({ operationId }) => operationId === finding.metadata.operationId) ?? {}
+  return Object.keys(getReportedInfo(finding)).every((field) => field in parameters)
+}
 
 const isCreatedByUs = (operations: readonly Operation[], { metadata: { operationId } }: RecordedFact): boolean =>
   operations.some((operation) => operation.operationId === operationId && operation.kind === 'create-room')
@@ -147,7 +164,7 @@ const reportsSameChange = (report: RoomTimelineEntry<RecordedFact>, finding: Roo
   if (occurredAfter === undefined || at >= occurredAfter) {
     return true
   }
-  // `occurredAfter` may come from our clock, so tolerate a slightly earlier callback timestamp in case the vendor's clock is behind.
+  // `occurredAfter` may be the estimated time of a check, so tolerate a slightly earlier callback.
   const arrivedLater = report.life === finding.life && callback.revision > found.revision
   return arrivedLater && Date.parse(occurredAfter) - Date.parse(at) <= clockToleranceMs
 }

@@ -21,6 +21,7 @@ const metadataChecks: FieldChecks = Object.entries({
   actor: objectWith({ kind: isString, id: isString }),
   occurredAfter: optional(isTime),
   claimedAt: optionalString,
+  clockOffsetMs: optional(Number.isSafeInteger),
   operationId: optionalString,
   callback: optional(objectWith({ command: isString, body: isString, receivedAt: optional(isTime) })),
 })

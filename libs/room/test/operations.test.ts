@@ -213,7 +213,7 @@ describe('the statistics of a broadcast', () => {
   })
   it('are added when the destroy callback arrives, even if reconciliation has already marked the room as destroyed', () => {
     const reconciledDestroy = reconciled(destroyed(null), 30)
-    const callback = fact({ type: 'RoomDestroyed', data: { roomId: 'r', cause: 'DestroyBySystem', statistics } }, 40)
+    const callback = fact({ type: 'RoomDestroyed', data: { roomId: 'r', cause: 'DestroyBySystem', statistics } }, 10_000)
     const events = [created('anna').at(0), reconciledDestroy, callback]
     expect(foldRoom(events).life).toMatchObject({ destroyCause: 'DestroyBySystem', destroyedAt: at(30) })
     expect(getStatistics(events)).toEqual({ statistics, statisticsSource: 'callback' })

@@ -98,6 +98,7 @@ export const createCallbackReader = (options: CallbackReaderOptions) => {
       isCreate,
       now,
       receivedAt: getReceivedAt(raw, now),
+      clockOffsetMs: raw.clockOffsetMs,
       mayBeLocalTime: raw.mayBeLocalTime,
       isPlausible,
     })
@@ -112,7 +113,8 @@ export const createCallbackReader = (options: CallbackReaderOptions) => {
     const callback = toStoredCallback(raw, text, command, parsed.value)
     const ids = computeCallbackIds({ sdkAppId, command, roomId, body: parsed.value, callback })
     const ours = actor.kind === 'apiClient' && actor.id === adminAccount
-    return { kind: 'fact', fact: { ...ids, fact, ...occurrence, ignored: [...body.ignored], source: 'callback', actor, ours, callback } }
+    const times = raw.clockOffsetMs ? { ...occurrence, clockOffsetMs: raw.clockOffsetMs } : occurrence
+    return { kind: 'fact', fact: { ...ids, fact, ...times, ignored: [...body.ignored], source: 'callback', actor, ours, callback } }
   }
 }
 export type CallbackReader = ReturnType<typeof createCallbackReader>
@@ -178,6 +180,7 @@ const readOnAirCallback = (
     isCreate: false,
     now,
     receivedAt: getReceivedAt(raw, now),
+    clockOffsetMs: raw.clockOffsetMs,
     mayBeLocalTime: raw.mayBeLocalTime,
     isPlausible,
   })
@@ -250,6 +253,8 @@ export interface RawCallback extends Omit<VerifiedSender, 'refused'> {
   readonly importedBy?: string | undefined
   /** The original receipt time (RFC 3339) of an imported or replayed callback. It is stored with the callback. */
   readonly receivedAt?: string | undefined
+  /** The vendor's time minus ours when the callback arrived, in milliseconds. */
+  readonly clockOffsetMs?: number | undefined
   /** True if an imported `receivedAt` had no offset. */
   readonly mayBeLocalTime?: boolean | undefined
   /** The body exactly as received. */

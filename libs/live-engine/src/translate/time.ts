@@ -92,6 +92,8 @@ export interface OccurrenceTimeContext {
   readonly now: string
   /** When the callback was received, or undefined if that is unknown. */
   readonly receivedAt: string | undefined
+  /** The vendor's time minus ours at `receivedAt`, in milliseconds. */
+  readonly clockOffsetMs?: number | undefined
   /** True if `receivedAt` was given without an offset. */
   readonly mayBeLocalTime?: boolean | undefined
   readonly isPlausible: (claimed: string, receivedAt: string) => boolean
@@ -107,7 +109,7 @@ export interface OccurrenceTimeContext {
 export const readOccurrenceTime = (
   body: FieldReader,
   info: FieldReader,
-  { isCreate, now, receivedAt, mayBeLocalTime, isPlausible }: OccurrenceTimeContext,
+  { isCreate, now, receivedAt, clockOffsetMs = 0, mayBeLocalTime, isPlausible }: OccurrenceTimeContext,
 ): OccurrenceTime | undefined => {
   // Read `EventTime` from both `RoomInfo` and the top level, so that an unreadable value in either place is listed in `ignored`.
   const nestedEventTime = info.value('EventTime', toUnixMs)
@@ -122,7 +124,11 @@ export const readOccurrenceTime = (
   }
   return receivedAt === undefined
     ? undefined
-    : { occurredAt: receivedAt, timeSource: 'received', ...(claimedAt !== undefined && { claimedAt }) }
+    : {
+        occurredAt: toRfc3339(Date.parse(receivedAt) + clockOffsetMs),
+        timeSource: 'received',
+        ...(claimedAt !== undefined && { claimedAt }),
+      }
 }
 
 /** Reads CreateTime as Unix milliseconds. The vendor documents it in seconds, so it has only one-second precision. */

@@ -45,7 +45,8 @@ const findLateCallbacks = ({ placed }: AnomalySearchInput, { lateMs }: AnomalyOp
   placed.flatMap(({ fact, life }) => {
     const times = getAnomalyTimes(fact)
     const { receivedAt } = fact.backfilled ?? { receivedAt: times.recordedAt }
-    const delayMs = receivedAt === undefined ? 0 : Date.parse(receivedAt) - Date.parse(times.occurredAt)
+    const { clockOffsetMs = 0 } = fact.metadata
+    const delayMs = receivedAt === undefined ? 0 : Date.parse(receivedAt) + clockOffsetMs - Date.parse(times.occurredAt)
     return fact.metadata.source === 'callback' && delayMs > lateMs
       ? [{ life, ...times, type: fact.type, delayMs, eventIds: [fact.id] }]
       : []

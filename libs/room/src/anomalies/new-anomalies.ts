@@ -1,9 +1,9 @@
-import { clockToleranceMs } from '../decide.js'
 import type { RecordedFact, RoomEvent } from '../events.js'
 import { ownerFactTypes } from '../fact-types.js'
 import { isAnomalousOperation, isRequest } from '../operations.js'
 import type { RoomState } from '../room-state.js'
 import { createNextTimelineEntry, summarizeFact } from '../timeline.js'
+import { wasRequestedBy } from '../vendor-time.js'
 import type { AnomalyOptions } from './finders.js'
 import { getActorKey } from './operators-new-to-room.js'
 import { runAnomalyFinders, type Anomaly } from './room-anomalies.js'
@@ -98,13 +98,13 @@ const mayOperationsAffectAnomalies = ({ operations: previousOperations }: RoomSt
     return false
   }
   const lastCheck = facts.findLast(({ type, metadata }) => type === 'RoomObserved' || metadata.source === 'reconciliation')
-  const latestRequestTime = lastCheck ? Date.parse(lastCheck.metadata.occurredAt) + clockToleranceMs : -Infinity
   return operations.some((operation, index) => {
     const previous = previousOperations[index]
     if (operation === previous) {
       return false
     }
     const wasAnomalous = previous !== undefined && isAnomalousOperation(previous)
-    return Date.parse(operation.requestedAt) <= latestRequestTime || isAnomalousOperation(operation) || wasAnomalous
+    const mayExplainCheck = lastCheck !== undefined && wasRequestedBy(operation, lastCheck.metadata.occurredAt)
+    return mayExplainCheck || isAnomalousOperation(operation) || wasAnomalous
   })
 }
