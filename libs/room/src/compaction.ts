@@ -3,16 +3,16 @@ import { collectRoomActors } from './anomalies/operators-new-to-room.js'
 import { toAnomalySearchInput } from './anomalies/search-input.js'
 import { getOwnerPeriodsInLife, groupByRoomLife } from './as-of.js'
 import { getLastBroadcastChangeTime, getFormerOwners } from './broadcasts.js'
-import { clockToleranceMs } from './decide.js'
 import { getInitialLifecycle } from './emptied-lives.js'
 import type { RecordedFact } from './events.js'
 import { computeFlagsFromVendorEvents } from './flags.js'
-import { needsReconciliation } from './observation.js'
 import { isAnomalousOperation, isOperationOpen, type Operation } from './operations.js'
+import { needsReconciliation } from './reconciliation-needs.js'
 import type { Life, RoomState } from './room-state.js'
 import { findLastRecordedFact, buildRoomLifeState, isBackfilled } from './room.js'
 import { maxVendorClockLeadMs, buildRoomTimeline, summarizeFact, type LifecycleState, type RoomTimelineEntry } from './timeline.js'
 import { wasOwnerChangeRequested } from './unreported-changes.js'
+import { clockToleranceMs } from './vendor-time.js'
 
 /** Limits on the number of events that a room keeps in memory. */
 export interface CompactionLimits {

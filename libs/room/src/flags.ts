@@ -1,13 +1,18 @@
 /** Computes the warning flags that are shown in room lists. The room index stores them. */
 import { isAfterUnreportedChange, getOwnerPeriodsInLife, groupByRoomLife } from './as-of.js'
 import { getInitialLifecycle } from './emptied-lives.js'
-import { needsReconciliation } from './observation.js'
+import type { RecordedFact } from './events.js'
 import { isAnomalousOperation } from './operations.js'
+import { needsReconciliation } from './reconciliation-needs.js'
 import type { RoomState } from './room-state.js'
 import { buildRoomTimeline, summarizeFact } from './timeline.js'
 import { findReconciledOwnerChanges, wasOwnerChangeRequested } from './unreported-changes.js'
 
 export type RoomFlag = 'gap' | 'late' | 'uncertain' | 'anomaly'
+
+/** The drift scan records the fields that no callback has only after its grace period, which is no sign of a late callback. */
+const hasOnlyNewValues = (fact: RecordedFact): boolean =>
+  fact.type === 'RoomObserved' && fact.data.info !== undefined && fact.data.owner === undefined
 
 /**
  * Computes the warning flags that depend only on vendor-reported events. The result also contains `foundOwners`, the owner changes that
@@ -36,7 +41,7 @@ export const computeFlagsFromVendorEvents = ({ facts, snapshot, emptied }: Pick<
       ),
     late:
       snapshot?.flags.late === true ||
-      recentFacts.toReversed().some(({ fact: { revision }, life }) => trackAndCheckLate(life, revision)) ||
+      recentFacts.toReversed().some(({ fact, life }) => trackAndCheckLate(life, fact.revision) && !hasOnlyNewValues(fact)) ||
       (snapshot?.life !== undefined && trackAndCheckLate(snapshot.life.life, snapshot.lifeRevision)),
     anomaly:
       snapshot?.flags.anomaly === true ||

@@ -1,45 +1,56 @@
-/** Decides what to record after a reconciliation check, and when a room needs another check. */
-import { clockToleranceMs, decideVendorEvent, ledgerActor, toProvisionalFact, type UncommittedRoomEvent } from './decide.js'
+/** Decides what to record after a reconciliation check. */
+import { decideVendorEvent, ledgerActor, toProvisionalFact, type UncommittedRoomEvent } from './decide.js'
 import { matchesErasedValue } from './erased-values.js'
-import type { Fact, Outcome, RecordedFact, RoomEvent, RoomInfo } from './events.js'
+import type { Fact, RecordedFact, RoomInfo } from './events.js'
 import {
+  contradicts,
   getContradictedFields,
   getFieldsConfirmedBy,
   getRequestedFields,
   getSharedFields,
   isSameValue,
+  withoutUnknownSeatMode,
   type ObservedRoom,
 } from './evidence.js'
+import { computeOccurredAfter, type UnchangedRoomObservation } from './occurred-after.js'
 import { isOperationOpen, type Operation } from './operations.js'
+import { needsReconciliation } from './reconciliation-needs.js'
 import { wasRecreated, type CreateTimes } from './recreated-room.js'
 import { FullHistoryRequiredError, type Life, type RoomState } from './room-state.js'
-import { findLastRecordedFact, foldFacts } from './room.js'
-import {
-  addMilliseconds,
-  getReportedInfo,
-  getReportedOwners,
-  isPlausibleTime,
-  maxTimestamp,
-  maxVendorClockLeadMs,
-  buildRoomTimeline,
-  summarizeFact,
-} from './timeline.js'
+import { foldFacts } from './room.js'
+import { addMilliseconds, getReportedInfo, getReportedOwners, isPlausibleTime, maxTimestamp, maxVendorClockLeadMs } from './timeline.js'
+import { estimateErrorMs, getVendorRequestTime } from './vendor-time.js'
 
-/** A reconciliation check that found an active room unchanged, and therefore stored no events. */
-export interface UnchangedRoomObservation {
-  readonly observedAt: string
-  /** The names of the fields in the vendor's response, including `owner`. */
-  readonly fields: readonly string[]
-}
-
-/** The result of reading a room from the vendor in a reconciliation check. */
-export interface Observation extends ObservedRoom, CreateTimes {
-  readonly roomId: string
-  readonly owner?: string
+/** When the vendor was read. */
+export interface ReadTimes {
   /** When the request was sent to the vendor, according to our clock. */
   readonly observedAt: string
-  /** The time on the vendor's clock. It is set only if our clock is far ahead, and then dates the events instead of `observedAt`. */
-  readonly vendorTime?: string | undefined
+  /** The earliest and the latest time that the vendor's clock can have shown during the read. Default: `observedAt`. */
+  readonly vendorTime?: { readonly earliest: string; readonly latest: string } | undefined
+  /** The revision of the last event that was known before the request. Without it, recording times decide, which instances can differ on. */
+  readonly knownRevision?: number | undefined
+}
+
+export const getEarliestReadTime = ({ observedAt, vendorTime }: ReadTimes): string => vendorTime?.earliest ?? observedAt
+export const getLatestReadTime = ({ observedAt, vendorTime }: ReadTimes): string => vendorTime?.latest ?? observedAt
+
+/** True if an event was recorded after the request began, so that it may be newer than the response. */
+export const isRecordedSinceRead = ({ observedAt, knownRevision }: ReadTimes, revision: number, recordedAt: string): boolean =>
+  knownRevision === undefined ? recordedAt >= observedAt : revision > knownRevision
+
+/** True if any fact was recorded after the request began. */
+export const isReadOvertaken = (read: ReadTimes, { factRevision, heardAt }: RoomState): boolean =>
+  isRecordedSinceRead(read, factRevision, heardAt)
+
+const isKnownBeforeRead = (read: ReadTimes, { revision, metadata }: RecordedFact): boolean =>
+  !isRecordedSinceRead(read, revision, metadata.recordedAt)
+
+/** The result of reading a room from the vendor in a reconciliation check. */
+export interface Observation extends ObservedRoom, CreateTimes, ReadTimes {
+  readonly roomId: string
+  readonly owner?: string
+  /** The grace period that the drift scan has waited for. The scan has already removed the values that newer facts may have outdated. */
+  readonly graceMs?: number
   /** The operation that this reconciliation check is meant to resolve, if any. */
   readonly operationId?: string
   /** The most recent reconciliation check that found no change. Any change found now must have happened after that check. */
@@ -63,10 +74,10 @@ export interface Observation extends ObservedRoom, CreateTimes {
 export const decideObservation = (state: RoomState, observation: Observation): readonly UncommittedRoomEvent[] => {
   const lostEvents = decideLostLifeChange(state, observation)
   const current = lostEvents.length > 0 ? withEarlierEvents(state, lostEvents) : state
-  const decided = [...lostEvents, ...decideCheckFacts(current, withoutErasedText(current, observation))]
+  const decided = [...lostEvents, ...decideCheckFacts(current, withoutFalseDifferences(current, observation))]
   // Computing the earliest possible time of a change requires the full history, because compaction may have removed the last event that
   // reported the old value.
-  if (state.snapshot && (decided.length > 0 || !state.facts.some(({ metadata }) => metadata.recordedAt < observation.observedAt))) {
+  if (state.snapshot && (decided.length > 0 || !state.facts.some((fact) => isKnownBeforeRead(observation, fact)))) {
     throw new FullHistoryRequiredError()
   }
   return decided
@@ -77,9 +88,9 @@ export const decideObservation = (state: RoomState, observation: Observation): r
  * third life if it arrived after all.
  */
 const decideLostLifeChange = (state: RoomState, observation: Observation): readonly UncommittedRoomEvent[] => {
-  const { roomId, createdAt, observedAt } = observation
-  const isOvertaken = state.heardAt >= observedAt
-  if (createdAt === undefined || isOvertaken || !isPlausibleTime(createdAt, observedAt) || !wasRecreated(state, observation)) {
+  const { roomId, createdAt, graceMs } = observation
+  const isOvertaken = graceMs === undefined && isReadOvertaken(observation, state)
+  if (createdAt === undefined || isOvertaken || !isNewerRoom(state, observation)) {
     return []
   }
   if (state.snapshot) {
@@ -108,13 +119,19 @@ const decideLostLifeChange = (state: RoomState, observation: Observation): reado
 }
 
 /** True for an accepted destroy if the vendor's room was created after it. That room's existence does not contradict the destroy. */
-export const isDestroyProvenBy = (state: RoomState, { kind, status, requestedAt }: Operation, observation: Observation): boolean => {
-  const { createdAt, observedAt } = observation
-  if (kind !== 'destroy-room' || status !== 'accepted' || createdAt === undefined || !isPlausibleTime(createdAt, observedAt)) {
+export const isDestroyProvenBy = (state: RoomState, operation: Operation, observation: Observation): boolean => {
+  const { createdAt } = observation
+  if (operation.kind !== 'destroy-room' || operation.status !== 'accepted' || createdAt === undefined) {
     return false
   }
   // `CreateTime` is rounded down to a whole second.
-  return requestedAt < addMilliseconds(createdAt, 1000) && wasRecreated(state, observation)
+  return getVendorRequestTime(operation) < addMilliseconds(createdAt, 1000) && isNewerRoom(state, observation)
+}
+
+/** True if the vendor's room has a plausible `CreateTime`, and is not the open life. */
+export const isNewerRoom = (state: RoomState, observation: Observation): boolean => {
+  const { createdAt } = observation
+  return createdAt !== undefined && isPlausibleTime(createdAt, getEarliestReadTime(observation)) && wasRecreated(state, observation)
 }
 
 /** `CreateTime` is rounded down, so a check in that second can still have seen the previous life. It counts from just before that life's end. */
@@ -130,23 +147,27 @@ const withEarlierEvents = (state: RoomState, events: readonly UncommittedRoomEve
   return { ...state, ...foldFacts([...state.facts, ...facts], undefined, state.emptied) }
 }
 
-/** The vendor still has the text that an erasure changed in an active room. It stays erased, unless a command has just set it. */
-const withoutErasedText = ({ life, operations }: RoomState, observation: Observation): Observation => {
+/**
+ * Puts the ledger's value in place of one that only seems to differ, unless a command has just set it. The vendor still has the text that
+ * an erasure changed in an active room, and no read returns the seat mode `None`.
+ */
+export const withoutFalseDifferences = ({ life, operations }: RoomState, observation: Observation): Observation => {
   const { info } = observation
   if (!info || life?.status !== 'active') {
     return observation
   }
   const isRequested = (field: keyof RoomInfo): boolean =>
     operations.some((operation) => isOperationOpen(operation) && operation.parameters[field] === info[field])
+  const comparableInfo = withoutUnknownSeatMode(life.info)
   const fields = getSharedFields(info, life.info).filter(
-    (field) => matchesErasedValue(life.info[field], info[field]) && !isRequested(field),
+    (field) => (comparableInfo[field] === undefined || matchesErasedValue(life.info[field], info[field])) && !isRequested(field),
   )
   return { ...observation, info: { ...info, ...Object.fromEntries(fields.map((field) => [field, life.info[field]])) } }
 }
 
 /** Returns the fields that all events of a reconciliation check share. */
-const describeFinding = (state: RoomState, { previousCheck, createdAt }: Observation, fact: Fact, occurredAt: string) => {
-  const occurredAfter = computeOccurredAfter(state, fact, occurredAt, previousCheck)
+const describeFinding = (state: RoomState, { previousCheck, createdAt, graceMs }: Observation, fact: Fact, occurredAt: string) => {
+  const occurredAfter = computeOccurredAfter(state, fact, occurredAt, previousCheck, graceMs)
   return {
     fact,
     occurredAt,
@@ -159,10 +180,10 @@ const describeFinding = (state: RoomState, { previousCheck, createdAt }: Observa
 }
 
 const decideCheckFacts = (state: RoomState, observation: Observation): readonly UncommittedRoomEvent[] => {
-  const { observedAt, operationId } = observation
+  const { operationId, graceMs } = observation
   const operation = state.operations.find((candidate) => candidate.operationId === operationId)
   const occurredAt = getCheckEventTime(state, observation)
-  const concurrentFacts = state.facts.filter(({ metadata }) => metadata.recordedAt >= observedAt)
+  const concurrentFacts = graceMs !== undefined ? [] : state.facts.filter((fact) => !isKnownBeforeRead(observation, fact))
   if (concurrentFacts.some((fact) => fact.metadata.occurredAt <= occurredAt && contradicts(observation, fact))) {
     return []
   }
@@ -179,14 +200,23 @@ const decideCheckFacts = (state: RoomState, observation: Observation): readonly 
 }
 
 /**
- * Returns the `occurredAt` time for a reconciliation check. The check must sort after all events that were recorded before it started, even
- * if the vendor's clock is ahead of ours. For example, if the vendor dated `RoomCreated` 10:00:02 and we then check at 10:00:01, the check
- * is dated 10:00:02.001. Otherwise, the check would appear to belong to an earlier broadcast.
+ * Returns the `occurredAt` time for a reconciliation check. It is the earliest time that the vendor's clock can have shown, so that the
+ * check never sorts after a later change. It must still sort after the room's creation, and after the facts that were known before it.
+ * For example, if `RoomCreated` is dated 10:00:02 and the estimate is 10:00:01, the check is dated 10:00:02.001. Otherwise, it would appear
+ * to belong to an earlier broadcast.
  */
-const getCheckEventTime = ({ facts }: RoomState, { observedAt, vendorTime }: Observation): string => {
-  const time = vendorTime ?? observedAt
-  const limit = addMilliseconds(observedAt, maxVendorClockLeadMs)
-  const newest = facts.findLast(({ metadata }) => metadata.recordedAt < observedAt && metadata.occurredAt <= limit)
+const getCheckEventTime = ({ facts, life }: RoomState, observation: Observation): string => {
+  const { createdAt } = observation
+  const [earliest, latest] = [getEarliestReadTime(observation), getLatestReadTime(observation)]
+  const isCreateUnknown = createdAt !== undefined && life?.status !== 'active' && isPlausibleTime(createdAt, earliest)
+  const latestCreateTime = isCreateUnknown ? addMilliseconds(createdAt, 999) : ''
+  // A room that seems to be created after the read shows that the vendor's clock is further ahead than estimated.
+  const isCreatedDuringRead = isCreateUnknown && createdAt <= latest && latest < latestCreateTime
+  // A slow read can have seen a change at its very end. The scan has left out every value that a callback reported meanwhile.
+  const readAt = observation.graceMs === undefined ? earliest : maxTimestamp(earliest, addMilliseconds(latest, -estimateErrorMs))
+  const time = maxTimestamp(readAt, isCreatedDuringRead ? latest : latestCreateTime)
+  const limit = addMilliseconds(maxTimestamp(observation.observedAt, earliest), maxVendorClockLeadMs)
+  const newest = facts.findLast((fact) => isKnownBeforeRead(observation, fact) && fact.metadata.occurredAt <= limit)
   return newest && newest.metadata.occurredAt >= time ? addMilliseconds(newest.metadata.occurredAt, 1) : time
 }
 
@@ -220,7 +250,7 @@ const revealsUnknownValue = (life: Life, { owner, info = {} }: Observation): boo
   (owner !== undefined && life.owner === null) || getSharedFields(info, info).some((field) => life.info[field] === undefined)
 
 /** Returns events for the differences between the ledger and the vendor's response. These are the changes that no callback reported. */
-const findMissedChanges = (
+export const findMissedChanges = (
   life: Life,
   { roomId, exists, owner, info = {} }: Observation,
   concurrentFacts: readonly RecordedFact[],
@@ -231,7 +261,7 @@ const findMissedChanges = (
   const isChanged = (field: keyof RoomInfo): boolean =>
     !isSameValue(info[field], life.info[field]) && !concurrentFacts.some((fact) => getReportedInfo(fact)[field] !== undefined)
   // Skip erased values. The old value is unknown, so there is no way to tell whether it changed.
-  const changedFields = getSharedFields(info, life.info).filter(
+  const changedFields = getSharedFields(info, withoutUnknownSeatMode(life.info)).filter(
     (field) => info[field] !== undefined && life.info[field] !== null && isChanged(field),
   )
   const isOwnerChanged =
@@ -244,45 +274,6 @@ const findMissedChanges = (
     facts.push({ type: 'OwnerChanged', data: { roomId, from: life.owner, to: owner } })
   }
   return facts
-}
-
-/**
- * Returns the earliest possible time of a change that a reconciliation check found at `time`. This is the last time at which the old values
- * were all known to be current. For example, if Anna was last seen as the owner at 10:00 and the check finds Ben at 11:00, the result is
- * 10:00.
- */
-const computeOccurredAfter = (
-  { facts, life, emptied }: RoomState,
-  fact: Fact,
-  time: string,
-  check: UnchangedRoomObservation | undefined,
-): string | undefined => {
-  const earlierFacts = facts.filter(({ metadata }) => metadata.occurredAt <= time)
-  const earlierCheck = check && check.observedAt < time && life?.status === 'active' ? check : undefined
-  if (fact.type === 'RoomObserved') {
-    return earlierFacts.at(-1)?.metadata.occurredAt
-  }
-  const lifeFacts = buildRoomTimeline(earlierFacts, summarizeFact, emptied).filter(
-    (placed) => placed.life === life?.life && !placed.afterDestroy,
-  )
-  if (fact.type !== 'OwnerChanged' && fact.type !== 'RoomUpdated') {
-    const lastSeen = lifeFacts.findLast(({ summary }) => summary.exists !== false)
-    return lastSeen && maxTimestamp(lastSeen.at, earlierCheck?.observedAt ?? '')
-  }
-  const fields = fact.type === 'OwnerChanged' ? (['owner'] as const) : getSharedFields(fact.data.info, fact.data.info)
-  const times = fields.flatMap((field) => {
-    const report = lifeFacts.findLast(
-      (placed) => (field === 'owner' ? placed.summary.to : getReportedInfo(placed.fact)[field]) !== undefined,
-    )
-    if (!report) {
-      return []
-    }
-    // The earlier reconciliation check confirms a value only if that value was already stored when the check ran.
-    const isConfirmed =
-      earlierCheck !== undefined && earlierCheck.fields.includes(field) && report.fact.metadata.recordedAt < earlierCheck.observedAt
-    return [isConfirmed ? maxTimestamp(report.at, earlierCheck.observedAt) : report.at]
-  })
-  return times.toSorted()[0]
 }
 
 /**
@@ -300,68 +291,4 @@ export const matchesRequestedState = (operation: Operation, observed: ObservedRo
   }
   const reported: Record<string, unknown> = { ...observed.info, newOwner: observed.owner }
   return getRequestedFields(operation).some((field) => reported[field] !== undefined || operation.seen.includes(field))
-}
-
-/** True if the room state that the vendor returned is inconsistent with the event. */
-const contradicts = ({ exists, owner, info = {} }: ObservedRoom, fact: Fact): boolean => {
-  switch (fact.type) {
-    case 'RoomDestroyed':
-      return exists
-    case 'RoomCreated':
-      return !exists
-    case 'OwnerChanged':
-      return exists && typeof owner === 'string' && owner !== fact.data.to
-    case 'RoomUpdated':
-      return exists && getSharedFields(fact.data.info, info).some((field) => !isSameValue(info[field], fact.data.info[field]))
-    default:
-      return false
-  }
-}
-
-/**
- * True if the room needs another reconciliation check, because a new event contradicts a recent check but has a slightly earlier timestamp.
- * For example, a check at 10:00:01 found Anna as the owner, and a callback dated 10:00:00 then reports Ben. The two timestamps come from
- * different clocks, so the callback may actually be newer.
- */
-export const needsRepeatReconciliation = ({ life, facts }: Pick<RoomState, 'life' | 'facts'>, factId: string): boolean => {
-  const fact = facts.find(({ id }) => id === factId)
-  if (!life || !fact || !contradicts({ ...life, exists: life.status === 'active' }, fact)) {
-    return false
-  }
-  const { occurredAt } = fact.metadata
-  return facts.some(({ type, revision, metadata }) => {
-    if (type !== 'RoomObserved' || revision > fact.revision || metadata.occurredAt < occurredAt) {
-      return false
-    }
-    // If the vendor's clock is ahead, `getCheckEventTime` may have moved the check's timestamp forward. Use the check's recording time if
-    // that is earlier.
-    const checkedAt = metadata.occurredAt < metadata.recordedAt ? metadata.occurredAt : metadata.recordedAt
-    return Date.parse(checkedAt) - Date.parse(occurredAt) <= clockToleranceMs
-  })
-}
-
-/** True if the room's events contradict each other and no reconciliation check has been recorded since. */
-export const needsReconciliation = (state: RoomState): boolean =>
-  state.life?.status === 'destroyed' ? hasChangedAfterDestroy(state, state.life) : state.life !== undefined && isMissingAtVendor(state)
-
-const hasChangedAfterDestroy = ({ facts }: RoomState, { destroyedBy }: Life): boolean => {
-  const destroyIndex = facts.findLastIndex(({ id }) => id === destroyedBy[0])
-  const changes = facts.slice(destroyIndex + 1).filter(({ type }) => type !== 'RoomDestroyed' && type !== 'RoomObserved')
-  const lastChangeRevision = findLastRecordedFact(changes).factRevision
-  return lastChangeRevision >= 0 && !facts.some(({ type, revision }) => type === 'RoomObserved' && revision > lastChangeRevision)
-}
-
-/**
- * True if the vendor rejected a command with "room not found" although the ledger shows the room as active. Returns false if a later event
- * resolves the conflict: either a reconciliation check, or a `RoomCreated` event that occurred after the request.
- */
-const isMissingAtVendor = ({ calls, operations, facts }: RoomState): boolean => {
-  const rejection = calls.findLast((call): call is RoomEvent & Outcome => call.deniesRoom === true)
-  const operation = operations.find(({ operationId }) => operationId === rejection?.data.operationId)
-  if (!rejection || !operation) {
-    return false
-  }
-  const explainsRejection = ({ type, revision, metadata }: RecordedFact): boolean =>
-    revision > rejection.revision && (type === 'RoomObserved' || (type === 'RoomCreated' && metadata.occurredAt >= operation.requestedAt))
-  return !facts.some(explainsRejection)
 }

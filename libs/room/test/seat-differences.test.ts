@@ -18,13 +18,17 @@ describe('findSeatDifferences', () => {
 
     const differences = findSeatDifferences(life, events, { seats: [anna, { index: 2, account: null }], observedAt: at(9) })
 
-    expect(differences).toEqual({ seats: [{ index: 1, account: null }], lastKnownAt: at(2) })
+    expect(differences).toEqual({ seats: [{ index: 1, account: null }], lastKnownAt: at(2), isComplete: true })
   })
 
   it('sets lastKnownAt to the start of the broadcast, or to the previous reconciliation check if there was one', () => {
     const events = [seatsChanged(-5, ben)]
 
-    expect(findSeatDifferences(life, events, { seats: [ben], observedAt: at(9) })).toEqual({ seats: [ben], lastKnownAt: at(0) })
+    expect(findSeatDifferences(life, events, { seats: [ben], observedAt: at(9) })).toEqual({
+      seats: [ben],
+      lastKnownAt: at(0),
+      isComplete: true,
+    })
     expect(findSeatDifferences(life, events, { seats: [ben], observedAt: at(9), previousCheckAt: at(7) })).toMatchObject({
       lastKnownAt: at(7),
     })
@@ -39,6 +43,17 @@ describe('findSeatDifferences', () => {
   })
 
   it('discards a response that a newer callback contradicts', () => {
-    expect(findSeatDifferences(life, [seatsChanged(10, ben)], { seats: [], observedAt: at(9) })).toBe('stale')
+    expect(findSeatDifferences(life, [seatsChanged(10, ben)], { seats: [], observedAt: at(9) })).toMatchObject({
+      seats: [],
+      isComplete: false,
+    })
+  })
+
+  it('leaves out only the seats and accounts that a callback within the grace period is about', () => {
+    const events = [seatsChanged(1, anna, ben), seatsChanged(8, { ...ben, index: 2 })]
+    const find = (graceMs: number) => findSeatDifferences(life, events, { seats: [ben], observedAt: at(9) }, graceMs)
+
+    expect(find(60_001)).toEqual({ seats: [{ index: 0, account: null }], lastKnownAt: at(1), isComplete: false })
+    expect(find(60_000).seats.map(({ index }) => index)).toEqual([0, 1, 2])
   })
 })

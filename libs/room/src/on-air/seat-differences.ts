@@ -1,15 +1,15 @@
 /** Compares the seats that the ledger has recorded for a broadcast with the seats that a reconciliation check read from the vendor. */
+import { isNearRead } from '../drift.js'
 import { matchesErasedText } from '../erased-values.js'
+import { getLatestReadTime, type ReadTimes } from '../observation.js'
 import { maxTimestamp } from '../timeline.js'
 import type { OnAirEvent, Seat } from './events.js'
 import { getOccupiedSeats, type RoomLifeBounds } from './periods.js'
 
-export interface SeatObservation {
+export interface SeatObservation extends ReadTimes {
   /** The room's complete seat list. Any seat that is missing from the list is free or no longer exists. */
   readonly seats: readonly Seat[]
-  /** When the request to the vendor began. */
-  readonly observedAt: string
-  /** When the previous reconciliation check of the room's seats took place, if there was one. */
+  /** The last time at which a check confirmed the room's seats, by the vendor's clock. */
   readonly previousCheckAt?: string | undefined
 }
 
@@ -18,17 +18,22 @@ export interface SeatDifferences {
   readonly seats: readonly Seat[]
   /** The last time at which the ledger was known to be correct about all of these seats, or `null` if there is no such time. */
   readonly lastKnownAt: string | null
+  /** False if another seat differs too, but the response may be out of date about it. */
+  readonly isComplete: boolean
 }
 
 /**
- * Returns the seats that differ between the ledger and the vendor's response. Returns `stale` if an event for one of those seats
- * occurred or was recorded after the request began, because the response may then be out of date.
+ * Returns the seats that differ between the ledger and the vendor's response. It leaves out a seat if an event about that seat, or
+ * about either occupant, is newer than the request or within `graceMs` of it.
  */
 export const findSeatDifferences = (
   life: RoomLifeBounds,
-  events: readonly OnAirEvent[],
-  { seats: observedSeats, observedAt, previousCheckAt = '' }: SeatObservation,
-): SeatDifferences | 'stale' => {
+  events: readonly (OnAirEvent & { readonly revision: number })[],
+  observation: SeatObservation,
+  graceMs = 0,
+): SeatDifferences => {
+  const { seats: observedSeats, previousCheckAt = '' } = observation
+  const readAt = getLatestReadTime(observation)
   const recordedHolders = toHolderMap(getOccupiedSeats(life, events))
   const observedHolders = toHolderMap(observedSeats)
   const knownHolders = new Set(
@@ -37,25 +42,32 @@ export const findSeatDifferences = (
   // The vendor still names an erased account that has not left its seat.
   const mayBeErasedHolder = ({ index, account }: Seat): boolean =>
     account !== null && !knownHolders.has(account) && matchesErasedText(recordedHolders.get(index) ?? '', account)
-  const seats = [...new Set([...recordedHolders.keys(), ...observedHolders.keys()])]
+  const differingSeats = [...new Set([...recordedHolders.keys(), ...observedHolders.keys()])]
     .map((index) => ({ index, account: observedHolders.get(index) ?? null }))
     .filter(({ index, account }) => account !== (recordedHolders.get(index) ?? null))
     .filter((seat) => !mayBeErasedHolder(seat))
     .toSorted((a, b) => a.index - b.index)
 
+  const reports = differingSeats.length === 0 ? [] : events.flatMap((event) => (event.type === 'SeatsChanged' ? [event] : []))
+  const recentSeats = reports
+    .filter((event) => event.metadata.occurredAt > readAt || isNearRead(observation, graceMs, event))
+    .flatMap(({ data }) => data.seats)
+  // A callback about a move can list only the new seat.
+  const isRecent = ({ index, account }: Seat): boolean =>
+    recentSeats.some(
+      (seat) => seat.index === index || (seat.account !== null && [account, recordedHolders.get(index)].includes(seat.account)),
+    )
   const lifeStart = life.startedAt ?? life.startedWithin?.after ?? ''
-  const knownTimes: string[] = []
-  for (const { index } of seats) {
-    const reports = events.filter((event) => event.type === 'SeatsChanged' && event.data.seats.some((seat) => seat.index === index))
-    if (reports.some(({ metadata }) => metadata.occurredAt > observedAt || metadata.recordedAt > observedAt)) {
-      return 'stale'
-    }
-    const times = [lifeStart, previousCheckAt, ...reports.map(({ metadata }) => metadata.occurredAt)]
-    knownTimes.push(times.reduce(maxTimestamp))
-  }
-  // Also discard the result if the broadcast appears to start after the check. This can happen if the vendor's clock is ahead of ours.
-  const [earliest = ''] = knownTimes.toSorted()
-  return earliest > observedAt ? 'stale' : { seats, lastKnownAt: earliest || null }
+  // The broadcast appears to start after the read if the vendor's clock is further ahead than estimated.
+  const seats = lifeStart > readAt ? [] : differingSeats.filter((seat) => !isRecent(seat))
+
+  const findLastKnownTime = ({ index }: Seat): string =>
+    reports
+      .filter(({ data }) => data.seats.some((seat) => seat.index === index))
+      .map(({ metadata }) => metadata.occurredAt)
+      .reduce(maxTimestamp, maxTimestamp(lifeStart, previousCheckAt < readAt ? previousCheckAt : ''))
+  const [lastKnownAt] = seats.map(findLastKnownTime).toSorted()
+  return { seats, lastKnownAt: lastKnownAt || null, isComplete: seats.length === differingSeats.length }
 }
 
 const toHolderMap = (seats: readonly Seat[]): ReadonlyMap<number, string | null> =>
