@@ -50,7 +50,8 @@ export {
   type DriftScanState,
 } from './reconciliation/drift-hold.js'
 export { CheckFile } from './reconciliation/check-file.js'
-export type { DriftCheckResult } from './reconciliation/drift-scan.js'
+export type { DriftCheckResult } from './reconciliation/drift-findings.js'
+export { getGraceMs } from './reconciliation/grace-period.js'
 export type { SeatCheck, SeatCheckOutcome } from './reconciliation/seat-check.js'
 export { hashRoomExtras, type RoomTag } from './operations/if-match.js'
 export { wasThrottled } from './operations/plan-attempt.js'
@@ -84,4 +85,4 @@ export {
   sessionGrantStreamPrefix,
   signOutStreamPrefix,
 } from './common/streams.js'
-export { maxClockLeadMs } from './common/wrong-clock.js'
+export { maxClockLeadMs } from './common/vendor-time.js'

@@ -38,8 +38,8 @@ describe('rooms that are missing after a coverage gap', () => {
     expect([await readOutcome(), holdAlerts]).toEqual([['running', count], []])
   })
 
-  it('end without a hold if the only other room is too busy for a check', async () => {
-    const { drift, addGap, lose, observe, readOutcome, holdAlerts } = await setUp({ quietMs: 3_000 })
+  it('end without a hold if the only other room has just changed', async () => {
+    const { drift, addGap, lose, observe, readOutcome, holdAlerts } = await setUp({ graceMs: 2_000 })
     addGap()
     lose(39)
     await observe('room-039')
@@ -81,13 +81,13 @@ describe('rooms that are missing after a coverage gap', () => {
   })
 
   it('end only once a clock that is ahead has been corrected, which is reported once', async () => {
-    const getClockReading = vi.fn<() => object>(() => ({ time: Date.now() - 8 * 3_600_000 }))
+    const getOffset = vi.fn<() => object>(() => ({ earliestMs: -8 * 3_600_000, latestMs: -8 * 3_600_000 }))
     const onClockAhead = vi.fn<() => void>()
-    const { drift, lose, readOutcome } = await setUp({ getClockReading, onClockAhead })
+    const { drift, lose, readOutcome } = await setUp({ vendorClock: { getOffset }, onClockAhead })
     lose(1)
     drift.start()
     expect(await readOutcome()).toEqual(['running', 0])
-    getClockReading.mockImplementation(() => ({ time: Date.now() }))
+    getOffset.mockImplementation(() => ({ earliestMs: 0, latestMs: 0 }))
     expect(await readOutcome()).toEqual(['running', 1])
     expect(onClockAhead).toHaveBeenCalledOnce()
   })

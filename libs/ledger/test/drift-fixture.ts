@@ -8,6 +8,7 @@ import { createRoomLedger } from '../src/rooms/room-ledger.js'
 import { createMassDeletionGuard } from '../src/reconciliation/mass-deletion-guard.js'
 import { createMassDeletionHold } from '../src/reconciliation/drift-hold.js'
 import { GapEvidence } from '../src/reconciliation/gap-evidence.js'
+import { GracePeriod } from '../src/reconciliation/grace-period.js'
 import { createDriftScan, type DriftScanDeps } from '../src/reconciliation/drift-scan.js'
 
 type RoomInfoResult = Awaited<ReturnType<LiveEngineClient['getRoomInfo']>>
@@ -21,7 +22,11 @@ export const rejectedWith = (errorCode: number) => (): RoomInfoResult => ({ outc
 export const createRoomIds = (count: number): string[] => Array.from({ length: count }, (_, n) => `room-${String(n).padStart(3, '0')}`)
 
 /** Sets up a drift scan over rooms that anna owns according to the ledger. The index returns two rooms per page. */
-export const setUpDriftScan = async (roomIds: readonly string[], overrides: Partial<DriftScanDeps> = {}, store = createMemoryStore()) => {
+export const setUpDriftScan = async (
+  roomIds: readonly string[],
+  { graceMs = 0, ...overrides }: Partial<DriftScanDeps> & { graceMs?: number } = {},
+  store = createMemoryStore(),
+) => {
   const now = createClock().timestamp
   const ledger = createRoomLedger(store, { sdkAppId: 1, now })
   for (const roomId of roomIds) {
@@ -49,7 +54,9 @@ export const setUpDriftScan = async (roomIds: readonly string[], overrides: Part
       return vendor.respond(roomId)
     },
   } as LiveEngineClient
-  const drift = createDriftScan({
+  const gracePeriod = new GracePeriod({ store, graceMs, onError: (error) => void errors.push(error) })
+  const scan = createDriftScan({
+    gracePeriod,
     deletionGuard: createMassDeletionGuard(
       hold,
       new GapEvidence({ ledger, live, findGaps }),
@@ -67,11 +74,15 @@ export const setUpDriftScan = async (roomIds: readonly string[], overrides: Part
     randomActiveRoom: () => undefined,
     isBeingReconciled: () => false,
     isImporting: async () => false,
-    quietMs: 0,
     onCheck: (_result, roomId, facts) => void (facts.length > 0 && foundChanges.push([roomId, facts])),
     onError: (error) => void errors.push(error),
     ...overrides,
   })
+  const drift = {
+    ...scan,
+    start: () => [gracePeriod, scan].forEach((job) => job.start()),
+    stop: async () => void (await Promise.all([scan.stop(), gracePeriod.stop()])),
+  }
   onTestFinished(() => drift.stop())
   return { drift, ledger, vendor, checkedRoomIds, errors, foundChanges, hold, holdAlerts, gaps }
 }

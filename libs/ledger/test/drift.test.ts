@@ -142,28 +142,20 @@ describe('the drift scan', () => {
     }
   })
 
-  it('skips rooms that have a pending operation or are already being reconciled', async () => {
-    const { drift, checkedRoomIds, ledger } = await setUpDriftScan(['busy', 'free', 'taken'], {
+  it('skips rooms that are being reconciled, and leaves a value to the operation that is changing it', async () => {
+    const { drift, vendor, checkedRoomIds, ledger, foundChanges } = await setUpDriftScan(['busy', 'free', 'taken'], {
       isBeingReconciled: (roomId) => roomId === 'taken',
     })
+    vendor.respond = ownedBy('ben')
     const command = { operationId: 'op', requestId: 'id', kind: 'change-owner', roomId: 'busy', parameters: { newOwner: 'ben' } } as const
     await ledger.record('busy', (state) => {
       const decision = decideRequest(state, { ...command, requestedBy: { kind: 'apiKey', id: 'k' } })
       return decision.ok ? decision.events : []
     })
     drift.start()
-    await eventually(() => checkedRoomIds.length >= 5)
-    expect(new Set(checkedRoomIds)).toEqual(new Set(['free']))
-  })
-
-  it('skips rooms that have a recent event', async () => {
-    let pages = 0
-    const rooms = createRoomIds(2)
-    const activeRooms = ({ after }: { readonly after?: string | undefined }) => ((pages += 1), after === undefined ? rooms : [])
-    const { drift, checkedRoomIds } = await setUpDriftScan(rooms, { quietMs: 60_000, activeRooms })
-    drift.start()
-    await eventually(() => pages > 6)
-    expect(checkedRoomIds).toEqual([])
+    await eventually(() => foundChanges.length > 0 && checkedRoomIds.length >= 5)
+    expect(new Set(checkedRoomIds)).toEqual(new Set(['busy', 'free']))
+    expect(foundChanges.map(([roomId]) => roomId)).toEqual(['free'])
   })
 
   it('backs off while the vendor is unreachable, and recovers when it returns', async () => {

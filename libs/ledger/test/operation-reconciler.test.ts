@@ -36,6 +36,7 @@ const setUp = async (roomIds: readonly string[], getVendorStub: (roomId: string)
     now,
     roomMutex: new KeyedMutex(),
     graceMs: 0,
+    lateExecutionMs: 0,
     confirmationMs: 0,
     promptMs: 0,
     callMs: 0,

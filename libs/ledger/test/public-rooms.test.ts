@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { KeyedMutex } from '#async'
 import { createMemoryStore } from '../../store/test/memory-store.js'
+import { GracePeriod } from '../src/reconciliation/grace-period.js'
 import { PublicRoomScan } from '../src/reconciliation/public-rooms.js'
 import { createRoomLedger } from '../src/rooms/room-ledger.js'
 import { createRoomIds } from './drift-fixture.js'
@@ -20,16 +21,17 @@ const startScan = (createTimes: Record<string, string>, overrides = {}) => {
   })
   const since = secondsAgo(3_600)
   const adopted: string[] = []
+  const store = createMemoryStore()
+  const gracePeriod = new GracePeriod({ store, graceMs: 10_000, onError: (error) => expect.unreachable(String(error)) })
+  const ledger = createRoomLedger(store, { sdkAppId: 1, now })
   const scan = new PublicRoomScan({
+    gracePeriod,
     live: { getRoomList, getRoomInfo: async ({ roomId }) => ({ outcome: 'ok', room: toRoom(roomId) }) },
-    ledger: createRoomLedger(createMemoryStore(), { sdkAppId: 1, now }),
+    ledger,
     roomMutex: new KeyedMutex(),
     now,
     rate: 1,
-    quietMs: 3_000,
-    confirmationTimeoutMs: 30_000,
     countActive: () => 0,
-    findGaps: () => [],
     getCoveredSince: () => since,
     isReady: async () => true,
     onAdopted: (roomId) => adopted.push(roomId),
@@ -37,31 +39,32 @@ const startScan = (createTimes: Record<string, string>, overrides = {}) => {
     ...overrides,
   })
   scan.start()
-  onTestFinished(() => scan.stop())
-  return { getRoomList, listAdoptedAfter: (seconds: number) => vi.advanceTimersByTimeAsync(seconds * 1000).then(() => adopted) }
+  gracePeriod.start()
+  onTestFinished(async () => void (await Promise.all([scan.stop(), gracePeriod.stop()])))
+  return { ledger, getRoomList, listAdoptedAfter: (seconds: number) => vi.advanceTimersByTimeAsync(seconds * 1000).then(() => adopted) }
 }
 
 describe('the scan of the public rooms', () => {
   it('adopts only rooms that were created since coverage began, and first waits for their callbacks', async () => {
     const { listAdoptedAfter } = startScan({ old: secondsAgo(3_601), new: secondsAgo(60) })
-    expect(await listAdoptedAfter(30)).toEqual([])
+    expect(await listAdoptedAfter(10)).toEqual([])
     expect(await listAdoptedAfter(100)).toEqual(['new'])
   })
 
-  it('waits only briefly for a room that was created in a gap that has ended', async () => {
-    const gap = { from: 0, to: Date.now() }
-    const { listAdoptedAfter } = startScan({ new: secondsAgo(60) }, { findGaps: () => [gap] })
-    expect(await listAdoptedAfter(3)).toEqual([])
-    expect(await listAdoptedAfter(2)).toEqual(['new'])
+  it("compares the creation time with the start of coverage on the vendor's clock", async () => {
+    const vendorClock = { getOffset: () => ({ earliestMs: 50_000, latestMs: 50_000 }) }
+    const { listAdoptedAfter } = startScan({ old: secondsAgo(3_551), new: secondsAgo(3_549) }, { vendorClock })
+    expect(await listAdoptedAfter(100)).toEqual(['new'])
   })
 
-  it('waits again if the room ID is reused in the meantime', async () => {
-    const rooms = { hall: now() }
-    const { listAdoptedAfter } = startScan(rooms, { rate: 0.2 })
-    await listAdoptedAfter(29)
+  it('records the room that it read, if the room ID is reused in the meantime', async () => {
+    const createdAt = secondsAgo(60)
+    const rooms = { hall: createdAt }
+    const { ledger, listAdoptedAfter } = startScan(rooms)
+    await listAdoptedAfter(9)
     rooms.hall = now()
-    expect(await listAdoptedAfter(30)).toEqual([])
-    expect(await listAdoptedAfter(30)).toEqual(['hall'])
+    expect(await listAdoptedAfter(3)).toEqual(['hall'])
+    expect(await ledger.readCreateTime('hall', 0)).toBe(createdAt)
   })
 
   it('reads every page, also after a failure, with a tenth of the scan rate', async () => {

@@ -60,6 +60,7 @@ const runScenario = async (
       now,
       roomMutex: new KeyedMutex(),
       graceMs: 0,
+      lateExecutionMs: 0,
       confirmationMs,
       promptMs: 0,
       callMs: 0,

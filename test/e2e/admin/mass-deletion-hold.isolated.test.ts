@@ -1,6 +1,4 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { maxQuietMs } from '../../../libs/ledger/src/reconciliation/reconciler.js'
 import { buildCreateCallback, sendCallbacks } from '../../support/on-air-steps.js'
 import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
@@ -20,8 +18,7 @@ describe('the mass-deletion hold', () => {
     for (const roomId of roomIds.slice(0, 4)) {
       await steps.actAtVendor('create', roomId)
     }
-    // If only the first few rooms were old enough to be checked, the scan would take them for ordinary deletions.
-    await world.restart({ RECONCILE_RATE: '100' }, () => delay(maxQuietMs))
+    await world.restart({ RECONCILE_RATE: '100' })
     await eventually(async () => (await getDrift()).state === 'held')
   })
   afterAll(() => world.close())

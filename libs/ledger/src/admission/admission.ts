@@ -1,4 +1,5 @@
-import { StreamAccessDeniedError, type EventStore } from '#store'
+import type { EventStore } from '#store'
+import { ignoreAccessDenied } from '../common/access-denied.js'
 import type { RoomLedger } from '../rooms/room-ledger.js'
 import type { Candidate, Exclusion } from './candidate.js'
 import { findRepeatedCallbacks } from './erased-duplicates.js'
@@ -59,12 +60,5 @@ export class Admission {
       }
     }
     return exclusions
-  }
-}
-
-/** An ACL on one of the ledger's own streams must not send every room's callbacks to the quarantine. */
-const ignoreAccessDenied = (error: unknown): undefined => {
-  if (!(error instanceof StreamAccessDeniedError)) {
-    throw error
   }
 }

@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto'
 import { v5 as uuidV5 } from 'uuid'
 import { decryptCursor, encryptCursor, type EventToAppend, type JsonObject, type RecordedEvent } from '#store'
-import { currentSchemaVersion, toRoomStreamName, type UncommittedRoomEvent } from '#room'
+import { addMilliseconds, currentSchemaVersion, toRoomStreamName, type UncommittedRoomEvent } from '#room'
+import { getClockOffsetMs, type VendorTimeDeps } from './vendor-time.js'
 
 /** The UUID namespace of derived event IDs. Never change it: every release must derive the same IDs. */
 const eventIdNamespace = '0f2c6f0e-6a51-5c0b-9a44-3f0a7f1d5b7e'
@@ -9,21 +10,16 @@ const eventIdNamespace = '0f2c6f0e-6a51-5c0b-9a44-3f0a7f1d5b7e'
 /** Derives a deterministic ID. The same parts always give the same ID, so a retry is recognized as a duplicate. */
 export const deriveId = (...parts: readonly (string | number)[]): string => uuidV5(JSON.stringify(parts), eventIdNamespace)
 
-export interface EnvelopeContext {
+export interface EnvelopeContext extends VendorTimeDeps {
   readonly sdkAppId: number
-  /** Returns the current time in RFC 3339 format. It never goes backward within a process. */
-  readonly now: () => string
 }
 
 /**
  * Adds the standard metadata to a new domain event.
  * @param life The number of the room's life (creation to destruction) that the event belongs to, based on the events known so far.
  */
-export const addEventMetadata = (
-  { id, event, metadata }: UncommittedRoomEvent,
-  { sdkAppId, now }: EnvelopeContext,
-  life?: number,
-): EventToAppend => {
+export const addEventMetadata = ({ id, event, metadata }: UncommittedRoomEvent, context: EnvelopeContext, life?: number): EventToAppend => {
+  const { sdkAppId, now } = context
   const recordedAt = now()
   const envelope = {
     id,
@@ -32,7 +28,7 @@ export const addEventMetadata = (
     metadata: {
       schema: currentSchemaVersion,
       ...metadata,
-      occurredAt: metadata.occurredAt ?? recordedAt,
+      occurredAt: metadata.occurredAt ?? addMilliseconds(recordedAt, getClockOffsetMs(context)),
       recordedAt,
       salt: createSalt(),
       sdkAppId,

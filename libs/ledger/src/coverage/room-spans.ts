@@ -24,8 +24,8 @@ export const readCheckedLookupSpan = async (
     return readLookupSpan(timeline, at)
   }
   const [span, check] = await Promise.all([readLookupSpan(timeline, now), checks.get(timeline.roomId, 'room')])
-  const checkedAt = check?.fields.includes('owner') && check.observedAt <= now ? Date.parse(check.observedAt) : -Infinity
-  return { ...span, from: Math.max(span.from, checkedAt) }
+  const checkedAt = check?.fields.includes('owner') ? (check.checkedAt ?? check.observedAt) : undefined
+  return checkedAt !== undefined && checkedAt <= now ? { ...span, from: Math.max(span.from, Date.parse(checkedAt)) } : span
 }
 
 /**

@@ -182,6 +182,11 @@ export class OnAirStreamStore {
     return this.addOlderEvents(state, query) ?? (await this.aggregates.loadFull(stream)).state ?? createState(roomId)
   }
 
+  /** Returns the revision of the stream's last event, or -1 if it has none. */
+  async getRevision(roomId: string): Promise<number> {
+    return (await this.aggregates.load(toOnAirStreamName(roomId))).revision
+  }
+
   /** Returns the accounts that have ever held one of the room's seats. */
   async loadSeatHolders(roomId: string): Promise<ReadonlySet<string>> {
     return (await this.aggregates.load(toOnAirStreamName(roomId))).state?.seatHolders ?? new Set()
@@ -261,7 +266,8 @@ export class OnAirStreamStore {
     }
     const copy = { ...state, seatEvents: new Map(state.seatEvents), presenceKeys: new Map(state.presenceKeys) }
     for (const event of events) {
-      addEvent(copy, event, compactedThrough)
+      // The index does not keep revisions.
+      addEvent(copy, event, -1)
     }
     return copy
   }

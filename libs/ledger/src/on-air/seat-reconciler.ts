@@ -1,29 +1,34 @@
-import { isDeepStrictEqual } from 'node:util'
 import type { LiveEngineClient } from '#live-engine'
 import {
+  addMilliseconds,
   buildBroadcasts,
+  findLifeChangesNearRead,
   findSeatDifferences,
+  getEarliestReadTime,
+  getLatestReadTime,
   getTimeRangeOfLife,
   type RoomLifeBounds,
   ledgerActor,
+  type Observation,
   type RoomState,
+  type SeatDifferences,
   type SeatObservation,
 } from '#room'
-import type { UnchangedRoomCache } from '../rooms/unchanged-checks.js'
 import { deriveId } from '../common/envelope.js'
+import { isClockFarAhead, timeRead, type VendorTimeDeps } from '../common/vendor-time.js'
+import type { GracePeriod } from '../reconciliation/grace-period.js'
 import type { SeatCheck, SeatCheckOutcome } from '../reconciliation/seat-check.js'
-import { findVendorTimeIfAhead } from '../common/wrong-clock.js'
+import type { RoomLedger } from '../rooms/room-ledger.js'
 import type { PresenceFilter } from './presence-filter.js'
 import type { NewOnAirEvent, OnAirState, OnAirStreamStore } from './on-air-streams.js'
 import { listOwners } from './participants.js'
 
-export interface SeatReconcilerDeps {
-  readonly live: Pick<LiveEngineClient, 'getSeatList' | 'getClockReading'>
+export interface SeatReconcilerDeps extends VendorTimeDeps {
+  readonly live: Pick<LiveEngineClient, 'getSeatList'>
   readonly backgroundLive: SeatReconcilerDeps['live']
   readonly streams: OnAirStreamStore
   readonly presence: Pick<PresenceFilter, 'addParticipants'>
-  readonly unchangedChecks: UnchangedRoomCache
-  readonly now: () => string
+  readonly ledger: Pick<RoomLedger, 'loadCurrent' | 'unchangedChecks'>
 }
 
 /** Reads a room's seats from the vendor, and records the seats that differ from the ledger's. */
@@ -37,93 +42,95 @@ export class SeatReconciler implements SeatCheck {
   async check(roomId: string, room: RoomState): Promise<SeatCheckOutcome> {
     // The reconciliation check may have found an owner that no callback reported, so register the room's owners as participants.
     await this.deps.presence.addParticipants(roomId, [...new Set(listOwners(room.facts))])
-    const observation = await this.observe(this.deps.live, roomId, room)
-    return typeof observation === 'string' ? observation : this.record(roomId, room, observation)
-  }
-
-  /**
-   * A response can show a change that happened after the request began. Recording it would date it before its own callback, which looks
-   * like a lost report. The scan therefore records a difference only if a second request returns the same seats.
-   */
-  async checkInBackground(roomId: string, room: RoomState): Promise<SeatCheckOutcome> {
-    const first = await this.observe(this.deps.backgroundLive, roomId, room)
-    if (typeof first === 'string') {
-      return first
-    }
-    if (await this.rememberIfUnchanged(roomId, room, first)) {
-      return 'unchanged'
-    }
-    const second = await this.observe(this.deps.backgroundLive, roomId, room)
-    if (typeof second === 'string') {
-      return second
-    }
-    return isDeepStrictEqual(first.seats, second.seats) ? this.record(roomId, room, second) : 'unchanged'
-  }
-
-  private async observe(
-    live: SeatReconcilerDeps['live'],
-    roomId: string,
-    room: RoomState,
-  ): Promise<SeatObservation | 'unanswered' | 'skipped'> {
-    if (room.life?.status !== 'active') {
+    const life = findLife(roomId, room, room.life?.life)
+    if (room.life?.status !== 'active' || !life) {
       return 'skipped'
     }
-    const previousCheckAt = (await this.deps.unchangedChecks.get(roomId, 'seats'))?.observedAt
-    const observedAt = this.deps.now()
-    const response = await live.getSeatList({ roomId })
+    const observation = await this.observe(this.deps.live, roomId)
+    return typeof observation === 'string' ? observation : this.record(roomId, life, observation, 0)
+  }
+
+  async checkInBackground(room: RoomState, roomRead: Observation, gracePeriod: GracePeriod): Promise<void> {
+    const { roomId } = roomRead
+    const lifeNumber = room.life?.life
+    const life = findLife(roomId, room, lifeNumber)
+    const observation = life && (await this.observe(this.deps.backgroundLive, roomId))
+    if (!life || typeof observation !== 'object') {
+      return
+    }
+    const { seatEvents } = await this.deps.streams.load(roomId, selectLife(life))
+    const differences = findSeatDifferences(life, [...seatEvents.values()], observation, gracePeriod.ms)
+    if (differences.seats.length === 0) {
+      return this.rememberIfComplete(roomId, differences, observation, gracePeriod.ms)
+    }
+    await gracePeriod.add(roomId, JSON.stringify(differences.seats), async (isOutdated) => {
+      const currentRoom = await this.deps.ledger.loadCurrent(roomId)
+      const currentLife = findLife(roomId, currentRoom, lifeNumber)
+      // The room may have ended since the read, but then the loss still affects its time on air.
+      const readEndedAt = getLatestReadTime(observation)
+      const lifeChanges = findLifeChangesNearRead(currentRoom, roomRead, gracePeriod.ms)
+      if (currentLife && lifeChanges.every(({ metadata }) => metadata.occurredAt > readEndedAt) && !(await isOutdated())) {
+        await this.record(roomId, currentLife, observation, gracePeriod.ms)
+      }
+      return undefined
+    })
+  }
+
+  private async observe(live: SeatReconcilerDeps['live'], roomId: string): Promise<SeatObservation | 'unanswered' | 'skipped'> {
+    const { ledger, streams } = this.deps
+    const [previousCheck, knownRevision] = await Promise.all([ledger.unchangedChecks.get(roomId, 'seats'), streams.getRevision(roomId)])
+    const { response, times } = await timeRead(this.deps, () => live.getSeatList({ roomId }))
     if (response.outcome !== 'ok') {
       return 'unanswered'
     }
-    return findVendorTimeIfAhead(live, observedAt) === undefined ? { seats: response.seats, observedAt, previousCheckAt } : 'skipped'
+    return isClockFarAhead(this.deps)
+      ? 'skipped'
+      : { ...times, knownRevision, seats: response.seats, previousCheckAt: previousCheck?.observedAt }
   }
 
-  /**
-   * Returns true if the vendor's seats match the ledger's. The time of this check then becomes the earliest possible time of the next
-   * difference that is found. A response that a newer seat event has made stale does not count as a match.
-   */
-  private async rememberIfUnchanged(roomId: string, room: RoomState, observation: SeatObservation): Promise<boolean> {
-    const life = getCurrentLife(roomId, room)
-    const { seatEvents } = await this.deps.streams.load(roomId, selectLife(life))
-    const differences = findSeatDifferences(life, [...seatEvents.values()], observation)
-    if (differences === 'stale' || differences.seats.length > 0) {
-      return false
+  /** If the ledger now has every seat of the read, its time becomes the earliest possible time of the next difference that is found. */
+  private async rememberIfComplete(roomId: string, { isComplete }: SeatDifferences, read: SeatObservation, graceMs: number): Promise<void> {
+    if (isComplete) {
+      const observedAt = addMilliseconds(getEarliestReadTime(read), -graceMs)
+      await this.deps.ledger.unchangedChecks.remember(roomId, 'seats', { observedAt, checkedAt: read.observedAt, fields: [] })
     }
-    await this.deps.unchangedChecks.remember(roomId, 'seats', { observedAt: observation.observedAt, fields: [] })
-    return true
   }
 
-  private async record(roomId: string, room: RoomState, observation: SeatObservation): Promise<SeatCheckOutcome> {
-    const { observedAt } = observation
-    const life = getCurrentLife(roomId, room)
-    const decide = ({ seatEvents }: OnAirState): readonly NewOnAirEvent[] => {
-      const differences = findSeatDifferences(life, [...seatEvents.values()], observation)
-      if (differences === 'stale' || differences.seats.length === 0) {
-        return []
-      }
-      const { seats, lastKnownAt } = differences
-      const metadata = {
-        occurredAt: observedAt,
-        ...(lastKnownAt !== null && { occurredAfter: lastKnownAt }),
-        timeSource: 'observed',
-        source: 'reconciliation',
-        actor: ledgerActor,
-      } as const
-      return [{ id: deriveId('seats', roomId, observedAt, JSON.stringify(seats)), type: 'SeatsChanged', data: { roomId, seats }, metadata }]
+  private async record(roomId: string, life: RoomLifeBounds, observation: SeatObservation, graceMs: number): Promise<SeatCheckOutcome> {
+    const { streams, presence } = this.deps
+    const compare = ({ seatEvents }: OnAirState): SeatDifferences =>
+      findSeatDifferences(life, [...seatEvents.values()], observation, graceMs)
+    const { written } = await streams.append(roomId, (state) => toFindings(roomId, observation, compare(state)), selectLife(life))
+    const remaining = compare(await streams.load(roomId, selectLife(life)))
+    if (remaining.seats.length === 0) {
+      await this.rememberIfComplete(roomId, remaining, observation, graceMs)
     }
-    const { written } = await this.deps.streams.append(roomId, decide, selectLife(life))
     if (written.length === 0) {
-      await this.rememberIfUnchanged(roomId, room, observation)
       return 'unchanged'
     }
-    await this.deps.unchangedChecks.remember(roomId, 'seats', { observedAt, fields: [] })
-    await this.deps.presence.addParticipants(roomId, [...(await this.deps.streams.loadSeatHolders(roomId))])
+    await presence.addParticipants(roomId, [...(await streams.loadSeatHolders(roomId))])
     return 'changed'
   }
 }
 
-const getCurrentLife = (roomId: string, room: RoomState) => {
-  const [current, previous] = buildBroadcasts(roomId, room).toReversed()
-  return { ...current!, previousEnd: previous?.endedAt ?? previous?.endedWithin?.by }
+/** A finding has the latest possible time of its read. A callback that was on its way then sorts before it, and leaves it without effect. */
+const toFindings = (roomId: string, read: SeatObservation, { seats, lastKnownAt }: SeatDifferences): readonly NewOnAirEvent[] => {
+  const metadata = {
+    occurredAt: getLatestReadTime(read),
+    ...(lastKnownAt !== null && { occurredAfter: lastKnownAt }),
+    timeSource: 'observed',
+    source: 'reconciliation',
+    actor: ledgerActor,
+  } as const
+  const id = deriveId('seats', roomId, read.observedAt, JSON.stringify(seats))
+  return seats.length === 0 ? [] : [{ id, type: 'SeatsChanged', data: { roomId, seats }, metadata }]
+}
+
+const findLife = (roomId: string, room: RoomState, lifeNumber: number | undefined): RoomLifeBounds | undefined => {
+  const broadcasts = buildBroadcasts(roomId, room)
+  const index = broadcasts.findLastIndex(({ life }) => life === lifeNumber)
+  const previous = broadcasts[index - 1]
+  return broadcasts[index] && { ...broadcasts[index], previousEnd: previous?.endedAt ?? previous?.endedWithin?.by }
 }
 
 const selectLife = (life: RoomLifeBounds) => ({ since: getTimeRangeOfLife(life).from ?? '' })

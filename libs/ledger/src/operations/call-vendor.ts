@@ -63,7 +63,7 @@ const toOutcome = (operationId: string, result: VendorCallResult): Outcome => {
  */
 const checkExistingRoom = async (deps: VendorCallDeps, operation: Operation, vendor: VendorAnswer) => {
   const { roomId, operationId } = operation
-  const observation = await fetchRoomObservation(deps, roomId, operationId)
+  const observation = await fetchRoomObservation(deps, roomId, await deps.ledger.loadCurrent(roomId), operationId)
   if ('failure' in observation) {
     const outcome: Outcome = { type: 'RequestUnresolved', data: { operationId, cause: `vendor-${vendor.errorCode}`, vendor } }
     return ['unknown', 'held', 'throttled'].includes(observation.failure.outcome) ? { outcome } : undefined

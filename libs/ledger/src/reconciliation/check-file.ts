@@ -26,6 +26,7 @@ const pageSize = 500
 const isRevision: fieldChecks.Check = (value) => Number.isSafeInteger(value) && Number(value) >= 0
 const isCheck = objectWith({
   observedAt: isTime,
+  checkedAt: optional(isTime),
   fields: arrayOf(isString),
   lastEvent: optional(objectWith({ revision: isRevision, key: isString })),
 })

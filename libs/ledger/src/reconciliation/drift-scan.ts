@@ -1,59 +1,24 @@
 import { backoffDelay, PeriodicTask } from '#async'
 import type { RoomIndex } from '#index'
-import {
-  decideObservation,
-  type UncommittedRoomEvent,
-  type Observation,
-  selectNotableGaps,
-  type GapSpan,
-  type RecordedFact,
-  type RoomState,
-  type TimeSpan,
-} from '#room'
+import { selectNotableGaps, type GapSpan, type TimeSpan } from '#room'
+import { readDrift } from './drift-check.js'
+import { DriftFindings, type DriftFindingsDeps } from './drift-findings.js'
 import type { SeatCheck } from './seat-check.js'
-import { isRoomQuiet, reconcileInBackground, type BackgroundReconciliationDeps } from './reconcile-room.js'
-import type { MassDeletionGuard } from './mass-deletion-guard.js'
 
-/**
- * Works like `decideObservation`, but returns no events if the only differences are empty fields, such as `notice: ''`, that were never
- * reported before. Such a field does not indicate a missed callback. Without this rule, the scan would store an event for every healthy
- * room.
- */
-const decideDrift = (state: RoomState, observation: Observation): readonly UncommittedRoomEvent[] => {
-  const knownInfo = state.life?.info ?? {}
-  const significantFields = Object.entries(observation.info ?? {}).filter(([field, value]) => field in knownInfo || !isEmpty(value))
-  const filtered = { ...observation, ...(observation.info && { info: Object.fromEntries(significantFields) }) }
-  return decideObservation(state, filtered).length === 0 ? [] : decideObservation(state, observation)
-}
-
-const isEmpty = (value: unknown): boolean => value === '' || value === 0 || (Array.isArray(value) && value.length === 0)
-
-export interface DriftScanDeps
-  extends Omit<BackgroundReconciliationDeps, 'mayRecordAsGone'>, Pick<RoomIndex, 'activeRooms' | 'randomActiveRoom'> {
+export interface DriftScanDeps extends DriftFindingsDeps, Pick<RoomIndex, 'activeRooms' | 'randomActiveRoom'> {
   /** The number of rooms to check per second. It can be fractional. 0 disables the scan. */
   readonly rate: number
   /** The shortest time from the start of one scan to the next, in milliseconds, unless the scan is in a hurry. Default: `pauses.round`. */
   readonly minRoundMs?: number | undefined
   /** Returns true while the operation reconciler is responsible for checking the room. */
   readonly isBeingReconciled: (roomId: string) => boolean
-  readonly deletionGuard: MassDeletionGuard
   readonly findGaps: (span: TimeSpan) => readonly GapSpan[]
   readonly seatCheck?: SeatCheck | undefined
-  /** A room is skipped for this many milliseconds after its latest event was stored, because more callbacks may be in flight. */
-  readonly quietMs: number
-  /** Called after each room is checked against the vendor, with the result and any events that were stored. */
-  readonly onCheck: (result: DriftCheckResult, roomId: string, found: readonly RecordedFact[]) => void
   /** Called when the scan begins to wait, because the local clock is far ahead of the vendor's. */
   readonly onClockAhead: () => void
   readonly onError: (error: unknown) => void
   readonly pauses?: Partial<typeof defaultPauses>
 }
-
-/**
- * The result of checking one room. `missing` means that the vendor did not find the room, but it has not been marked as destroyed yet.
- * `skipped` means that the room was not eligible for a check, or that the local clock is wrong.
- */
-export type DriftCheckResult = 'same' | 'different' | 'missing' | 'skipped' | 'refused' | 'unanswered'
 
 /** All values are in milliseconds. */
 const defaultPauses = {
@@ -84,7 +49,8 @@ const recentGapMs = 3_600_000
  */
 export const createDriftScan = (deps: DriftScanDeps) => {
   const pauses = { ...defaultPauses, ...deps.pauses }
-  const { deletionGuard, now, quietMs, onCheck, onError } = deps
+  const { deletionGuard, gracePeriod, now, onCheck, onError } = deps
+  const findings = new DriftFindings(deps)
   const inFlight = new Set<Promise<void>>()
   let page: readonly string[] = []
   let hasStarted = false
@@ -124,17 +90,13 @@ export const createDriftScan = (deps: DriftScanDeps) => {
     nextCheckAt = Math.max(nextCheckAt, performance.now() + pauses.held)
   }
 
-  // Skip rooms with open operations, because the operation reconciler handles them. Skip destroyed rooms, because they no longer change.
-  const shouldCheck = (state: RoomState): boolean => state.life?.status === 'active' && isRoomQuiet(state, now(), quietMs)
-
-  /** @param isRecheck True if the vendor has already reported this room as missing once. */
+  /** @param isRecheck True if the room was part of a hold that has ended. */
   const checkRoom = async (roomId: string, isRecheck: boolean): Promise<void> => {
     const startedAt = performance.now()
-    const mayRecordAsGone = () => deletionGuard.recordMissing(roomId, isRecheck)
-    const result = await reconcileInBackground({ ...deps, shouldCheck, decide: decideDrift, mayRecordAsGone }, roomId)
+    const result = await readDrift(deps, roomId, ({ life }) => life?.status === 'active')
     if (result.outcome === 'skipped') {
       onCheck('skipped', roomId, [])
-      // A room that is too busy for a check can still show that the application is the right one.
+      // A room that is being imported can still show that the application is the right one.
       return deletionGuard.explainMissingRooms(roomId)
     }
     // A rejected request affects only this room and shows that the vendor is reachable, so do not back off.
@@ -150,15 +112,18 @@ export const createDriftScan = (deps: DriftScanDeps) => {
       onCheck('skipped', roomId, [])
       return waitForClock()
     }
-    if (result.outcome === 'checked') {
-      onCheck(result.found.length > 0 ? 'different' : 'same', roomId, result.found)
-      if (result.exists) {
+    if (result.outcome === 'read') {
+      const { read, drift, room } = result
+      await findings.add(read, drift, isRecheck)
+      if (read.exists) {
         await deletionGuard.explainMissingRooms(roomId)
         deletionGuard.recordPresent(roomId)
       }
-      await deps.seatCheck?.checkInBackground(roomId, result.state)
+      if (read.exists && drift && drift.kind !== 'new-life') {
+        await deps.seatCheck?.checkInBackground(room, read, gracePeriod)
+      }
     } else {
-      onCheck(result.outcome === 'missing' ? 'missing' : 'refused', roomId, [])
+      onCheck('refused', roomId, [])
     }
     isClockAhead = false
     failures = 0
@@ -203,9 +168,9 @@ export const createDriftScan = (deps: DriftScanDeps) => {
 
   /** When a gap appears or ends, speeds up the rest of this scan and all of the next, so that every active room is checked soon. */
   const hurryAfterGap = (): void => {
-    const settledAt = Date.parse(now()) - quietMs
-    for (const { from, to } of selectNotableGaps(deps.findGaps({ from: settledAt - recentGapMs, to: settledAt }))) {
-      const changedAt = to <= settledAt ? to : from
+    const time = Date.parse(now())
+    for (const { from, to } of selectNotableGaps(deps.findGaps({ from: time - recentGapMs, to: time }))) {
+      const changedAt = to <= time ? to : from
       if (changedAt > lastGapChangeAt) {
         lastGapChangeAt = changedAt
         hurriedRounds = 2
@@ -227,7 +192,7 @@ export const createDriftScan = (deps: DriftScanDeps) => {
       nextCheckAt = startedAt + pauses.held
       return
     }
-    if (await deletionGuard.isHeld()) {
+    if (await deletionGuard.isHeld(findings.awaitsDestroyCallbacks)) {
       return stepDuringHold(startedAt)
     }
     hurryAfterGap()

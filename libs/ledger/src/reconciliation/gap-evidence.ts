@@ -1,8 +1,9 @@
 import { yieldIfBusy } from '#async'
-import { findFirstFactOfOpenLife, maxTimestamp, type GapSpan, type TimeSpan } from '#room'
+import { findFirstFactOfOpenLife, type GapSpan, type TimeSpan } from '#room'
+import { getClockOffsetMs } from '../common/vendor-time.js'
 import type { RoomReconciliationDeps } from './reconcile-room.js'
 
-export interface GapEvidenceDeps extends Pick<RoomReconciliationDeps, 'ledger' | 'live'> {
+export interface GapEvidenceDeps extends Pick<RoomReconciliationDeps, 'ledger' | 'live' | 'vendorClock'> {
   readonly findGaps: (span: TimeSpan) => readonly GapSpan[]
 }
 
@@ -64,7 +65,9 @@ export class GapEvidence {
     const { ledger } = this.deps
     await yieldIfBusy()
     const [{ life }, check] = await Promise.all([ledger.loadCurrent(roomId), ledger.unchangedChecks.get(roomId, 'room')])
-    return life?.status === 'active' ? Date.parse(maxTimestamp(life.updatedAt, check?.observedAt ?? '')) : null
+    // Gaps are on our clock.
+    const checkedAt = check ? Date.parse(check.checkedAt ?? check.observedAt) : -Infinity
+    return life?.status === 'active' ? Math.max(Date.parse(life.updatedAt) - getClockOffsetMs(this.deps), checkedAt) : null
   }
 
   /**

@@ -30,7 +30,7 @@ export const createMassDeletionGuard = (
   onHeld: (findings: MissingRoomsReport) => void,
 ) => {
   let tracker = createMissingRoomTracker()
-  /** Missing rooms that are checked again before any other room. They are marked as destroyed if they are still missing. */
+  /** The rooms of a hold that has ended. They are checked again before any other room, and marked as destroyed if they are still missing. */
   let recheckQueue: string[] = []
   /**
    * Set when too many rooms are missing. The scan then checks the remaining rooms before it pauses, and does not mark any room as
@@ -40,7 +40,9 @@ export const createMassDeletionGuard = (
   let state: DriftScanState['state'] = 'running'
   /** The rooms whose deletion an administrator has approved. */
   let acceptedRoomIds: ReadonlySet<string> = new Set()
-  /** The queued rooms that a coverage gap explains. They may be marked as destroyed even during a survey. */
+  /** The missing rooms that are too few to be suspect. */
+  const credibleRoomIds = new Set<string>()
+  /** The missing rooms that a coverage gap explains. They may be marked as destroyed even during a survey. */
   const explainedRoomIds = new Set<string>()
   let currentHold: DriftScanState['hold'] = null
   let lastVersion = ''
@@ -57,6 +59,7 @@ export const createMassDeletionGuard = (
       survey = undefined
       acceptedRoomIds = new Set(state === 'accepted' ? latestHold?.roomIds : [])
       recheckQueue = [...acceptedRoomIds]
+      credibleRoomIds.clear()
       explainedRoomIds.clear()
       currentHold = state === 'held' ? latestHold : null
       if (currentHold) {
@@ -65,19 +68,25 @@ export const createMassDeletionGuard = (
     }
     return state
   }
-  const isSurveyComplete = (): boolean =>
+  const isSurveyComplete = (awaitsCallbacks: boolean): boolean =>
     survey !== undefined &&
-    (survey.roundsLeft === 0 || performance.now() - survey.since > maxSurveyMs || tracker.unconfirmed.size >= maxRoomsPerMassDeletion)
-  const queueCredibleRooms = (): void => {
-    if (!survey) {
-      recheckQueue.push(...tracker.takeCredible())
+    ((survey.roundsLeft <= 0 && !awaitsCallbacks) ||
+      performance.now() - survey.since > maxSurveyMs ||
+      tracker.unconfirmed.size >= maxRoomsPerMassDeletion)
+  const clearCredibleRooms = (): void => {
+    for (const roomId of survey ? [] : tracker.takeCredible()) {
+      credibleRoomIds.add(roomId)
     }
   }
-  const queueExplainedRooms = (roomIds: readonly string[]): void => {
+  const isCleared = (roomId: string): boolean => explainedRoomIds.has(roomId) || (credibleRoomIds.has(roomId) && !survey)
+  const forget = (roomId: string): void => {
+    credibleRoomIds.delete(roomId)
+    explainedRoomIds.delete(roomId)
+  }
+  const clearExplainedRooms = (roomIds: readonly string[]): void => {
     for (const roomId of roomIds) {
       tracker.recordCheck(roomId, false)
       explainedRoomIds.add(roomId)
-      recheckQueue.push(roomId)
     }
     if (!tracker.areTooMany()) {
       survey = undefined
@@ -96,14 +105,16 @@ export const createMassDeletionGuard = (
         return
       }
       if (!holdAtStart) {
-        queueExplainedRooms(explanation.roomIds.filter((roomId) => tracker.unconfirmed.has(roomId)))
+        clearExplainedRooms(explanation.roomIds.filter((roomId) => tracker.unconfirmed.has(roomId)))
       } else if (explanation.unexplainedCount <= missingRoomThreshold && (await hold.release(holdAtStart.since))) {
         await refresh()
-        queueExplainedRooms(explanation.roomIds)
+        clearExplainedRooms(explanation.roomIds)
+        recheckQueue.push(...explanation.roomIds)
       }
     },
-    isHeld: async (): Promise<boolean> => {
-      if (isSurveyComplete()) {
+    /** @param awaitsCallbacks True while a missing room is in its grace period. Its callback may show that no decision is needed. */
+    isHeld: async (awaitsCallbacks: boolean): Promise<boolean> => {
+      if (isSurveyComplete(awaitsCallbacks)) {
         survey = undefined
         // Now that more rooms have been checked, the share of missing rooms may be below the threshold, or the rooms may have reappeared.
         if (tracker.areTooMany()) {
@@ -130,30 +141,34 @@ export const createMassDeletionGuard = (
       await hold.resume()
       await refresh()
     },
+    /** Notes that the vendor has the room, or that a callback has explained its absence. */
     recordPresent: (roomId: string): void => {
-      explainedRoomIds.delete(roomId)
+      forget(roomId)
       tracker.recordCheck(roomId, false)
-      queueCredibleRooms()
+      clearCredibleRooms()
     },
-    /**
-     * Notes that the vendor did not find a room, and returns true if the room may be marked as destroyed. Either an administrator must have
-     * approved the deletion, or the room must have been reported missing twice. The second case applies only if no mass deletion is
-     * suspected, or if a coverage gap explains the room.
-     */
-    recordMissing: async (roomId: string, isRecheck: boolean): Promise<boolean> => {
-      if ((await refresh()) !== 'running') {
-        return acceptedRoomIds.has(roomId)
+    /** Notes that the vendor did not find a room. */
+    recordMissing: async (roomId: string): Promise<void> => {
+      if ((await refresh()) !== 'running' || isCleared(roomId)) {
+        return
       }
-      const isExplained = isRecheck && explainedRoomIds.delete(roomId)
-      if (isExplained || (isRecheck && !survey)) {
-        return true
-      }
+      forget(roomId)
       gapEvidence.forget(roomId)
       tracker.recordCheck(roomId, true)
       if (tracker.areTooMany()) {
         survey ??= { since: performance.now(), roundsLeft: roundsToSurvey }
       }
-      return false
+    },
+    /** Returns true while more rooms must be checked to tell whether a missing room is part of a mass deletion. */
+    isUndecided: (roomId: string): boolean => tracker.unconfirmed.has(roomId) || (credibleRoomIds.has(roomId) && !isCleared(roomId)),
+    /**
+     * Returns true if a missing room may be marked as destroyed: an administrator has approved that, a coverage gap explains the room, or no
+     * mass deletion is suspected. The room is then forgotten.
+     */
+    takePermission: async (roomId: string): Promise<boolean> => {
+      const isPermitted = (await refresh()) === 'running' ? isCleared(roomId) : acceptedRoomIds.has(roomId)
+      forget(roomId)
+      return isPermitted
     },
     /** Returns true if a reconciliation check outside the drift scan may mark a missing room as destroyed. */
     mayRecordAsGone: async (): Promise<boolean> => (await refresh()) !== 'held' && tracker.unconfirmed.size <= missingRoomThreshold,
@@ -165,7 +180,7 @@ export const createMassDeletionGuard = (
       if (survey) {
         survey.roundsLeft -= 1
       }
-      queueCredibleRooms()
+      clearCredibleRooms()
     },
   }
 }

@@ -1,12 +1,13 @@
 import { backoffDelay, PeriodicTask } from '#async'
 import type { RoomIndex } from '#index'
-import { getRequestedFields, type Life, type Operation, type RoomInfo, isSameValue } from '#room'
+import { clearsCategory, getRequestedFields, type Life, type Operation, type RoomInfo, isSameValue } from '#room'
+import { getClockOffsetMs } from '../common/vendor-time.js'
 import { reconcileInBackground } from './reconcile-room.js'
 import { resolveOperation, type ResolveOperationDeps } from './resolve-operation.js'
 
 /** Returns true if a callback can still be expected to confirm the operation. */
 const expectsCallback = (operation: Operation, life: Life | undefined): boolean => {
-  const { kind, parameters, seen } = operation
+  const { kind, parameters, seen, hasCallback } = operation
   if (kind === 'change-owner') {
     return life?.owner !== parameters.newOwner
   }
@@ -14,10 +15,12 @@ const expectsCallback = (operation: Operation, life: Life | undefined): boolean 
     return true
   }
   const missing = getRequestedFields(operation).filter((field) => !seen.includes(field))
-  // The vendor's update callback includes every field that a command can set, except `notice`. No known API version includes `notice` in
-  // it.
+  // No known API version has `notice` in its update callback. It can also omit an empty category, or give the seat mode as `None`.
+  const isOmitted = (field: string): boolean =>
+    field === 'notice' ||
+    (hasCallback === true && (field === 'category' ? clearsCategory(operation) : field === 'takeSeatMode' && life?.info[field] === 'None'))
   return missing.some(
-    (field) => field !== 'notice' && !isSameValue(parameters[field as keyof RoomInfo], life?.info[field as keyof RoomInfo]),
+    (field) => !isOmitted(field) && !isSameValue(parameters[field as keyof RoomInfo], life?.info[field as keyof RoomInfo]),
   )
 }
 
@@ -102,11 +105,12 @@ export const createOperationReconciler = (deps: OperationReconcilerDeps) => {
     if (retryAt !== undefined) {
       return retryAt
     }
-    const { roomId, status, answeredAt, requestedAt } = operation
-    // Measure the wait from the stored timestamp, or from when this process first saw the operation's status if that is earlier. The system
-    // clock may have been adjusted since the timestamp was stored.
-    const afterWaiting = (waitMs: number): number =>
-      Math.min(performance.now() + Date.parse(answeredAt ?? requestedAt) - Date.now(), seenAt) + waitMs
+    const { roomId, status, answeredAt, requestedAt, clockOffsetMs = 0 } = operation
+    // Measure the wait from the stored timestamp, or from when this process first saw the operation's status if that is earlier. Another
+    // instance may have stored the timestamp, so both times are converted to the vendor's clock.
+    const ageMs = Date.parse(deps.now()) + getClockOffsetMs(deps) - (Date.parse(answeredAt ?? requestedAt) + clockOffsetMs)
+    const waitingSince = Math.min(performance.now() - ageMs, seenAt)
+    const afterWaiting = (waitMs: number): number => waitingSince + waitMs
     // Do not run the second reconciliation check until the confirmation timeout has fully elapsed, even if the first check ran early.
     if (firstCheckAt !== undefined) {
       return Math.max(firstCheckAt + secondCheckMs, afterWaiting(confirmationMs))
@@ -131,7 +135,7 @@ export const createOperationReconciler = (deps: OperationReconcilerDeps) => {
   }
 
   const checkRoom = async (roomId: string): Promise<boolean> => {
-    const wasChecked = (await reconcileInBackground(deps, roomId)).outcome === 'checked'
+    const wasChecked = await reconcileInBackground(deps, roomId)
     if (wasChecked) {
       scheduledRooms.delete(roomId)
     }

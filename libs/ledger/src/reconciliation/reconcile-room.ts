@@ -5,19 +5,21 @@ import {
   beganBefore,
   decideObservation,
   findFirstFactOfOpenLife,
-  getOpenOperations,
+  getEarliestReadTime,
   isBackfilled,
+  isReadOvertaken,
+  mayLagBehindCallbacks,
   type Observation,
   type RoomState,
+  type UncommittedRoomEvent,
 } from '#room'
 import { deriveId } from '../common/envelope.js'
 import type { RoomLedger } from '../rooms/room-ledger.js'
-import { findVendorTimeIfAhead, type VendorClock } from '../common/wrong-clock.js'
+import { isClockFarAhead, timeRead, type VendorTimeDeps } from '../common/vendor-time.js'
 
-export interface RoomReconciliationDeps extends VendorClock {
+export interface RoomReconciliationDeps extends VendorTimeDeps {
   readonly live: LiveEngineClient
   readonly ledger: RoomLedger
-  readonly now: () => string
   /** Serializes the vendor calls for each room. Commands and reconciliation checks use the same mutex. */
   readonly roomMutex: KeyedMutex
 }
@@ -25,19 +27,28 @@ export interface RoomReconciliationDeps extends VendorClock {
 /** The vendor gave no clear response. */
 type UnansweredCheck = { readonly outcome: 'unanswered'; readonly failure: VendorFailure }
 
-/** Reads a room's current state from the vendor, without recording anything. */
+/**
+ * Reads a room's current state from the vendor, without recording anything.
+ * @param room The room's state in the ledger just before this call.
+ */
 export const fetchRoomObservation = async (
   deps: RoomReconciliationDeps,
   roomId: string,
+  room: RoomState,
   operationId?: string,
 ): Promise<Observation | UnansweredCheck> => {
-  const { live, ledger, now } = deps
+  const { live, ledger } = deps
   const previousCheck = await ledger.unchangedChecks.get(roomId, 'room')
-  const observedAt = now()
-  const response = await live.getRoomInfo({ roomId })
-  const eventId = (name: string): string => deriveId('observation', roomId, observedAt, operationId ?? '', name)
-  const vendorTime = findVendorTimeIfAhead(deps, observedAt)
-  const base = { roomId, observedAt, vendorTime, eventId, previousCheck, ...(operationId !== undefined && { operationId }) }
+  const { response, times } = await timeRead(deps, () => live.getRoomInfo({ roomId }))
+  const eventId = (name: string): string => deriveId('observation', roomId, times.observedAt, operationId ?? '', name)
+  const base = {
+    roomId,
+    ...times,
+    knownRevision: room.factRevision,
+    eventId,
+    previousCheck,
+    ...(operationId !== undefined && { operationId }),
+  }
   if (response.outcome === 'ok') {
     const { owner, info, createdAt } = response.room
     const recordedCreateTime = createdAt && (await readRecordedCreateTime(ledger, roomId, createdAt))
@@ -58,7 +69,7 @@ const readRecordedCreateTime = async (ledger: RoomLedger, roomId: string, create
 /** Runs a reconciliation check: reads the room from the vendor and records any change that no callback reported. */
 export const reconcileRoom = (deps: RoomReconciliationDeps, roomId: string) =>
   deps.roomMutex.runExclusive(roomId, async () => {
-    const observation = await fetchRoomObservation(deps, roomId)
+    const observation = await fetchRoomObservation(deps, roomId, await deps.ledger.loadCurrent(roomId))
     return 'failure' in observation ? observation : recordObservation(deps, observation)
   })
 
@@ -69,58 +80,62 @@ export interface BackgroundReconciliationDeps extends RoomReconciliationDeps {
   readonly hasBacklog?: () => boolean
   /** Called if the room is active in the ledger but missing at the vendor. Returns true if it may be marked as destroyed. */
   readonly mayRecordAsGone: () => Promise<boolean>
-  readonly shouldCheck?: (state: RoomState) => boolean
-  readonly decide?: typeof decideObservation
+  /** How far a read may lag, and how long a callback may take, in milliseconds. */
+  readonly graceMs: number
 }
 
-/** Returns true if the room has no open operation and no recent event. Otherwise, more callbacks may be in flight. */
-export const isRoomQuiet = (state: RoomState, now: string, quietMs: number): boolean =>
-  state.heardAt <= addMilliseconds(now, -quietMs) && getOpenOperations(state).length === 0
-
 /**
- * Runs a reconciliation check that no client requested. Whether the room should be checked is decided after the room's mutex is acquired.
- * @returns the outcome `skipped` if the room is not eligible, `clock-ahead` if the local clock is wrong, or `missing` if the vendor did not
- *   find the room and it may not be marked as destroyed yet
+ * Runs the reconciliation check that a callback or a vendor response has made necessary.
+ * @returns false if the check must be repeated
  */
-export const reconcileInBackground = (deps: BackgroundReconciliationDeps, roomId: string) =>
+export const reconcileInBackground = (deps: BackgroundReconciliationDeps, roomId: string): Promise<boolean> =>
   deps.roomMutex.runExclusive(roomId, async () => {
-    const { ledger, isImporting, shouldCheck = () => true, decide, mayRecordAsGone } = deps
+    const { ledger, isImporting, mayRecordAsGone } = deps
     const room = await ledger.loadCurrent(roomId)
-    if (deps.hasBacklog?.() || !shouldCheck(room) || (isBackfilled(room) && (await isImporting()))) {
-      return { outcome: 'skipped' } as const
+    if (deps.hasBacklog?.() || (isBackfilled(room) && (await isImporting()))) {
+      return false
     }
-    const observation = await fetchRoomObservation(deps, roomId)
-    if ('failure' in observation) {
-      return observation
-    }
-    if (observation.vendorTime !== undefined) {
-      return { outcome: 'clock-ahead' } as const
-    }
-    if (deps.hasBacklog?.()) {
-      return { outcome: 'skipped' } as const
+    const observation = await fetchRoomObservation(deps, roomId, room)
+    if (
+      'failure' in observation ||
+      isClockFarAhead(deps) ||
+      deps.hasBacklog?.() ||
+      mayLagBehindCallbacks(room, observation, deps.graceMs)
+    ) {
+      return false
     }
     if (!observation.exists && room.life?.status === 'active' && !(await mayRecordAsGone())) {
-      return { outcome: 'missing' } as const
+      return false
     }
-    return recordObservation(deps, observation, decide)
+    await recordObservation(deps, observation)
+    return true
   })
 
-/**
- * Stores the differences between the ledger and the room state that the vendor returned. In the result, `adopted` is true if the ledger
- * did not know the room before, and `found` lists the new events in order.
- */
-const recordObservation = async ({ ledger }: RoomReconciliationDeps, observation: Observation, decide = decideObservation) => {
-  const { result, state, appended } = await ledger.record(observation.roomId, (current) => ({
-    events: decide(current, observation),
+/** Stores the differences between the ledger and the room state that the vendor returned. */
+const recordObservation = async ({ ledger }: RoomReconciliationDeps, observation: Observation) => {
+  const result = await recordDecision(ledger, observation.roomId, (room) => decideObservation(room, observation))
+  const { found, state } = result
+  // If a callback arrived during the vendor request, the response may be stale and does not prove that the room is unchanged.
+  if (found.length === 0 && observation.exists && state.life?.status === 'active' && !isReadOvertaken(observation, state)) {
+    await rememberUnchanged(ledger, observation)
+  }
+  return { outcome: 'checked', exists: observation.exists, ...result } as const
+}
+
+/** In the result, `adopted` is true if the ledger did not know the room before, and `found` lists the new events in order. */
+export const recordDecision = async (ledger: RoomLedger, roomId: string, decide: (room: RoomState) => readonly UncommittedRoomEvent[]) => {
+  const { result, state, appended } = await ledger.record(roomId, (current) => ({
+    events: decide(current),
     result: { wasKnown: current.life !== undefined },
   }))
-  // If a callback arrived during the vendor request, the response may be stale and does not prove that the room is unchanged.
-  const wasOvertaken = state.heardAt >= observation.observedAt
-  if (appended.length === 0 && observation.exists && state.life?.status === 'active' && !wasOvertaken) {
-    const { roomId, observedAt, vendorTime, owner, info } = observation
-    const fields = Object.entries({ ...info, owner }).flatMap(([field, value]) => (value === undefined ? [] : [field]))
-    await ledger.unchangedChecks.remember(roomId, 'room', { observedAt: vendorTime ?? observedAt, fields })
-  }
   const found = state.facts.filter(({ id }) => appended.includes(id)).toSorted((a, b) => a.revision - b.revision)
-  return { outcome: 'checked', exists: observation.exists, adopted: !result.wasKnown && state.life !== undefined, found, state } as const
+  return { adopted: !result.wasKnown && state.life !== undefined, found, state }
+}
+
+/** @param lagMs How old the response may have been. It proves the values only for that much earlier. */
+export const rememberUnchanged = (ledger: RoomLedger, observation: Observation, lagMs = 0): Promise<void> => {
+  const { roomId, observedAt: checkedAt, owner, info } = observation
+  const fields = Object.entries({ ...info, owner }).flatMap(([field, value]) => (value === undefined ? [] : [field]))
+  const observedAt = addMilliseconds(getEarliestReadTime(observation), -lagMs)
+  return ledger.unchangedChecks.remember(roomId, 'room', { observedAt, checkedAt, fields })
 }

@@ -4,8 +4,10 @@ import type { EventStore } from '#store'
 import type { CheckFile } from './check-file.js'
 import { createMassDeletionGuard } from './mass-deletion-guard.js'
 import { createMassDeletionHold } from './drift-hold.js'
-import { createDriftScan, type DriftCheckResult } from './drift-scan.js'
-import { GapEvidence } from './gap-evidence.js'
+import type { DriftCheckResult } from './drift-findings.js'
+import { createDriftScan } from './drift-scan.js'
+import { GapEvidence, type GapEvidenceDeps } from './gap-evidence.js'
+import { getGraceMs, GracePeriod } from './grace-period.js'
 import { PublicRoomScan, type PublicRoomScanDeps } from './public-rooms.js'
 import type { RoomReconciliationDeps } from './reconcile-room.js'
 import type { SeatCheck } from './seat-check.js'
@@ -15,12 +17,11 @@ import { createOperationReconciler } from './operation-reconciler.js'
 const vendorTimeoutMs = 3000
 /** The delay before checking an operation with the vendor when no callback is expected. It gives an unexpected callback time to arrive. */
 const promptMs = 200
-/** The drift scan skips a room for at most this long after its latest event, to give further callbacks time to arrive. */
-export const maxQuietMs = 3_000
-/** With few rooms, these intervals keep the vendor calls within a trial application's daily quota. A room's callback gets 30 s more. */
+/** With few rooms, these intervals keep the vendor calls within a trial application's daily quota. */
 const sparingIntervals = { roundMs: 30_000, listMs: 50_000 }
 
-export interface ReconcilerDeps extends RoomReconciliationDeps, Pick<PublicRoomScanDeps, 'findGaps' | 'getCoveredSince'> {
+export interface ReconcilerDeps
+  extends RoomReconciliationDeps, Pick<GapEvidenceDeps, 'findGaps'>, Pick<PublicRoomScanDeps, 'getCoveredSince'> {
   readonly store: EventStore
   readonly roomIndex: Pick<RoomIndex, 'openOperations' | 'roomsToReconcile' | 'activeRooms' | 'randomActiveRoom' | 'countActive' | 'status'>
   /** If this is omitted, a restart forgets the checks that found no change. */
@@ -50,8 +51,11 @@ export interface ReconcilerDeps extends RoomReconciliationDeps, Pick<PublicRoomS
  */
 export const createReconciler = (deps: ReconcilerDeps) => {
   const { store, roomIndex, now, confirmationTimeoutMs, maxCallMs, reconcileRate, onCheck, logger } = deps
+  const graceMs = getGraceMs(confirmationTimeoutMs)
+  const reportScanError = (err: unknown): void => logger.error({ err }, 'The drift scan failed')
+  const gracePeriod = new GracePeriod({ store, graceMs, hasBacklog: deps.hasBacklog, onError: reportScanError })
   // Background reconciliation calls the vendor at low priority, because no client is waiting for it.
-  const backgroundDeps = { ...deps, ...roomIndex, live: deps.live.inBackground() }
+  const backgroundDeps = { ...deps, ...roomIndex, graceMs, gracePeriod, live: deps.live.inBackground() }
   const driftHold = createMassDeletionHold(store, now)
   const deletionGuard = createMassDeletionGuard(driftHold, new GapEvidence(backgroundDeps), ({ missing, looked }) =>
     logger.error(
@@ -62,14 +66,13 @@ export const createReconciler = (deps: ReconcilerDeps) => {
   const operationReconciler = createOperationReconciler({
     ...backgroundDeps,
     mayRecordAsGone: deletionGuard.mayRecordAsGone,
-    graceMs: vendorTimeoutMs,
+    lateExecutionMs: vendorTimeoutMs,
     confirmationMs: confirmationTimeoutMs,
     promptMs,
     callMs: maxCallMs + vendorTimeoutMs,
     onError: (err, roomId) =>
       logger.error({ roomId, err }, `Could not reconcile ${roomId ? `the operations of room ${roomId}` : 'pending operations'}`),
   })
-  const quietMs = Math.min(confirmationTimeoutMs, maxQuietMs)
   const intervals = deps.sparesVendorCalls ? sparingIntervals : undefined
   const driftScan = createDriftScan({
     ...backgroundDeps,
@@ -77,7 +80,6 @@ export const createReconciler = (deps: ReconcilerDeps) => {
     minRoundMs: intervals?.roundMs,
     isBeingReconciled: operationReconciler.isReconciling,
     deletionGuard,
-    quietMs,
     onCheck: (result, roomId, found) => {
       const types = found.map(({ type }) => type)
       onCheck(result, types)
@@ -87,18 +89,16 @@ export const createReconciler = (deps: ReconcilerDeps) => {
     },
     onClockAhead: () =>
       logger.warn("The drift scan is waiting, because the clock is more than an hour ahead of the vendor's. Correct the clock"),
-    onError: (err) => logger.error({ err }, 'The drift scan failed'),
+    onError: reportScanError,
   })
   const publicRoomScan = new PublicRoomScan({
     ...backgroundDeps,
     rate: reconcileRate,
     minListIntervalMs: intervals?.listMs,
-    quietMs,
-    mayRecordAsGone: deletionGuard.mayRecordAsGone,
     isReady: async () =>
       !deps.hasBacklog?.() && roomIndex.status().caughtUp && deletionGuard.mayAdoptRooms() && !(await deps.isImporting()),
     onAdopted: (roomId, createdAt) => {
-      deps.onLostCreate?.(Date.parse(createdAt))
+      deps.onLostCreate?.(createdAt)
       logger.info({ roomId }, `The drift scan adopted room ${roomId}, whose creation no callback reported`)
     },
     onError: (err) => logger.error({ err }, 'The drift scan of the public rooms failed'),
@@ -109,12 +109,13 @@ export const createReconciler = (deps: ReconcilerDeps) => {
     lastRoundMs: driftScan.lastRoundMs,
     start: (): void => {
       operationReconciler.start()
+      gracePeriod.start()
       driftScan.start()
       publicRoomScan.start()
       deps.checkFile?.start()
     },
     stop: async (): Promise<void> => {
-      await Promise.all([operationReconciler.stop(), driftScan.stop(), publicRoomScan.stop(), deps.checkFile?.stop()])
+      await Promise.all([operationReconciler.stop(), driftScan.stop(), publicRoomScan.stop(), gracePeriod.stop(), deps.checkFile?.stop()])
     },
   }
 }

@@ -1,4 +1,9 @@
 import {
+  addMilliseconds,
+  clearsCategory,
+  getEarliestReadTime,
+  isReadOvertaken,
+  toVendorTime,
   notAppliedRejectionCause,
   decideObservation,
   decideOutcome,
@@ -17,7 +22,7 @@ import { fetchRoomObservation, type BackgroundReconciliationDeps } from './recon
 
 export interface ResolveOperationDeps extends BackgroundReconciliationDeps {
   /** How long the vendor might still execute a call after the call ended without a clear outcome, in milliseconds. */
-  readonly graceMs: number
+  readonly lateExecutionMs: number
 }
 
 /**
@@ -30,21 +35,24 @@ export interface ResolveOperationDeps extends BackgroundReconciliationDeps {
  */
 export const resolveOperation = (deps: ResolveOperationDeps, { roomId, operationId, kind }: Operation, wasContradictedBefore: boolean) =>
   deps.roomMutex.runExclusive(roomId, async (): Promise<'ended' | 'contradicted' | 'open'> => {
-    const { ledger, graceMs, mayRecordAsGone } = deps
+    const { ledger, lateExecutionMs, mayRecordAsGone } = deps
     const findOpenOperation = ({ operations }: RoomState): Operation | undefined =>
       operations.find((operation) => operation.operationId === operationId && isOperationOpen(operation))
     // A callback may have confirmed the operation while this task was waiting for the mutex.
-    if (!findOpenOperation(await ledger.loadCurrent(roomId))) {
+    const room = await ledger.loadCurrent(roomId)
+    const request = findOpenOperation(room)
+    if (!request) {
       return 'ended'
     }
-    const observation = await fetchRoomObservation(deps, roomId, operationId)
-    if ('failure' in observation) {
+    const response = await fetchRoomObservation(deps, roomId, room, operationId)
+    if ('failure' in response) {
       return 'open'
     }
+    const observation = response.exists && clearsCategory(request) ? { ...response, info: { category: [], ...response.info } } : response
     const isTrusted = observation.exists || kind === 'destroy-room' || (await mayRecordAsGone())
     const { result, state } = await ledger.record(roomId, (current) => {
       const operation = findOpenOperation(current)
-      const events = operation ? decideResolution(current, operation, observation, graceMs, wasContradictedBefore) : []
+      const events = operation ? decideResolution(current, operation, observation, lateExecutionMs, wasContradictedBefore) : []
       if (events === 'contradicted') {
         return { events: [], result: { isContradicted: true } }
       }
@@ -66,7 +74,7 @@ const decideResolution = (
   state: RoomState,
   operation: Operation,
   observation: Observation,
-  graceMs: number,
+  lateExecutionMs: number,
   wasContradictedBefore: boolean,
 ): readonly UncommittedRoomEvent[] | 'contradicted' => {
   const { operationId, status, answeredAt, requestedAt } = operation
@@ -86,7 +94,9 @@ const decideResolution = (
     if (matchesRequestedState(operation, observation) && !(operation.kind === 'destroy-room' && wasAbsent)) {
       return decideObservation(state, observation)
     }
-    return Date.parse(observation.observedAt) < Date.parse(answeredAt ?? requestedAt) + graceMs ? [] : reject({}, 'not-as-requested')
+    const mayStillExecute =
+      getEarliestReadTime(observation) < addMilliseconds(toVendorTime(operation, answeredAt ?? requestedAt), lateExecutionMs)
+    return mayStillExecute ? [] : reject({}, 'not-as-requested')
   }
   if (isDestroyProvenBy(state, operation, observation)) {
     const { operationId: _, ...unattributed } = observation
@@ -96,7 +106,7 @@ const decideResolution = (
     return decideObservation(state, observation)
   }
   // Events that were recorded during the vendor call may be newer than its response.
-  if (state.heardAt >= observation.observedAt) {
+  if (isReadOvertaken(observation, state)) {
     return []
   }
   if (!wasContradictedBefore) {

@@ -7,6 +7,7 @@ export interface RequestAttribution extends StatedReason {
 export interface IndexedOperation {
   readonly operationId: string
   readonly attribution: RequestAttribution
+  /** By our clock or the vendor's, whichever is earlier, because `knownAt` and `at` both filter by it. */
   readonly requestedAt: string
   /** The revisions of the request, its outcomes, and the facts attributed to it, in ascending order. */
   readonly revisions: number[]
@@ -37,7 +38,13 @@ export class OperationIndex {
     if (isRequest(event) && !this.#operations.has(event.data.operationId)) {
       const { operationId, requestedBy, reason } = event.data
       const attribution = { requestedBy, ...toStatedReason(reason) }
-      this.#operations.set(operationId, { operationId, attribution, requestedAt: recordedAt, revisions: [], settledAtMs: 0 })
+      this.#operations.set(operationId, {
+        operationId,
+        attribution,
+        requestedAt: occurredAt < recordedAt ? occurredAt : recordedAt,
+        revisions: [],
+        settledAtMs: 0,
+      })
     }
     const operation = this.#operations.get(getOperationId(event) ?? '')
     if (operation) {
