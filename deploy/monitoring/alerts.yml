@@ -160,6 +160,13 @@ groups:
         annotations:
           summary: 'The vendor is throttling {{ $labels.api }}. Lower LIVE_RATE_LIMIT, or divide it among the instances'
           runbook: docs/reference/settings.md
+      - alert: RoomLedgerClockOff
+        expr: abs(room_ledger_clock_offset_seconds) > 5
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "This machine's clock is over 5 s off the vendor's. Synchronize it, because callbacks are rejected from 60 s"
+          runbook: docs/how-to/go-to-production.md
       - alert: RoomLedgerDriftHeld
         expr: room_ledger_drift_held == 1
         for: 1m

@@ -17,6 +17,7 @@ import { createStartHistory } from './deliveries/start-history.js'
 import { ErasureSync } from './erasure/erasure-sync.service.js'
 import { ErasureService } from './erasure/erasure.service.js'
 import { FEED } from './feed/tokens.js'
+import { ClockMonitor } from './health/clock-monitor.js'
 import { ProjectionWatchdog } from './health/projection-watchdog.js'
 import { ReadModelMonitor } from './health/read-model-monitor.js'
 import { PublicUrl } from './infrastructure/public-url.js'
@@ -68,6 +69,7 @@ export class LifecycleService {
     private readonly gateway: CallbackGateway,
     private readonly projectionWatchdog: ProjectionWatchdog,
     private readonly readModelMonitor: ReadModelMonitor,
+    private readonly clockMonitor: ClockMonitor,
     private readonly publicUrl: PublicUrl,
     private readonly shutdownSignal: ShutdownSignal,
     @Inject(CALLBACK_RECEIVER) private readonly receiver: CallbackReceiver,
@@ -112,6 +114,7 @@ export class LifecycleService {
       this.retention.start()
       this.projectionWatchdog.start()
       this.readModelMonitor.start()
+      this.clockMonitor.start()
       this.checkpointSigner.start()
       this.deliveries.start()
       this.keyChanges.start()
@@ -180,6 +183,7 @@ export class LifecycleService {
       this.arrival.stop(),
       this.reconciler.stop(),
       this.projectionWatchdog.stop(),
+      this.clockMonitor.stop(),
       this.retention.stop(),
       this.keyChanges.stop(),
       webhooksStopped,

@@ -9,6 +9,7 @@ const titles = { directory: 'The room index', tree: 'The Merkle tree' }
 interface CheckDetail {
   readonly stuckAt?: { readonly stream: string | null; readonly position: string }
   readonly credentialsFingerprint?: string
+  readonly problem?: string | null
 }
 
 /** The results of the service's readiness checks, by name. */
@@ -42,7 +43,13 @@ export const checkRunningService = async (
   if (!details) {
     return [createSkippedFinding('read models', `not checked, because no service is ready at ${url}`)]
   }
-  return inSandbox ? checkReadModels(details) : [...checkReadModels(details), compareCredentials(details, live)]
+  return [...checkReadModels(details), ...checkServiceClock(details), ...(inSandbox ? [] : [compareCredentials(details, live)])]
+}
+
+/** The service also learns the vendor's time from callbacks, and from the built-in sandbox. */
+const checkServiceClock = (details: ReadinessDetails): readonly DoctorFinding[] => {
+  const problem = details['clock']?.problem
+  return problem ? [createErrorFinding('service', `its clock ${problem}`)] : []
 }
 
 const compareCredentials = (details: ReadinessDetails, live: Settings['live']): DoctorFinding => {

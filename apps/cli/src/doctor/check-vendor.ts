@@ -1,4 +1,11 @@
-import { classifyErrorCode, createLiveEngine, getProblemTypeForVendorCode, getRemedyForVendorCode, type VendorFailure } from '#live-engine'
+import {
+  classifyErrorCode,
+  createLiveEngine,
+  describeClockLead,
+  getProblemTypeForVendorCode,
+  getRemedyForVendorCode,
+  type VendorFailure,
+} from '#live-engine'
 import type { Settings } from '#platform/settings'
 import { createErrorFinding, createOkFinding, createSkippedFinding, type DoctorFinding } from './finding.js'
 
@@ -59,8 +66,6 @@ const describeUnreachable = (cause: string, { baseUrl, timeoutMs, proxy }: Setti
   return `LIVE_BASE_URL: ${baseUrl}: ${remedy}${proxy ? '. Also check the proxy and its credentials' : ''}`
 }
 
-/** Clock skew up to this value is harmless, because callback signatures are valid for a minute (see https://trtc.io/document/64412). */
-const maxSkewMs = 5_000
 const clockTimeoutMs = 5_000
 
 /** Returns the `Date` header of the vendor's server in Unix milliseconds, or NaN if there is none. */
@@ -90,14 +95,6 @@ export const compareClocks = (serverTime: number, sentAt: number, receivedAt: nu
   // Subtract the measurement error, which comes from the header's one-second precision and the request's duration.
   const ahead = Math.max(0, sentAt - (serverTime + 1_000))
   const behind = Math.max(0, serverTime - receivedAt)
-  const skewMs = Math.max(ahead, behind)
-  if (skewMs <= maxSkewMs) {
-    return createOkFinding('clock', "agrees with the vendor's clock to within a few seconds")
-  }
-  const seconds = Math.round(skewMs / 1_000)
-  const message = `is ${seconds} s ${ahead > 0 ? 'ahead of' : 'behind'} the vendor's clock: synchronize it with NTP`
-  return createErrorFinding(
-    'clock',
-    `${message}. Clock skew causes rejected signatures and callbacks, and prevents the ledger from matching callbacks to commands`,
-  )
+  const problem = describeClockLead(ahead - behind)
+  return problem ? createErrorFinding('clock', problem) : createOkFinding('clock', "agrees with the vendor's clock to within a few seconds")
 }

@@ -73,6 +73,7 @@ const useProblems = (status: Schemas['ServiceStatus']): readonly HealthProblem[]
     ...status.checklist
       .filter(({ ok, isUrgent }) => !ok && isUrgent)
       .map(({ id }) => ({ text: texts.urgentStep(production.checks[id] ?? id), to: '/health/production' as const })),
+    status.clock.problem !== null && { text: texts.clock(Math.round(status.clock.offsetMs / 1000)) },
     drift === 'held' && { text: texts.drift },
     callbacks.outage !== null && { text: texts.callbacks, to: '/callbacks' },
     ...status.silentInstances.map(({ id, host, since }) => ({ text: texts.silentInstance(id, host, formatShortTime(since)) })),

@@ -17,6 +17,10 @@ export const healthTexts = {
         `the vendor is not responding${cause ? ` (${cause})` : ''}`,
         `服务商没有响应${cause ? `（${cause}）` : ''}`,
       ],
+      clock: (leadSeconds: number) => [
+        `the clock is ${Math.abs(leadSeconds)} s ${leadSeconds > 0 ? 'ahead of' : 'behind'} the vendor’s. Synchronize it, because callbacks are rejected from 60 s`,
+        `本机时钟比服务商${leadSeconds > 0 ? '快' : '慢'} ${Math.abs(leadSeconds)} 秒。请同步时间，相差达到 60 秒时回调会被拒绝`,
+      ],
       drift: ['the vendor cannot find some rooms, and you need to review them', '有房间消失，需要您决定'],
       urgentStep: (title: string) => [`this needs attention: ${title}`, `有一项需要处理：${title}`],
       callbacks: ['callbacks are missing', '缺少回调'],
@@ -122,6 +126,13 @@ export const healthTexts = {
         detail: [
           'The vendor keeps no history. Run “room-ledger backup” daily and copy the result to another machine. Rehearse a restore.',
           '服务商不保存历史。请每天运行“room-ledger backup”，并把结果复制到另一台机器。请演练一次恢复。',
+        ],
+      },
+      clock: {
+        title: ['Turn on time synchronization', '启用时间同步'],
+        detail: [
+          'Run an NTP client on every machine. Callbacks are rejected once the clock is 60 s off.',
+          '请在每台机器上运行 NTP 客户端。时钟相差达到 60 秒时，回调会被拒绝。',
         ],
       },
       onAir: {

@@ -17,6 +17,7 @@ import { calculateReadModelLag, calculateLag } from '../common/lag.js'
 import { version } from '../common/package-files.js'
 import { DeliveryStatusService } from '../deliveries/delivery-status.service.js'
 import { ConsumerService } from '../feed/consumer.service.js'
+import { ClockMonitor } from '../health/clock-monitor.js'
 import { StoreHealthCheck } from '../health/store.health.js'
 import { VendorHealthCheck } from '../health/vendor.health.js'
 import { AUDIT_LOG, EVENT_STORE, LIVE_ENGINE, PROJECTIONS, ROOM_INDEX, SETTINGS } from '../infrastructure/tokens.js'
@@ -48,6 +49,7 @@ export class StatusService {
     private readonly retention: RetentionControl,
     private readonly storeHealth: StoreHealthCheck,
     private readonly vendorHealth: VendorHealthCheck,
+    private readonly clockMonitor: ClockMonitor,
     private readonly consumers: ConsumerService,
     private readonly deliveryStatus: DeliveryStatusService,
     private readonly callbackMonitor: CallbackMonitor,
@@ -80,6 +82,7 @@ export class StatusService {
       /** The room streams that were changed outside the ledger, for example by an administrator of EventStoreDB. Lists the first 100. */
       streamProblems: this.roomIndex.listStreamProblems(maxStreamProblems),
       vendor,
+      clock: this.clockMonitor.getStatus(),
       drift: drift.state,
       /** The latest signed checkpoint. If this instance has stopped signing, `refused` gives the reason. Otherwise, it is null. */
       checkpoint: this.checkpointStatus(),

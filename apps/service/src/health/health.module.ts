@@ -12,6 +12,7 @@ import { ReconciliationModule } from '../reconciliation/reconciliation.module.js
 import { EVENT_STORE, SETTINGS } from '../infrastructure/tokens.js'
 import { registerBackupGauge } from './backup.metrics.js'
 import { CallbackHealthController } from './callback-health.controller.js'
+import { ClockMonitor } from './clock-monitor.js'
 import { ProjectionWatchdog } from './projection-watchdog.js'
 import { ProjectionsHealthCheck } from './projections.health.js'
 import { ReadModelMonitor } from './read-model-monitor.js'
@@ -33,6 +34,7 @@ const healthChecksProvider = provide(
     MerkleTreeHealthCheck,
     RoomStreamsHealthCheck,
     VendorHealthCheck,
+    ClockMonitor,
     AuditHealthCheck,
     DriftHealthCheck,
     WebhooksHealthCheck,
@@ -54,6 +56,7 @@ const healthChecksProvider = provide(
     MerkleTreeHealthCheck,
     RoomStreamsHealthCheck,
     VendorHealthCheck,
+    ClockMonitor,
     ReadModelMonitor,
     ReadModelMetrics,
     VendorMetrics,
@@ -62,6 +65,6 @@ const healthChecksProvider = provide(
     ),
     ProjectionWatchdog,
   ],
-  exports: [StoreHealthCheck, VendorHealthCheck, ProjectionWatchdog, ReadModelMonitor],
+  exports: [StoreHealthCheck, VendorHealthCheck, ClockMonitor, ProjectionWatchdog, ReadModelMonitor],
 })
 export class HealthModule {}

@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common'
+import { VendorClock } from '#live-engine'
 import { createClock } from '#store'
 
 @Injectable()
@@ -8,6 +9,14 @@ export class Clock {
 
   /** Returns the current time in RFC 3339. Until `restart`, it never decreases, even if the system clock is set back. */
   readonly now = (): string => this.source.timestamp()
+
+  /** The one estimate of the vendor's clock. Its offsets refer to `now`. */
+  readonly vendor = new VendorClock(() => this.source.now())
+
+  /** Returns the latest time that the vendor's clock can show now, in RFC 3339. No fact that has arrived is newer. */
+  latestVendorTime(): string {
+    return new Date(this.source.now() + this.vendor.getOffset().latestMs).toISOString()
+  }
 
   /** How far the system clock was ahead at startup, if it is right now. */
   get startupLeadMs(): number {

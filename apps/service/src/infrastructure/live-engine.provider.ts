@@ -1,5 +1,6 @@
 import { createLiveEngine, getRemedyForVendorCode, getSeatListCommand, restCommands } from '#live-engine'
 import { registerCounter, LOGGER, provide } from '#platform'
+import { Clock } from './clock.js'
 import { LIVE_ENGINE, SETTINGS, TRACING } from './tokens.js'
 
 const vendorCalls = registerCounter(
@@ -18,8 +19,8 @@ export const countVendorCall = (api: string, outcome: string): void => vendorCal
 
 export const liveEngineProvider = provide(
   LIVE_ENGINE,
-  { settings: SETTINGS, tracing: TRACING, logger: LOGGER },
-  ({ settings, tracing, logger }) => {
+  { settings: SETTINGS, tracing: TRACING, clock: Clock, logger: LOGGER },
+  ({ settings, tracing, clock, logger }) => {
     // Prometheus sees a counter's first increment only if it has scraped the zero before.
     for (const api of [...Object.values(restCommands), getSeatListCommand]) {
       vendorCalls.inc({ api, outcome: 'configuration' }, 0)
@@ -27,6 +28,7 @@ export const liveEngineProvider = provide(
     }
     return createLiveEngine({
       ...settings.live,
+      vendorClock: clock.vendor,
       onAttempt: (api, outcome, durationMs) => {
         countVendorCall(api, outcome)
         tracing?.recordVendorCall(api, outcome, durationMs)

@@ -17,7 +17,7 @@ export const roomLedgerProvider = provide(
   ROOM_LEDGER,
   { settings: SETTINGS, store: EVENT_STORE, roomIndex: ROOM_INDEX, clock: Clock, logger: LOGGER },
   ({ settings, store, roomIndex, clock, logger }) =>
-    createRoomLedger(store, { sdkAppId: settings.live.sdkAppId, now: clock.now }, measureConfirmation, {
+    createRoomLedger(store, { sdkAppId: settings.live.sdkAppId, now: clock.now, vendorClock: clock.vendor }, measureConfirmation, {
       loadSnapshot: roomIndex.loadSnapshot,
       guessRoom: roomIndex.guessRoom,
       onSnapshotMismatch: roomIndex.repairRoom,
