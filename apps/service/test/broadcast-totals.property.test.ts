@@ -15,6 +15,7 @@ import {
   SummarizeBroadcastsQuery,
   type BroadcastSummaryOptions,
 } from '../src/broadcasts/queries/summarize-broadcasts.handler.js'
+import { Clock } from '../src/infrastructure/clock.js'
 import { finishCalculation, writeOnAirEvents } from './indexed-broadcasts.js'
 
 const start = Date.UTC(2026, 2, 26, 17)
@@ -131,7 +132,7 @@ describe('the broadcast summary', () => {
           const sumBroadcasts = async (...query: Parameters<typeof reader.sumBroadcasts>) =>
             finishCalculation(reader.sumBroadcasts(...query))
           const roomIndex = { ...reader, loadBroadcasts: async () => undefined, sumBroadcasts }
-          const handler = new SummarizeBroadcastsHandler(roomIndex as unknown as RoomIndex)
+          const handler = new SummarizeBroadcastsHandler(roomIndex as unknown as RoomIndex, new Clock())
           for (const { by, zone, period, owner, minSeconds } of summaryQueries) {
             const [from, to] = period ?? [0, Infinity]
             const options = {

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
 import { ExportBroadcastsHandler } from '../src/broadcasts/queries/export-broadcasts.handler.js'
+import { Clock } from '../src/infrastructure/clock.js'
 
 const buildPage = (roomIds: string[], nextCursor: string | null = null) => ({
   items: roomIds.map((roomId) => ({ roomId, life: 1, owners: [], onAirWarnings: [] })),
@@ -14,7 +15,10 @@ it('exports each broadcast once, although broadcasts move between pages', async 
     }
     return cursor ? buildPage(['unchanged', 'moved-down']) : buildPage(['moved-down'], 'next')
   }
-  const handler = new ExportBroadcastsHandler({ loadBroadcasts: async () => undefined, recordedUntil: () => recordedUntil, listBroadcasts })
+  const handler = new ExportBroadcastsHandler(
+    { loadBroadcasts: async () => undefined, recordedUntil: () => recordedUntil, listBroadcasts },
+    new Clock(),
+  )
 
   const lines = await Array.fromAsync(await handler.execute({ options: { sort: '-seconds' }, csvOptions: {} }))
 

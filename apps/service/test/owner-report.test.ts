@@ -11,6 +11,7 @@ import type { CheckpointsService } from '../src/audit/proofs/checkpoints.service
 import type { OwnerLookupDto } from '../src/audit/owners/owner-lookup.dto.js'
 import { GetOwnerReportHandler, GetOwnerReportQuery } from '../src/audit/owners/report/get-owner-report.handler.js'
 import type { ReportPage } from '../src/audit/owners/report/owner-report.js'
+import { Clock } from '../src/infrastructure/clock.js'
 
 const roomId = 'show'
 const hour = 3_600_000
@@ -76,7 +77,7 @@ const getReport = async (events: readonly RoomEvent[], query: Partial<OwnerLooku
   const auditLog = { indexOf: () => 48_200 } as unknown as AuditLog
   const checkpoints = { signNow: async () => checkpoint } as unknown as CheckpointsService
   const coverage = { since: null, findGaps: () => [], describeGaps: async (gaps) => gaps } as unknown as Coverage
-  const handler = new GetOwnerReportHandler(ledger, auditLog, store, checkpoints, coverage)
+  const handler = new GetOwnerReportHandler(ledger, auditLog, store, checkpoints, coverage, new Clock())
   const page = await handler.execute(new GetOwnerReportQuery({ roomId, ...query }, { kind: 'apiKey', id: 'auditor' }))
   if ('refused' in page) {
     throw new Error(page.refused)

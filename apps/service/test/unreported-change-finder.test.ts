@@ -19,6 +19,8 @@ const createDetector = (types, { caughtUp = true, gaps = [], since = toTime(0) }
     coverage,
     { arrival: { noteLoss: () => undefined } },
     { report: () => ({ minutes: [] }) },
+    { vendor: { getOffset: () => ({ earliestMs: 0 }) } },
+    { confirmationTimeoutMs: 30_000 },
   )
 }
 
@@ -50,4 +52,14 @@ it.each([
 
   expect(await createDetector(losses).findOutages()).toMatchObject([{ problem: 'callbacks-missing' }])
   expect(await createDetector(losses, options).findOutages()).toEqual([])
+})
+
+it('gives the callback of a change 10 s to arrive before it counts towards an outage', async () => {
+  vi.useFakeTimers({ toFake: ['Date'], now: Date.parse(toTime(2)) + 9_999 })
+  onTestFinished(() => vi.useRealTimers())
+  const detector = createDetector(['OwnerChanged', 'OwnerChanged'])
+
+  expect(await detector.findOutages()).toEqual([])
+  vi.setSystemTime(Date.now() + 1)
+  expect(await detector.findOutages()).toMatchObject([{ problem: 'callbacks-missing' }])
 })

@@ -18,7 +18,7 @@ let clockLeadMs: number
 beforeEach(async () => {
   clockLeadMs = 0
   vi.spyOn(Date, 'now').mockImplementation(() => readRealTime() + clockLeadMs)
-  world = await createWorld()
+  world = await createWorld({}, { now: readRealTime })
 })
 afterEach(async () => {
   await world.close()

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { KeyedMutex } from '#async'
 import { reconcileRoom } from '#ledger'
-import { createLiveEngine, getProblemTypeForVendorCode, type VendorFailure } from '#live-engine'
+import { createLiveEngine, getProblemTypeForVendorCode, VendorClock, type VendorFailure } from '#live-engine'
 import { loadSettings, type Environment } from '#platform/settings'
 import { UserError } from '../run-command.js'
 import type { ServiceFailure, ServiceClient } from '../service-client.js'
@@ -44,8 +44,9 @@ export const createLocalAdopter = async (env: Environment): Promise<RoomAdopter>
     settings,
     'To adopt rooms through the running service, add --service URL and --key-file FILE.',
   )
-  const live = createLiveEngine(settings.live)
-  const deps = { live, now, ledger, roomMutex: new KeyedMutex() }
+  const vendorClock = new VendorClock()
+  const live = createLiveEngine({ ...settings.live, vendorClock })
+  const deps = { live, now, vendorClock, ledger, roomMutex: new KeyedMutex() }
   return {
     adopt: async (roomId) => {
       const result = await reconcileRoom(deps, roomId)

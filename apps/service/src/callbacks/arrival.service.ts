@@ -41,7 +41,7 @@ export class ArrivalService {
     clock: Clock,
   ) {
     this.logger = logger.child({ context: 'callbacks' })
-    this.vendor = createLiveEngine({ ...live, onAttempt: countVendorCall })
+    this.vendor = createLiveEngine({ ...live, vendorClock: clock.vendor, onAttempt: countVendorCall })
     this.arrival = new CallbackArrival({
       coverage,
       tracker,
@@ -50,10 +50,7 @@ export class ArrivalService {
       requirements: { ...live, publicUrl: tracker.hasBuiltInSandbox ? undefined : publicUrl },
       readConfig: () => this.readConfig(),
       probe: live.callbackProbe && publicUrl ? { publicUrl, send: (signal) => sendProbe(publicUrl, live, signal) } : undefined,
-      getClockLeadMs: () => {
-        const reading = this.vendor.getClockReading()
-        return typeof reading === 'object' ? Date.now() - (reading.time + performance.now() - reading.readAt) : 0
-      },
+      getClockLeadMs: () => clock.vendor.getSystemLeadMs(),
       now: () => Date.parse(clock.now()),
       logger: this.logger,
     })

@@ -117,7 +117,7 @@ export class CallbackAuth {
   private readonly authenticate: onRequestHookHandler = (request, reply, done) => {
     try {
       const sender = this.verifySender(request)
-      this.monitor.recordVerified(request)
+      this.monitor.recordVerified(request, sender.command)
       request.verifiedCallback = { sender, slot: this.acquireSlot(sender, request, reply) }
     } catch (error) {
       if (!(error instanceof Problem)) {

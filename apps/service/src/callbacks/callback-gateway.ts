@@ -59,7 +59,7 @@ export class CallbackGateway {
           onAttempt: recordForwardingAttempt,
         }),
     )
-    this.forwardingIntake = new ForwardingIntake(this.intake, this.forwarders, live.callbackTokens.length > 0)
+    this.forwardingIntake = new ForwardingIntake(this.intake, this.forwarders, live.callbackTokens.length > 0, this.clock.vendor)
     const relay = new BeforeHookRelay(live.callbackForwardUrls, recordForwardingAttempt, proxy)
     this.beforeHooks = new BeforeHookService(this.read, relay, this.intake, now, logger)
     this.receivedLog = new ReceivedCallbackLog(join(dataDir, 'derived', 'callbacks.json'))

@@ -87,10 +87,16 @@ export class CallbackMonitor {
     return this.last
   }
 
-  /** Notes the signature of an authenticated request, so that a replay of it cannot cause a coverage gap. */
-  recordVerified(request: FastifyRequest): void {
-    if (this.settings.live.callbackTokens.length > 0) {
-      this.runTracker.recordSignature(readSignedAt(request))
+  /** Notes the signature of an authenticated request. It tells the vendor's time, and a replay of it must not cause a coverage gap. */
+  recordVerified(request: FastifyRequest, command: string | undefined): void {
+    if (this.settings.live.callbackTokens.length === 0) {
+      return
+    }
+    const signedAt = readSignedAt(request)
+    this.runTracker.recordSignature(signedAt)
+    // Our own programs sign the test callback.
+    if (command !== testCallbackCommand) {
+      this.clock.vendor.noteCallback(signedAt)
     }
   }
 
@@ -101,8 +107,8 @@ export class CallbackMonitor {
     }
     const at = this.clock.now()
     this.last = { at, command, sender }
-    // The vendor's clock may be slightly ahead of ours.
-    const delayMs = occurredAt === undefined ? null : Math.max(0, Date.now() - Date.parse(occurredAt))
+    // The vendor's clock may be slightly ahead of its estimate.
+    const delayMs = occurredAt === undefined ? null : Math.max(0, this.clock.vendor.now() - Date.parse(occurredAt))
     if (delayMs !== null) {
       callbackLag.observe(delayMs / 1000)
     }

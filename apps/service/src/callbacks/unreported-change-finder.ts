@@ -1,13 +1,20 @@
 import { Inject, Injectable } from '@nestjs/common'
 import type { RoomIndex } from '#index'
-import type { RoomLedger } from '#ledger'
+import { getGraceMs, type RoomLedger } from '#ledger'
 import { Coverage, RunTracker, type LossSource, type OutageFinding } from '#ledger/coverage'
-import type { TimeSpan } from '#room'
-import { ROOM_INDEX, ROOM_LEDGER } from '../infrastructure/tokens.js'
+import type { Settings } from '#platform'
+import { addMilliseconds, type TimeSpan } from '#room'
+import { Clock } from '../infrastructure/clock.js'
+import { ROOM_INDEX, ROOM_LEDGER, SETTINGS } from '../infrastructure/tokens.js'
 import { findLossOutage, lossWindowMs } from './callback-outage.js'
 import { ReceivedCallbackLog } from './received-callback-log.js'
 
 type UnreportedChange = ReturnType<RoomIndex['listUnreported']>[number]
+
+/** When a change happened, and when its callback is overdue. */
+interface LossPeriod extends TimeSpan {
+  readonly dueAt: number
+}
 
 const maxExamined = 100
 const indexWaitMs = 1_000
@@ -20,7 +27,7 @@ const toMs = (time: string | null): number => (time === null ? -Infinity : Date.
 @Injectable()
 export class UnreportedChangeFinder implements LossSource {
   /** When each change happened, by event ID. Null for an attribute, and for a change that may be older than the coverage. */
-  private periods = new Map<string, TimeSpan | null>()
+  private periods = new Map<string, LossPeriod | null>()
 
   constructor(
     @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
@@ -28,6 +35,8 @@ export class UnreportedChangeFinder implements LossSource {
     private readonly coverage: Coverage,
     private readonly tracker: RunTracker,
     private readonly receivedLog: ReceivedCallbackLog,
+    private readonly clock: Clock,
+    @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
 
   findLastRecordedAt(): number {
@@ -60,7 +69,10 @@ export class UnreportedChangeFinder implements LossSource {
       return []
     }
     this.periods = new Map(await Array.fromAsync(changes, async (change) => [change.eventId, await this.findPeriod(change)] as const))
-    const losses = [...this.periods.values()].flatMap((period) => (period && this.coverage.findGaps(period).length === 0 ? [period] : []))
+    // A requested check is recorded at once, so its callback may still be on the way.
+    const isLoss = (period: LossPeriod | null): period is LossPeriod =>
+      period !== null && period.dueAt <= now && this.coverage.findGaps(period).length === 0
+    const losses = [...this.periods.values()].filter(isLoss)
     // Only a sample of the changes is examined, so it is compared with the same share of the callbacks.
     const total = changes.length < maxExamined ? changes.length : this.roomIndex.summarizeUnreported(foundAfter).changes
     const counts = this.receivedLog.report().minutes.flatMap(({ results }) => Object.values(results))
@@ -69,7 +81,7 @@ export class UnreportedChangeFinder implements LossSource {
     return outage ? [{ part: 'delivery', problem: 'callbacks-missing', from: outage.from, detectedAt: outage.to }] : []
   }
 
-  private async findPeriod({ roomId, eventId, foundAt }: UnreportedChange): Promise<TimeSpan | null> {
+  private async findPeriod({ roomId, eventId, foundAt }: UnreportedChange): Promise<LossPeriod | null> {
     const cached = this.periods.get(eventId)
     if (cached !== undefined) {
       return cached
@@ -82,12 +94,15 @@ export class UnreportedChangeFinder implements LossSource {
       this.tracker.arrival.noteLoss('lostAttribute', toMs(foundAt))
       return null
     }
-    const { occurredAfter, roomCreatedAt } = fact?.metadata ?? {}
-    const from = occurredAfter ?? roomCreatedAt ?? foundAt
+    const { occurredAt, occurredAfter, roomCreatedAt } = fact?.metadata ?? {}
+    // Coverage is on our clock.
+    const toOurTime = (time?: string): string => (time ? addMilliseconds(time, -this.clock.vendor.getOffset().earliestMs) : foundAt)
+    const from = toOurTime(occurredAfter ?? roomCreatedAt)
+    const dueAt = Math.min(toMs(toOurTime(occurredAt)), toMs(foundAt)) + getGraceMs(this.settings.confirmationTimeoutMs)
     const wasReportedSince = facts.some(
       ({ metadata, backfilled }) =>
         metadata.source === 'callback' && !backfilled && since <= metadata.recordedAt && metadata.recordedAt <= foundAt,
     )
-    return from >= since || wasReportedSince ? { from: Math.max(toMs(from), toMs(since)), to: toMs(foundAt) } : null
+    return from >= since || wasReportedSince ? { from: Math.max(toMs(from), toMs(since)), to: toMs(foundAt), dueAt } : null
   }
 }

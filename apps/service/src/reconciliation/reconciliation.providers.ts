@@ -15,9 +15,9 @@ export const reconciliationProviders: Provider[] = [
   provide(
     SEAT_CHECK,
     { settings: SETTINGS, receiver: CALLBACK_RECEIVER, live: LIVE_ENGINE, ledger: ROOM_LEDGER, clock: Clock },
-    ({ settings, receiver: { onAirStreams, presence }, live, ledger: { unchangedChecks }, clock: { now } }) =>
+    ({ settings, receiver: { onAirStreams, presence }, live, ledger, clock: { now, vendor: vendorClock } }) =>
       settings.live.recordOnAir
-        ? new SeatReconciler({ live, backgroundLive: live.inBackground(), streams: onAirStreams, presence, unchangedChecks, now })
+        ? new SeatReconciler({ live, backgroundLive: live.inBackground(), streams: onAirStreams, presence, ledger, now, vendorClock })
         : undefined,
   ),
   provide(
@@ -44,7 +44,7 @@ export const reconciliationProviders: Provider[] = [
         ledger,
         roomIndex,
         live,
-        getClockReading: live.getClockReading,
+        vendorClock: clock.vendor,
         checkFile: new CheckFile({ dataDir: settings.dataDir, cache: ledger.unchangedChecks, roomIndex, logger }),
         now: clock.now,
         isImporting: importMark.isImporting,

@@ -32,7 +32,7 @@ export const operationRunnerProvider = provide(
       ledger,
       roomMutex,
       live,
-      getClockReading: live.getClockReading,
+      vendorClock: clock.vendor,
       now: clock.now,
       requireReason: settings.requireReason,
       scheduleReconcile: reconciler.scheduleReconcile,

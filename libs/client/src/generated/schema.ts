@@ -2109,6 +2109,15 @@ export interface components {
         /** @description The most recent vendor call that was throttled, failed because of a misconfiguration, or had an unknown outcome. */
         lastFailure: null | components['schemas']['CallFailure']
       }
+      clock: {
+        /**
+         * Format: int64
+         * @description How far this machine's clock is at least ahead of the vendor's, in milliseconds. It is negative if the clock is behind.
+         */
+        offsetMs: number
+        /** @description What is wrong and what to do, if the offset is over 5 s. Otherwise, null. */
+        problem: string | null
+      }
       /** @enum {string} */
       drift: 'running' | 'held' | 'accepted'
       /** @description The latest signed checkpoint. If this instance has stopped signing, `refused` gives the reason. Otherwise, it is null. */
@@ -4426,7 +4435,7 @@ export interface components {
       unverified?: string[]
       /**
        * Format: date-time
-       * @description When the event occurred, in RFC 3339 UTC with milliseconds. For requests and outcomes, this is the recording time.
+       * @description When the event occurred by the vendor's clock, in RFC 3339 UTC with milliseconds. For requests and outcomes, this is the moment of recording.
        */
       occurredAt: string
       /**
@@ -4665,7 +4674,7 @@ export interface components {
           afterDestroy: boolean
           /**
            * Format: date-time
-           * @description When the event occurred, in RFC 3339 UTC with milliseconds. For requests and outcomes, this is the recording time.
+           * @description When the event occurred by the vendor's clock, in RFC 3339 UTC with milliseconds. For requests and outcomes, this is the moment of recording.
            */
           occurredAt: string
           /**
@@ -11406,6 +11415,10 @@ export interface operations {
            *           "command": "Live.CallbackAfterChangeOwner",
            *           "cause": "cause"
            *         }
+           *       },
+           *       "clock": {
+           *         "offsetMs": 1,
+           *         "problem": "problem"
            *       },
            *       "drift": "running",
            *       "checkpoint": {

@@ -15,6 +15,7 @@ import { Inbox } from '#ledger/inbox'
 import { isNotableGap, type TimeInterval, type OwnerLookupResult } from '#room'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { RETENTION } from '../../erasure/tokens.js'
+import { Clock } from '../../infrastructure/clock.js'
 import { ROOM_LEDGER } from '../../infrastructure/tokens.js'
 import type { OwnerLookupDto } from './owner-lookup.dto.js'
 import { describeOwner, type Language } from './owner-sentence.js'
@@ -64,6 +65,7 @@ export class FindOwnerHandler implements IQueryHandler<FindOwnerQuery> {
     @Inject(RETENTION) private readonly retention: RetentionService,
     private readonly coverage: Coverage,
     private readonly inbox: Inbox,
+    private readonly clock: Clock,
   ) {}
 
   async execute({ lookup, language }: FindOwnerQuery): Promise<OwnerAtTime | ApiErrorResult> {
@@ -73,8 +75,8 @@ export class FindOwnerHandler implements IQueryHandler<FindOwnerQuery> {
       return refusal
     }
     const now = new Date().toISOString()
-    const at = lookup.at ?? now
-    const knownAt = lookup.knownAt ?? at
+    const at = lookup.at ?? this.clock.latestVendorTime()
+    const knownAt = lookup.knownAt ?? lookup.at ?? now
     const inboxBacklog = this.inbox.backlog.waiting || undefined
     const { room, span, knownNow, owners, knownThen } = await this.ledger.queryTimeline(roomId, async (timeline) => ({
       room: timeline.room.life && (await readRoomAsOf(timeline, { at })),

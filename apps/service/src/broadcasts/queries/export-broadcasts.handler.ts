@@ -7,6 +7,7 @@ import { maxTimestamp, type Broadcast } from '#room'
 import { validateTimeRange } from '../../common/dto/time-range.js'
 import { unwrapOrThrow, type ApiErrorResult } from '../../common/errors/refusals.js'
 import { readAllPages } from '../../common/streaming/read-all-pages.js'
+import { Clock } from '../../infrastructure/clock.js'
 import { ROOM_INDEX } from '../../infrastructure/tokens.js'
 import { broadcastsToCsv } from '../broadcasts-csv.js'
 import { roundDurations } from '../whole-seconds.js'
@@ -24,7 +25,10 @@ export class ExportBroadcastsQuery extends Query<AsyncGenerator<string> | ApiErr
 
 @QueryHandler(ExportBroadcastsQuery)
 export class ExportBroadcastsHandler implements IQueryHandler<ExportBroadcastsQuery> {
-  constructor(@Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex) {}
+  constructor(
+    @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
+    private readonly clock: Clock,
+  ) {}
 
   async execute({ options, csvOptions }: ExportBroadcastsQuery): Promise<AsyncGenerator<string> | ApiErrorResult> {
     const refusal = validateTimeRange(options)
@@ -44,7 +48,7 @@ export class ExportBroadcastsHandler implements IQueryHandler<ExportBroadcastsQu
 
   private readAll(options: BroadcastListOptions): AsyncGenerator<Broadcast> | Refusal {
     return readAllPages((pageRequest) => {
-      const page = this.roomIndex.listBroadcasts({ ...options, ...pageRequest, count: false })
+      const page = this.roomIndex.listBroadcasts({ ...options, ...pageRequest, count: false }, this.clock.vendor.now())
       return isRefusal(page) ? page : { ...page, items: roundDurations(page.items, options.wholeSeconds) }
     }, options)
   }

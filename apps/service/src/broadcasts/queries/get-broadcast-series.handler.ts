@@ -4,6 +4,7 @@ import type { RoomIndex, SeriesItem } from '#index'
 import { validateTimeRange } from '../../common/dto/time-range.js'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { explainEmptyResult, type FilterHint } from '../../common/filter-hint.js'
+import { Clock } from '../../infrastructure/clock.js'
 import { ROOM_INDEX } from '../../infrastructure/tokens.js'
 import type { GetBroadcastSeriesDto } from '../dto/get-broadcast-series.dto.js'
 import { maxSteps, seriesSteps, splitIntoSteps, type SeriesStep } from '../steps.js'
@@ -24,7 +25,10 @@ export class GetBroadcastSeriesQuery extends Query<BroadcastSeries | ApiErrorRes
 
 @QueryHandler(GetBroadcastSeriesQuery)
 export class GetBroadcastSeriesHandler implements IQueryHandler<GetBroadcastSeriesQuery> {
-  constructor(@Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex) {}
+  constructor(
+    @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
+    private readonly clock: Clock,
+  ) {}
 
   async execute({ options }: GetBroadcastSeriesQuery): Promise<BroadcastSeries | ApiErrorResult> {
     const { from, to, step, zone = 'UTC', wholeSeconds } = options
@@ -36,7 +40,7 @@ export class GetBroadcastSeriesHandler implements IQueryHandler<GetBroadcastSeri
       const steps = splitIntoSteps(Date.parse(from), Date.parse(to), candidate, zone)
       if (steps) {
         await this.roomIndex.loadBroadcasts()
-        const items = roundDurations(await this.roomIndex.calculateBroadcastSeries(steps, Date.now(), options), wholeSeconds)
+        const items = roundDurations(await this.roomIndex.calculateBroadcastSeries(steps, this.clock.vendor.now(), options), wholeSeconds)
         const isEmpty = items.every(({ started, peakOpen }) => started + peakOpen === 0)
         return { items, ...(step === 'auto' && { step: candidate }), ...explainEmptyResult(options, isEmpty) }
       }

@@ -9,6 +9,7 @@ import { validateTimeRange } from '../../common/dto/time-range.js'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { explainEmptyResult, type FilterHint } from '../../common/filter-hint.js'
 import { presentOwnerChange, type OwnerChangesItem } from '../../common/owner-change.presenter.js'
+import { Clock } from '../../infrastructure/clock.js'
 import { ReadConsistencyService, type IndexLag, type RecordedUntil } from '../../infrastructure/read-consistency.service.js'
 import { ROOM_INDEX } from '../../infrastructure/tokens.js'
 import type { ListBroadcastsDto } from '../dto/list-broadcasts.dto.js'
@@ -39,6 +40,7 @@ export class ListBroadcastsHandler implements IQueryHandler<ListBroadcastsQuery>
   constructor(
     @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
     private readonly readConsistency: ReadConsistencyService,
+    private readonly clock: Clock,
   ) {}
 
   async execute({ options }: ListBroadcastsQuery): Promise<BroadcastsPage | ApiErrorResult> {
@@ -49,7 +51,7 @@ export class ListBroadcastsHandler implements IQueryHandler<ListBroadcastsQuery>
     }
     const recordedUntil = this.readConsistency.recordedUntil(filter.recordedSince)
     await this.roomIndex.loadBroadcasts()
-    const page = this.roomIndex.listBroadcasts({ limit, ...filter })
+    const page = this.roomIndex.listBroadcasts({ limit, ...filter }, this.clock.vendor.now())
     if (isRefusal(page)) {
       return page
     }

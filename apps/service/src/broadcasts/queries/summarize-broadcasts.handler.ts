@@ -7,6 +7,7 @@ import { validateTimeRange } from '../../common/dto/time-range.js'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { explainEmptyResult, type FilterHint } from '../../common/filter-hint.js'
 import type { IndexLag } from '../../infrastructure/read-consistency.service.js'
+import { Clock } from '../../infrastructure/clock.js'
 import { ROOM_INDEX } from '../../infrastructure/tokens.js'
 import { splitIntoDays } from '../days.js'
 import type { SummarizeBroadcastsDto } from '../dto/summarize-broadcasts.dto.js'
@@ -30,7 +31,10 @@ export class SummarizeBroadcastsQuery extends Query<BroadcastSummary | ApiErrorR
 
 @QueryHandler(SummarizeBroadcastsQuery)
 export class SummarizeBroadcastsHandler implements IQueryHandler<SummarizeBroadcastsQuery> {
-  constructor(@Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex) {}
+  constructor(
+    @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
+    private readonly clock: Clock,
+  ) {}
 
   async execute({ options }: SummarizeBroadcastsQuery): Promise<BroadcastSummary | ApiErrorResult> {
     const { by = 'owner', zone = 'UTC', limit = 500, cursor = 0 } = options
@@ -42,9 +46,9 @@ export class SummarizeBroadcastsHandler implements IQueryHandler<SummarizeBroadc
       return { refused: 'bad-field', field: 'sort', message: 'can be distinctSeconds only with by=owner or by=owner-day' }
     }
 
-    const now = Date.now()
+    const now = this.clock.vendor.now()
     await this.roomIndex.loadBroadcasts()
-    // The vendor's clock may be ahead of ours, so a broadcast that has already ended can have an end time in the near future.
+    // The vendor's clock may be ahead of its estimate, so a broadcast that has already ended can have an end time in the near future.
     const latestEnd = now + maxVendorClockLeadMs
     const to = options.to === undefined ? latestEnd : Math.min(Date.parse(options.to), latestEnd)
     let from = options.from === undefined ? -Infinity : Date.parse(options.from)

@@ -1,5 +1,6 @@
 import type { InboxForwarder } from '#feed/deliveries'
 import type { CallbackIntake } from '#ledger/inbox'
+import type { VendorClock } from '#live-engine'
 import type { IncomingCallback } from '../callback-auth.js'
 import { isMirrorCopy } from './original-request.js'
 
@@ -9,6 +10,7 @@ export class ForwardingIntake {
     private readonly intake: CallbackIntake,
     private readonly forwarders: readonly InboxForwarder[],
     private readonly requiresSignature: boolean,
+    private readonly vendorClock: VendorClock,
   ) {}
 
   /**
@@ -28,11 +30,14 @@ export class ForwardingIntake {
       }
     }
 
-    const receipt = await this.intake.accept({ ...sender, receivedFrom: clientIp, body, request }).catch((error: unknown) => {
-      // The callback could not be stored, and the vendor may not send it again.
-      forwardImmediately()
-      throw error
-    })
+    const clockOffsetMs = this.vendorClock.getOffset().earliestMs
+    const receipt = await this.intake
+      .accept({ ...sender, receivedFrom: clientIp, clockOffsetMs, body, request })
+      .catch((error: unknown) => {
+        // The callback could not be stored, and the vendor may not send it again.
+        forwardImmediately()
+        throw error
+      })
     // Callbacks are normally forwarded from the store or the inbox. If the body was not stored, it must be forwarded now.
     if (receipt.kind === 'ignored' || receipt.isBodyOmitted) {
       forwardImmediately()

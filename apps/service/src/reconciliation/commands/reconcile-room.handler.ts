@@ -44,7 +44,7 @@ export class ReconcileRoomHandler implements ICommandHandler<ReconcileRoomComman
 
   async execute({ roomId }: ReconcileRoomCommand): Promise<ReconciledRoom | ApiErrorResult> {
     const { liveEngine: live, ledger, roomMutex, clock } = this
-    const result = await reconcileRoom({ live, getClockReading: live.getClockReading, ledger, roomMutex, now: clock.now }, roomId)
+    const result = await reconcileRoom({ live, ledger, roomMutex, now: clock.now, vendorClock: clock.vendor }, roomId)
     if (result.outcome !== 'checked') {
       return { refused: 'by-vendor', failure: result.failure }
     }

@@ -27,6 +27,7 @@ import {
 } from '#room'
 import type { EventStore } from '#store'
 import type { ApiErrorResult } from '../../../common/errors/refusals.js'
+import { Clock } from '../../../infrastructure/clock.js'
 import { AUDIT_LOG, EVENT_STORE, ROOM_LEDGER } from '../../../infrastructure/tokens.js'
 import { presentRoomAsOf } from '../../../common/room.presenter.js'
 import { CheckpointsService, isSigningSuspended } from '../../proofs/checkpoints.service.js'
@@ -55,6 +56,7 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
     @Inject(EVENT_STORE) private readonly store: EventStore,
     private readonly checkpoints: CheckpointsService,
     private readonly coverage: Coverage,
+    private readonly clock: Clock,
   ) {}
 
   async execute({ lookup, requester, expiredBefore }: GetOwnerReportQuery): Promise<ReportPage | ApiErrorResult> {
@@ -63,7 +65,7 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
     if (refusal) {
       return refusal
     }
-    const content = await this.ledger.queryTimeline(roomId, (timeline) => readReportContent(timeline, asOf, this.ledger))
+    const content = await this.ledger.queryTimeline(roomId, (timeline) => readReportContent(timeline, asOf, this.ledger, this.clock))
     if (isRefusal(content)) {
       return content
     }
@@ -104,7 +106,7 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
 }
 
 /** Reads everything that the report shows about a room. Events recorded after `knownAt` are ignored. */
-const readReportContent = async (current: RoomTimeline, asOf: PointInTimeFilter, { unchangedChecks }: RoomLedger) => {
+const readReportContent = async (current: RoomTimeline, asOf: PointInTimeFilter, { unchangedChecks }: RoomLedger, clock: Clock) => {
   const generatedAt = new Date().toISOString()
   const timeline = await getTimelineKnownAt(current, asOf.knownAt)
   const room = await presentRoomAsOf(timeline, asOf)
@@ -122,7 +124,7 @@ const readReportContent = async (current: RoomTimeline, asOf: PointInTimeFilter,
     trail,
     lookupSpan: await readCheckedLookupSpan(timeline, { at: asOf.at, now: generatedAt }, unchangedChecks),
     trailSpan: getTrailSpan(timeline, maxTimestamp(getTrailEnd(latestLife, generatedAt), asOf.at ?? '')),
-    ownership: await readOwnerAt(timeline, asOf.at ?? generatedAt),
+    ownership: await readOwnerAt(timeline, asOf.at ?? clock.latestVendorTime()),
     ends: await mapWithoutBlocking(await readRoomLifeEnds(timeline), (end) => toEndRow(timeline, end, latestLife)),
     lastRecordedAt: timeline.segments.map(({ lastFactRecordedAt }) => lastFactRecordedAt).reduce(maxTimestamp),
     generatedAt,
