@@ -6,9 +6,18 @@ import { parseViewColumn } from './paging.js'
 
 const operations = `*, view ->> '$.requestedBy.name'`
 
-/** Versions before 0.6.0 did not keep whether an operation without a reason lost it to an erasure. Only the events tell. */
+/**
+ * Only the events tell whether an operation without a reason lost it to an erasure (before 0.6.0), whether an update that a check confirmed
+ * lacks a callback, and whether a destroy callback closely followed the check that ended a broadcast (both before 0.10.0).
+ */
 export const unmigratableRowsSql = `
-  SELECT 1 FROM pragma_user_version, operations WHERE user_version < 28 AND folded_reason IS NULL AND instr(view, 'erased:')`
+  SELECT 1 FROM pragma_user_version, operations WHERE user_version < 28 AND folded_reason IS NULL AND instr(view, 'erased:')
+  UNION ALL
+  SELECT 1 FROM pragma_user_version, operations WHERE user_version < 30 AND view ->> 'kind' = 'update-room'
+    AND view ->> '$.confirmation.source' = 'reconciliation' AND view ->> 'changedNothing' IS NULL
+  UNION ALL
+  SELECT 1 FROM pragma_user_version, broadcast_figures WHERE user_version < 30 AND is_uncertain
+    AND cause <> 'Superseded' AND to_ms < latest_ms`
 
 export const migrations: ReadModelSchema['migrations'] = {
   // Version 0.3.0 stored times, IDs, and views as text.
