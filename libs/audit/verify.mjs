@@ -1762,8 +1762,8 @@ var createNextTimelineEntry = ({ life, isOpen }, fact, summary, at = summary.occ
 * - Owner changes in the same millisecond are chained together. For example, "Anna to Ben" comes before "Ben to Carla".
 * - Some creation times have no milliseconds. If an open room has a `RoomCreated` event at 10:00:05 and a `RoomDestroyed` event at
 *   10:00:05.300, the room ID was reused immediately. `RoomCreated` is moved after `RoomDestroyed` and gets the same timestamp.
-* - A check that finds a room re-created at 10:00:05 dates its own `RoomDestroyed` 10:00:04.999. If the callback then reports
-*   10:00:05.300, the check's event is moved after the callback's, so that the exact time ends the broadcast.
+* - A check dates its own `RoomDestroyed` as early as possible, such as 10:00:04.999 if the room was re-created at 10:00:05. If the
+*   callback then reports 10:00:05.300, the check's event is moved after the callback's, so that the exact time ends the broadcast.
 * - If a room is destroyed a second time long after the first, a create callback was lost. The events in between belong to the re-created
 *   room.
 *
@@ -1831,7 +1831,7 @@ var setAsideReplacedDestroys = (entries) => {
 	const sorted = [];
 	const replacedDestroys = /* @__PURE__ */ new Map();
 	for (const [index, entry] of entries.entries()) {
-		const callback = isDestroyBeforeWholeSecond(entry.summary) ? findDestroyCallbackAfter(entries, index) : void 0;
+		const callback = isDestroyEventFromReconciliation(entry.summary) ? findDestroyCallbackAfter(entries, index) : void 0;
 		if (callback) replacedDestroys.set(callback, entry);
 		else sorted.push(entry);
 	}
@@ -1840,13 +1840,17 @@ var setAsideReplacedDestroys = (entries) => {
 		replacedDestroys
 	};
 };
-/** Returns the destroy callback that follows the event at `index` within a second, unless the next life is known to have begun first. */
+/** How much too early a check can date a destroy: the vendor can take 3 s to respond, and its clock is known to about a second. */
+var maxEarlyDestroyMs = 4e3;
+/** Returns the destroy callback that closely follows a check's destroy at `index`, unless the next life is known to have begun first. */
 var findDestroyCallbackAfter = (sorted, index) => {
-	const limit = addMilliseconds(sorted[index].summary.occurredAt, 1e3);
+	const finding = sorted[index].summary;
+	const isBeforeCreateTime = isDestroyBeforeWholeSecond(finding);
+	const limit = addMilliseconds(finding.occurredAt, isBeforeCreateTime ? 1e3 : maxEarlyDestroyMs);
 	for (let next = index + 1; sorted[next] && sorted[next].summary.occurredAt <= limit; next += 1) {
 		const { summary } = sorted[next];
-		if (summary.type === "RoomDestroyed") return isDestroyEventFromReconciliation(summary) ? void 0 : sorted[next];
-		if (summary.exists === true || summary.type === "RoomCreated" && !isCreateEventWithoutMilliseconds(summary)) return;
+		if (summary.type === "RoomDestroyed") return !isDestroyEventFromReconciliation(summary) && (isBeforeCreateTime || summary.timeSource !== "received") ? sorted[next] : void 0;
+		if (summary.exists === true || summary.type === "RoomCreated" && !(isBeforeCreateTime && isCreateEventWithoutMilliseconds(summary))) return;
 	}
 };
 /**
@@ -1984,6 +1988,7 @@ var metadataChecks = Object.entries({
 	}),
 	occurredAfter: optional$2(isTime),
 	claimedAt: optionalString$1,
+	clockOffsetMs: optional$2(Number.isSafeInteger),
 	operationId: optionalString$1,
 	callback: optional$2(objectWith({
 		command: isString$1,
@@ -2044,7 +2049,7 @@ var keepFirstCopies = (events) => {
 * property access.
 */
 var toInMemoryFact = ({ id, type, data, revision, metadata }) => {
-	const { source, actor, operationId, attribution, occurredAfter, erasure, callback } = metadata;
+	const { source, actor, operationId, attribution, occurredAfter, clockOffsetMs, erasure, callback } = metadata;
 	const { occurredAt, recordedAt, timeSource, claimedAt } = withPlausibleTime(metadata);
 	const { receivedAt, receivedFrom } = callback ?? {};
 	const isImported = receivedFrom === "import";
@@ -2059,6 +2064,7 @@ var toInMemoryFact = ({ id, type, data, revision, metadata }) => {
 			timeSource,
 			claimedAt,
 			occurredAfter,
+			clockOffsetMs,
 			source,
 			actor,
 			operationId,
@@ -3869,7 +3875,7 @@ var findMisplaced = (sortKeys, changes) => {
 // libs/audit/src/export/verify/comparison/known-fields.ts
 var toSet = (names) => new Set(names.split(/\s+/));
 var metadataFields = toSet(`schema occurredAt recordedAt source timeSource occurredAfter claimedAt roomCreatedAt ignored salt erasure
-  actor sdkAppId operationId attribution life callback remains $correlationId $causationId`);
+  clockOffsetMs actor sdkAppId operationId attribution life callback remains $correlationId $causationId`);
 var callbackFields = toSet(`command clientIp optPlatform receivedFrom importedBy receivedAt bodySha256 contentSha256 body roomId
   eventTime request`);
 /** The data of the ledger's own records, such as access log entries, stored callbacks, erasures, holds, and restores. */
