@@ -66,6 +66,11 @@ const anySchedule = fc.record({
   pause: fc.oneof(fc.nat(10), fc.nat(80)),
 })
 
+const anyTiming = fc.record({
+  clockOffsetMs: fc.constantFrom(0, 300, -4_000, 10_000, -10_000, 45_000, -45_000),
+  delaysMs: fc.array(fc.constantFrom(0, 0, 0, 100, 1_500), { minLength: 1, maxLength: 7 }),
+})
+
 const notify = (system: System, callback: LifetimeOptions['afterStep'], isSettled: boolean): Promise<void> =>
   clock.atRealSpeed(() =>
     callback?.({
@@ -137,6 +142,7 @@ export const runLifetime = async (options: LifetimeOptions): Promise<void> => {
   const parameters = { seed, numRuns: 1, unbiased: true }
   const anyProfile = fc.record({ groups: fc.subarray(stepGroups, { minLength: 3, maxLength: 8 }), scope: fc.constantFrom('rooms', 'all') })
   const [{ groups, scope }] = fc.sample(anyProfile, parameters)
+  const [timing] = fc.sample(anyTiming, parameters)
   const steps: Record<string, Step> = Object.assign(
     { broadcast },
     ...groups,
@@ -149,7 +155,8 @@ export const runLifetime = async (options: LifetimeOptions): Promise<void> => {
   }))
 
   const live = async (commands: Iterable<fc.AsyncCommand<Model, System>>, trace: string[]): Promise<void> => {
-    await using system = new System(engine, trace)
+    await using system = new System(engine, trace, timing)
+    trace.push(inspect(timing, { breakLength: Infinity }))
     if ('passDays' in steps) {
       system.enableRetention(scope)
       trace.push(`RETENTION_SCOPE=${scope}`)

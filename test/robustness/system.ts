@@ -22,6 +22,12 @@ import { giftCommand, Vendor } from './simulation/vendor.js'
 
 export type Engine = 'sqlite' | 'eventstoredb'
 
+export interface VendorTiming {
+  readonly clockOffsetMs: number
+  /** The delays of a lifetime's new callbacks. They repeat. */
+  readonly delaysMs: readonly number[]
+}
+
 export interface SentCommand {
   readonly key: string
   readonly roomId: string
@@ -33,7 +39,7 @@ export interface SentCommand {
 
 /** Everything that exists during one lifetime: the deployment, the vendor, the model, and what the clients remember. */
 export class System {
-  readonly vendor = new Vendor()
+  readonly vendor: Vendor
   readonly auditor = new Auditor()
   readonly model: Model
   readonly instances: Instance[] = []
@@ -74,8 +80,10 @@ export class System {
   constructor(
     readonly engine: Engine,
     private readonly trace: string[],
+    readonly timing: VendorTiming,
   ) {
-    this.model = new Model(this.vendor.callbacks, clock.now, engine === 'sqlite')
+    this.vendor = new Vendor(timing.clockOffsetMs)
+    this.model = new Model(this.vendor.callbacks, clock.now, engine === 'sqlite', timing.clockOffsetMs)
     this.vendor.on('read', (roomId, response) => this.model.noteVendorRead(roomId, response))
   }
 
@@ -173,7 +181,7 @@ export class System {
     const candidates = [...new Set([preferred, ...this.instances])].filter(({ mode }) => mode !== 'down')
     // A repeated gift would be another gift.
     for (const instance of isGift(callback) ? candidates.slice(0, 1) : candidates) {
-      const RequestTime = String(Math.floor(clock.now() / 1000))
+      const RequestTime = String(Math.floor(this.vendor.now() / 1000))
       const query = buildSignedQuery({
         CallbackCommand: callback.body.CallbackCommand,
         RequestTime,

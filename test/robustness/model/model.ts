@@ -58,6 +58,7 @@ export class Model {
     readonly callbacks: readonly Callback[],
     private readonly now: () => number,
     private readonly hasOneInstance: boolean,
+    private readonly vendorClockOffsetMs: number,
   ) {}
 
   get cutoff(): number {
@@ -113,7 +114,9 @@ export class Model {
   noteVendorRead(roomId: string, response: string): void {
     for (const erasure of this.erasures) {
       const wasBehind = this.listRoomCallbacks(roomId).some((callback) =>
-        callback.time < erasure.requestedAt ? !erasure.covered.has(callback) : mentions(callback.body, erasure.account),
+        callback.time - this.vendorClockOffsetMs < erasure.requestedAt
+          ? !erasure.covered.has(callback)
+          : mentions(callback.body, erasure.account),
       )
       erasure.mayBeNamed ||= wasBehind && response.includes(erasure.account)
     }

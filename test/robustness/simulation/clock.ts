@@ -4,7 +4,7 @@ import { setTimeout as sleepInRealTime } from 'node:timers/promises'
 /** Stands for the process of one instance. Its timers end with it. */
 export interface SimulatedProcess {
   hasExited: boolean
-  readonly clockErrorMs: number
+  clockErrorMs: number
   log(line: string): void
 }
 export const currentProcess = new AsyncLocalStorage<SimulatedProcess>()

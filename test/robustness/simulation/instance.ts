@@ -61,6 +61,11 @@ export class Instance {
     this.mode = mode
   }
 
+  /** Sets the running process's system clock. */
+  setClockError(clockErrorMs: number): void {
+    this.#running.process.clockErrorMs = clockErrorMs
+  }
+
   async stop(): Promise<void> {
     if (!this.#running) {
       return

@@ -34,14 +34,6 @@ const toRoomInfo = ({ roomId, name, owner, startedAt }: Room) => ({
 })
 const toSeatList = ({ guest }: Room) => [{ Index: 1, Member_Account: guest }]
 
-/** Returns a time that no other callback and no earlier read has. */
-const takeUniqueTime = (): number => {
-  clock.skip(20)
-  const time = clock.now()
-  clock.skip(20)
-  return time
-}
-
 /**
  * The vendor, and therefore the truth about every room. Unlike the sandbox, it runs on the simulated clock, and returns each callback
  * instead of sending it, so that the steps decide when and how often it arrives.
@@ -60,6 +52,15 @@ export class Vendor extends EventEmitter<{ read: [roomId: string, response: stri
   }
   readonly #server = createServer((request, response) => void this.#handle(request, response).catch(() => response.destroy()))
 
+  /** @param clockOffsetMs How far the vendor's clock is ahead of the instances'. */
+  constructor(readonly clockOffsetMs: number) {
+    super()
+  }
+
+  now(): number {
+    return clock.now() + this.clockOffsetMs
+  }
+
   get url(): string {
     return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`
   }
@@ -75,7 +76,7 @@ export class Vendor extends EventEmitter<{ read: [roomId: string, response: stri
   create(roomId: string, owner: string, operator = owner): Callback {
     // CreateTime has whole seconds, so broadcasts that start closer together cannot be told apart.
     clock.skip(2_100)
-    const room = { roomId, owner, name: 'show', startedAt: takeUniqueTime(), endedAt: Infinity }
+    const room = { roomId, owner, name: 'show', startedAt: this.#takeUniqueTime(), endedAt: Infinity }
     this.openRooms.set(roomId, room)
     return this.#report(room, 'RoomCreated', [owner], { Operator_Account: operator, RoomInfo: toRoomInfo(room) }, room.startedAt)
   }
@@ -99,18 +100,26 @@ export class Vendor extends EventEmitter<{ read: [roomId: string, response: stri
 
   destroy(room: Room, operator = 'moderator'): Callback {
     this.openRooms.delete(room.roomId)
-    room.endedAt = takeUniqueTime()
+    room.endedAt = this.#takeUniqueTime()
     return this.#report(room, 'RoomDestroyed', [], { Operator_Account: operator, EventType: 'DestroyByUser' }, room.endedAt)
   }
 
   /** A gift has no `EventTime`, so its `GiftId` carries the time that identifies it. */
   sendGift(roomId: string): Callback {
-    const time = takeUniqueTime()
+    const time = this.#takeUniqueTime()
     const fields = { EventTime: undefined, GiftWater: { From_Account: 'viewer', GiftId: String(time) } }
     return this.#report({ roomId, startedAt: time, endedAt: time }, 'CallbackKept', [], fields, time)
   }
 
-  #report(life: Life, type: Callback['type'], accounts: string[], fields: object, time = takeUniqueTime()): Callback {
+  /** Returns a time that no other callback and no earlier read has. */
+  #takeUniqueTime(): number {
+    clock.skip(20)
+    const time = this.now()
+    clock.skip(20)
+    return time
+  }
+
+  #report(life: Life, type: Callback['type'], accounts: string[], fields: object, time = this.#takeUniqueTime()): Callback {
     const body = { CallbackCommand: commands[type], RoomId: life.roomId, EventTime: time, ...fields }
     const callback: Callback = { life, type, time, accounts, body, status: 'absent', mayExpire: false, mayReturn: false, sentAt: [] }
     this.callbacks.push(callback)
@@ -121,7 +130,7 @@ export class Vendor extends EventEmitter<{ read: [roomId: string, response: stri
     const api = new URL(request.url!, this.url).pathname.split('/').at(-1)!
     const body = (await json(request)) as { RoomInfo?: object }
     const result = this.#callApi(api, { ...body, ...body.RoomInfo })
-    response.setHeader('Date', new Date(clock.now()).toUTCString())
+    response.setHeader('Date', new Date(this.now()).toUTCString())
     response.end(JSON.stringify({ ActionStatus: 'OK', ErrorCode: 0, ErrorInfo: '', ...result }))
   }
 

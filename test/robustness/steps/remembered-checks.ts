@@ -23,7 +23,8 @@ export const endWhileDown = defineStep({
     const check = async () => (await system.call(instance, 'POST', `/v1/rooms/${roomId}/reconcile`)).body?.reconciliation
     await check()
     clock.skip(1_000)
-    const checkedAt = clock.now()
+    // The service dates a check up to 1.5 s early if the clocks differ.
+    const checkedAt = vendor.now() - (vendor.clockOffsetMs === 0 ? 0 : 1_500)
     const wasUnchanged = (await check())?.outcome === 'unchanged'
 
     system.noteFault()

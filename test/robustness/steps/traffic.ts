@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto'
 import fc from 'fast-check'
 import { describeCallback, isGift, type Callback } from '../model/callback.js'
 import { ensure, ensureEqual } from '../model/invariants.js'
+import { clock } from '../simulation/clock.js'
 import type { Instance } from '../simulation/instance.js'
 import type { SentCommand, System } from '../system.js'
 import { anyPerson, anyRoom, defineStep, pick, rarely } from './step.js'
@@ -38,6 +39,10 @@ export const report = async (
       system.model.arrival.isolatedLosses += 1
       system.log(`  ${describeCallback(callback)}: lost`)
     } else {
+      const delayMs = pick(system.timing.delaysMs, system.vendor.callbacks.indexOf(callback))
+      if (delayMs > 0) {
+        await clock.sleep(delayMs)
+      }
       await system.deliver(callback, instance)
     }
   }

@@ -1,0 +1,193 @@
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import { json } from 'node:stream/consumers'
+import { supportedCallbackCommands } from '../../../apps/sandbox/src/callback-sender.js'
+import { adminAccount, token } from '../../support/test-settings.js'
+import { clock } from '../simulation/clock.js'
+
+/** The freedoms that the vendor's documentation leaves it. */
+export interface Quirks {
+  /** Each callback takes a random time up to this, so they also overtake each other. */
+  readonly maxDelayMs: number
+  readonly readLagMs: number
+  readonly hasDate: boolean
+  /** Callbacks say `TakeSeatMode: None`, nothing has an empty `Category`, and a seat callback lists all seats. */
+  readonly isTerse: boolean
+}
+
+/** What really happened in one broadcast. Times are on the vendor's clock, which is the simulated clock. */
+export interface TrueLife {
+  readonly roomId: string
+  readonly startedAt: number
+  endedAt?: number
+  readonly owners: { account: string; since: number; reason?: string }[]
+  readonly seatings: { account: string; seat: number; since: number; until?: number }[]
+  info: Record<string, unknown>
+}
+
+const seatIndexes = [0, 1, 2]
+const roomNotFound = { ActionStatus: 'FAIL', ErrorCode: 100004 }
+const defaultInfo = { RoomName: 'show', Category: [1], TakeSeatMode: 'FreeToTake', Notice: '' }
+
+export const getOwner = (life: TrueLife): string => life.owners.at(-1).account
+export const findSeating = (life: TrueLife, seat: number) => life.seatings.find((each) => each.seat === seat && each.until === undefined)
+const toSeatList = (life: TrueLife, indexes: number[]) =>
+  indexes.map((Index) => ({ Index, Member_Account: findSeating(life, Index)?.account }))
+
+/** A vendor that loses a callback only if it is told to, and that remembers the truth. */
+export class UntidyVendor {
+  readonly lives: TrueLife[] = []
+  readonly lostCallbacks: object[] = []
+  /** The next write to these rooms takes effect, and then gets a 502. */
+  readonly unclearRooms = new Set<string>()
+  /** A check that someone asked for trusts its read, so reads of these rooms do not lag. */
+  readonly requestedChecks = new Set<{ roomId: string }>()
+  readonly reads: { roomId: string; at: number }[] = []
+  isLosingCallbacks = false
+  deliver: (body: object) => Promise<void>
+  readonly #versions: { at: number; life: TrueLife }[] = []
+  readonly #deliveries = new Set<Promise<unknown>>()
+  readonly #server = createServer((request, response) => void this.#handle(request, response).catch(() => response.destroy()))
+
+  constructor(
+    private readonly quirks: Quirks,
+    private readonly random: () => number,
+  ) {}
+
+  async listen(): Promise<string> {
+    await once(this.#server.listen(0, '127.0.0.1'), 'listening')
+    return `http://127.0.0.1:${this.#server.address().port}`
+  }
+
+  [Symbol.dispose](): void {
+    this.#server.close().closeAllConnections()
+  }
+
+  async waitForCallbacks(): Promise<void> {
+    await Promise.all(this.#deliveries)
+  }
+
+  findOpenLife(roomId: string): TrueLife | undefined {
+    return this.lives.find((life) => life.roomId === roomId && life.endedAt === undefined)
+  }
+
+  create(roomId: string, owner: string, operator = owner): TrueLife {
+    const startedAt = clock.now()
+    const life = { roomId, startedAt, owners: [{ account: owner, since: startedAt }], seatings: [], info: defaultInfo }
+    this.lives.push(life)
+    const RoomInfo = { ...this.#toCallbackInfo(life), Owner_Account: owner, CreateTime: Math.floor(startedAt / 1000) }
+    this.#report(life, startedAt, 'Live.CallbackAfterCreateRoom', { Operator_Account: operator, RoomInfo })
+    return life
+  }
+
+  transfer(life: TrueLife, account: string, operator = getOwner(life)): void {
+    const fields = { Operator_Account: operator, OriginalOwner_Account: getOwner(life), CurrentOwner_Account: account }
+    life.owners.push({ account, since: clock.now() })
+    this.#report(life, life.owners.at(-1).since, 'Live.CallbackAfterChangeOwner', fields)
+  }
+
+  update(life: TrueLife, info: object, operator = getOwner(life)): void {
+    life.info = { ...life.info, ...info }
+    this.#report(life, clock.now(), 'Live.CallbackAfterUpdateRoomInfo', {
+      Operator_Account: operator,
+      RoomInfo: this.#toCallbackInfo(life),
+    })
+  }
+
+  setMetadata(life: TrueLife): void {
+    const fields = { Operator_Account: getOwner(life), Metadata: [{ Key: 'score', Value: String(clock.now()) }] }
+    this.#report(life, clock.now(), 'Live.CallbackAfterSetMetadata', fields)
+  }
+
+  /** Frees the seat, or gives it to the account if it is free. */
+  toggleSeat(life: TrueLife, seat: number, account: string): void {
+    const time = clock.now()
+    const seating = findSeating(life, seat)
+    if (seating) {
+      seating.until = time
+    } else {
+      life.seatings.push({ account, seat, since: time })
+    }
+    this.#report(life, time, 'Mic.CallbackAfterSeatInfoChanged', { SeatList: toSeatList(life, this.quirks.isTerse ? seatIndexes : [seat]) })
+  }
+
+  destroy(life: TrueLife, operator = getOwner(life)): void {
+    life.endedAt = clock.now()
+    const fields = { Operator_Account: operator, EventType: 'DestroyByUser', RoomInfo: { Owner_Account: getOwner(life) } }
+    this.#report(life, life.endedAt, 'Live.CallbackAfterDestroyRoom', fields)
+  }
+
+  #toInfo({ roomId, info }: TrueLife) {
+    return { ...info, RoomId: roomId, Category: this.quirks.isTerse && info.Category.length === 0 ? undefined : info.Category }
+  }
+
+  #toCallbackInfo(life: TrueLife) {
+    return { ...this.#toInfo(life), Notice: undefined, ...(this.quirks.isTerse && { TakeSeatMode: 'None' }) }
+  }
+
+  #report(life: TrueLife, time: number, command: string, fields: object): void {
+    this.#versions.push({ at: time, life: structuredClone(life) })
+    const body = { CallbackCommand: command, RoomId: life.roomId, EventTime: time, ...fields }
+    if (this.isLosingCallbacks) {
+      this.lostCallbacks.push(body)
+    } else {
+      this.#deliveries.add(clock.sleep(this.random() * this.quirks.maxDelayMs).then(() => this.deliver(body)))
+    }
+  }
+
+  #read(roomId: string): TrueLife | undefined {
+    const isRequested = this.requestedChecks.values().some((check) => check.roomId === roomId)
+    const time = clock.now() - (isRequested ? 0 : this.quirks.readLagMs)
+    const { life } = this.#versions.findLast(({ at, life: version }) => version.roomId === roomId && at <= time) ?? {}
+    return life?.endedAt === undefined ? life : undefined
+  }
+
+  #describe(life: TrueLife) {
+    const CreateTime = Math.floor(life.startedAt / 1000)
+    return { ...this.#toInfo(life), Owner_Account: getOwner(life), CreateTime, SeatTemplate: 'Karaoke' }
+  }
+
+  async #handle(request, response): Promise<void> {
+    const api = new URL(request.url, 'http://vendor.test').pathname.split('/').at(-1)
+    const { RoomInfo, ...body } = await json(request)
+    const { RoomId: roomId, ...fields } = { ...body, ...RoomInfo }
+    const result = api.startsWith('get_') ? this.#callRead(api, roomId) : this.#callWrite(api, roomId, fields)
+    response.sendDate = false
+    if (this.quirks.hasDate) {
+      response.setHeader('Date', new Date(clock.now()).toUTCString())
+    }
+    response.statusCode = !api.startsWith('get_') && this.unclearRooms.delete(roomId) ? 502 : 200
+    response.end(response.statusCode === 200 ? JSON.stringify({ ActionStatus: 'OK', ErrorCode: 0, ErrorInfo: '', ...result }) : '')
+  }
+
+  #callRead(api: string, roomId: string): object {
+    const life = this.#read(roomId)
+    switch (api) {
+      case 'get_room_info':
+        this.reads.push({ roomId, at: clock.now() })
+        return life ? { Response: { RoomInfo: this.#describe(life) } } : roomNotFound
+      case 'get_seat_list':
+        return life ? { Response: { SeatList: toSeatList(life, seatIndexes) } } : roomNotFound
+      case 'get_room_list': {
+        const openLives = [...new Set(this.lives.map((each) => each.roomId))].flatMap((id) => this.#read(id) ?? [])
+        return { Response: { RoomList: openLives.map((each) => this.#describe(each)), Next: '' } }
+      }
+      default: {
+        const config = { Url: 'https://ledger.test/callbacks/live', CallbackCommandList: supportedCallbackCommands }
+        return { Response: { ...config, IsTokenEnable: true, Token: token } }
+      }
+    }
+  }
+
+  #callWrite(api: string, roomId: string, fields): object {
+    const life = this.findOpenLife(roomId)
+    const actions = {
+      create_room: () => this.create(roomId, fields.Owner_Account, adminAccount),
+      change_room_owner: () => this.transfer(life, fields.NewOwner_Account, adminAccount),
+      update_room_info: () => this.update(life, fields, adminAccount),
+      destroy_room: () => this.destroy(life, adminAccount),
+    }
+    actions[api]()
+    return {}
+  }
+}
