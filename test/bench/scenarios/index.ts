@@ -9,6 +9,7 @@ import { measureCatchUp } from './catch-up.js'
 import { measureConsole } from './console.js'
 import { measureDashboard } from './dashboard.js'
 import { measureDeliveries } from './deliveries.js'
+import { measureDriftRecovery } from './drift-recovery.js'
 import { measureEndlessBroadcast } from './endless-broadcast.js'
 import { measureErasure } from './erasure.js'
 import { measureCallbacksOnBothStores, measureEventStore } from './eventstore.js'
@@ -49,6 +50,7 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
   shapes: measureWorkloadShapes,
   viewers: measureViewerCallbacks,
   'endless-broadcast': measureEndlessBroadcast,
+  'drift-recovery': measureDriftRecovery,
   past: measureLongHistories,
   'busy-room': measureBusyRooms,
   'busy-room-memory': measureBusyRoomMemory,
