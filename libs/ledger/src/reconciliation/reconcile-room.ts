@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { KeyedMutex } from '#async'
 import { isRoomNotFound, type LiveEngineClient, type VendorFailure } from '#live-engine'
 import {
@@ -6,10 +7,12 @@ import {
   decideObservation,
   findFirstFactOfOpenLife,
   getEarliestReadTime,
+  getLatestReadTime,
   isBackfilled,
   isReadOvertaken,
   mayLagBehindCallbacks,
   type Observation,
+  type ReadTimes,
   type RoomState,
   type UncommittedRoomEvent,
 } from '#room'
@@ -51,13 +54,28 @@ export const fetchRoomObservation = async (
   }
   if (response.outcome === 'ok') {
     const { owner, info, createdAt } = response.room
+    const readTimes = createdAt !== undefined && room.life?.status !== 'active' ? await waitForEndOfCreation(createdAt, times) : times
     const recordedCreateTime = createdAt && (await readRecordedCreateTime(ledger, roomId, createdAt))
-    return { ...base, exists: true, ...(owner !== undefined && { owner }), info, createdAt, recordedCreateTime }
+    return { ...base, ...readTimes, exists: true, ...(owner !== undefined && { owner }), info, createdAt, recordedCreateTime }
   }
   if (response.outcome === 'refused' && isRoomNotFound(response.vendor)) {
     return { ...base, exists: false }
   }
   return { outcome: 'unanswered', failure: response }
+}
+
+/**
+ * Moves a read in the second of a new room's `CreateTime` to the end of that second, and waits until then. If our clock is even slightly
+ * behind, the check would otherwise sort before the create callback that is on its way, as a life of its own.
+ */
+const waitForEndOfCreation = async (createdAt: string, read: ReadTimes): Promise<ReadTimes> => {
+  const end = addMilliseconds(createdAt, 999)
+  const remainingMs = Date.parse(end) - Date.parse(getLatestReadTime(read))
+  if (remainingMs <= 0 || remainingMs >= 1_000) {
+    return read
+  }
+  await sleep(remainingMs + 2)
+  return { ...read, vendorTime: { earliest: end, latest: end } }
 }
 
 /** Reads the open life's own `CreateTime`, but only if the vendor's room appears to be newer than that life. */
