@@ -3,6 +3,7 @@ import type { Outcome, RecordedFact, RoomEvent } from './events.js'
 import { contradicts } from './evidence.js'
 import type { Life, RoomState } from './room-state.js'
 import { findLastRecordedFact } from './room.js'
+import { addMilliseconds } from './timeline.js'
 import { estimateErrorMs, getVendorRequestTime } from './vendor-time.js'
 
 /** True if the room's events contradict each other and no reconciliation check has been recorded since. */
@@ -47,7 +48,9 @@ export const needsRepeatReconciliation = ({ life, facts }: Pick<RoomState, 'life
       return false
     }
     // A check is dated after the facts before it, so a fact from the future moves it past its real time.
-    const checkedAt = Math.min(Date.parse(metadata.occurredAt), Date.parse(metadata.recordedAt) + clockOffsetMs)
+    const justBefore = addMilliseconds(metadata.occurredAt, -1)
+    const wasMoved = facts.some((earlier) => earlier.revision < revision && earlier.metadata.occurredAt === justBefore)
+    const checkedAt = wasMoved ? Date.parse(metadata.recordedAt) + clockOffsetMs : Date.parse(metadata.occurredAt)
     return checkedAt - Date.parse(occurredAt) <= estimateErrorMs
   })
 }

@@ -98,7 +98,7 @@ export class UnreportedChangeFinder implements LossSource {
     // Coverage is on our clock.
     const toOurTime = (time?: string): string => (time ? addMilliseconds(time, -this.clock.vendor.getOffset().earliestMs) : foundAt)
     const from = toOurTime(occurredAfter ?? roomCreatedAt)
-    const dueAt = Math.min(toMs(toOurTime(occurredAt)), toMs(foundAt)) + getGraceMs(this.settings.confirmationTimeoutMs)
+    const dueAt = toMs(toOurTime(occurredAt)) + getGraceMs(this.settings.confirmationTimeoutMs)
     const wasReportedSince = facts.some(
       ({ metadata, backfilled }) =>
         metadata.source === 'callback' && !backfilled && since <= metadata.recordedAt && metadata.recordedAt <= foundAt,
