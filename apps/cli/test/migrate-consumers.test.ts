@@ -64,7 +64,11 @@ it('preserves feed consumers and their read positions when migrating from SQLite
   expect(await after.consumers.list()).toEqual((await before.consumers.list()).map(atAnyPosition))
   for (const name of ['all', 'some']) {
     const consumer = (await before.consumers.find(name))!
-    expect(await after.consumers.find(name)).toEqual({ ...consumer, registration: atAnyPosition(consumer.registration) })
+    expect(await after.consumers.find(name)).toEqual({
+      ...consumer,
+      registration: atAnyPosition(consumer.registration),
+      savedAtPosition: expect.any(BigInt),
+    })
   }
   expect(await after.read('all', 0)).toEqual(allEventIds.slice(4))
   expect(await after.read('some', 0)).toEqual(filteredEventIds.slice(1))
