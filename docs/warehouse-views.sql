@@ -7,6 +7,7 @@ WITH RECURSIVE facts AS (
   SELECT room, id, occurred, substr(type, 13) AS fact, (event->>'origin') = 'reconciliation' AS found,
     CASE WHEN (event->>'origin') = 'reconciliation' AND notbefore <= occurred THEN notbefore END AS notbefore,
     (event->>'origin') = 'callback' AND (event->>'timesource') = 'eventTime' AS has_event_time,
+    coalesce((event->>'timesource') = 'received', false) AS is_received,
     event->'data'->>'from' AS predecessor,
     coalesce(event->'data'->>'to', event->'data'->>'owner', event->'data'->'lastInfo'->>'owner') AS owner,
     event->'data'->>'cause' AS cause,
@@ -20,16 +21,20 @@ WITH RECURSIVE facts AS (
     WHEN 'OwnerChanged' THEN 3 WHEN 'RoomObserved' THEN 4 WHEN 'RoomDestroyed' THEN 5 ELSE 1 END, id) AS n
   FROM facts
 ),
--- A check that finds a later CreateTime dates its destroy 1 ms before that whole second. If a destroy callback follows within a second,
--- the check's destroy is set aside, and placed directly after the callback at the end.
+-- A check dates its destroy as early as possible. If a destroy callback with an exact time follows within 4 s, the check's destroy is set
+-- aside, and placed directly after the callback at the end. One that is dated 1 ms before a later CreateTime yields to any destroy callback
+-- within a second, even past a create with a one-second timestamp.
 turning_points AS (
-  SELECT *, lead(n) OVER in_order AS next_n,
-    lead(CASE WHEN fact = 'RoomDestroyed' AND NOT found THEN occurred END) OVER in_order AS reported_end
-  FROM numbered WHERE fact IN ('RoomCreated', 'RoomObserved', 'RoomDestroyed') AND NOT (rounded OR absent)
+  SELECT *, lead(n) OVER in_order AS next_n, lead(is_received) OVER in_order AS is_next_received,
+    lead(CASE WHEN fact = 'RoomDestroyed' AND NOT found THEN occurred END) OVER in_order AS reported_end,
+    lead(creates_before) OVER in_order > creates_before AS is_reopened
+  FROM (SELECT *, count(CASE WHEN rounded THEN 1 END) OVER (PARTITION BY room ORDER BY n) AS creates_before FROM numbered) AS all_facts
+  WHERE fact IN ('RoomCreated', 'RoomObserved', 'RoomDestroyed') AND NOT (rounded OR absent)
   WINDOW in_order AS (PARTITION BY room ORDER BY n)
 ), replaced AS (
-  SELECT * FROM turning_points WHERE fact = 'RoomDestroyed' AND found AND reported_end <= occurred + INTERVAL '1 second'
-    AND occurred = date_trunc('second', occurred) + INTERVAL '999 milliseconds'
+  SELECT * FROM turning_points WHERE fact = 'RoomDestroyed' AND found AND CASE
+    WHEN occurred = date_trunc('second', occurred) + INTERVAL '999 milliseconds' THEN reported_end <= occurred + INTERVAL '1 second'
+    ELSE reported_end <= occurred + INTERVAL '4 seconds' AND NOT is_next_received AND NOT is_reopened END
 ), parts AS (
   SELECT *, date_trunc('second', occurred) AS second, NOT absent AND count(CASE WHEN NOT absent THEN 1 END) OVER past = 1 AS is_first,
     count(CASE WHEN fact = 'RoomCreated' AND NOT rounded THEN 1 END) OVER past AS part
