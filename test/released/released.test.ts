@@ -59,6 +59,10 @@ const corrections = [
   /^\/v1\/rooms\/live_erased%3A1\/owners\.answer\.coverageGaps is gone$/,
   // The demo has a broadcast without a known owner. The two accounts that were on air in it had no warning.
   /^\/v1\/broadcasts\/summary.*\.items\[(0|1|2|14)\]\.uncertain was 0 and is 1$/,
+  // An update of `notice` counted as a command without a callback. `sortAnomalies` compares the other items.
+  /^\/v1\/audit\/anomalies(\?[^.]*)?\.answer\.total\.confirmed-by-reconciliation was [23] and is 1$/,
+  /^\/v1\/audit\/anomalies\/open\.answer\.open was (8 and is 6|27 and is 26|29 and is 28|30 and is 29)$/,
+  /^\/v1\/rooms\.answer\.items\[3\]\.flags\[0\] is gone$/,
   // Anomalies are now sorted newest first, so the first item differs.
   /^\/v1\/audit\/anomalies\?limit=1\.answer\.items\[0\]/,
   // A problem's title and explanation are written for people and may be reworded. Programs rely on its type and status.
@@ -329,7 +333,8 @@ describe.each(releases)('the service, on a data directory from release $release'
       if (path.split('?')[0] !== '/v1/audit/anomalies') {
         return { status, answer }
       }
-      const { items, ...page } = answer as { readonly items: readonly { readonly roomId: string; readonly occurredAt: string }[] }
+      const { items: allItems, ...page } = answer as { readonly items: readonly Record<string, string>[] }
+      const items = allItems.filter(({ kind, operation }) => kind !== 'confirmed-by-reconciliation' || operation !== 'update-room')
       return { status, answer: { ...page, items: items.toSorted((a, b) => (a.roomId + a.occurredAt < b.roomId + b.occurredAt ? -1 : 1)) } }
     }
     const breaks: string[] = []
