@@ -77,8 +77,9 @@ export const startSharedServer = async (
   }
   const waitForReadModels = () =>
     eventually(
-      () => get('/v1/status'),
-      ({ directory, tree }) => [directory, tree].every(({ lag, rebuilding }) => lag === 0 && !rebuilding),
+      // The service responds with 503 if the server is slow.
+      () => world.api('get', '/v1/status'),
+      ({ status, body }) => status !== 503 && [body.directory, body.tree].every(({ lag, rebuilding }) => lag === 0 && !rebuilding),
     )
 
   return {

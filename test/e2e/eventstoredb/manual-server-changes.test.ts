@@ -80,9 +80,10 @@ describe('the service, after a manual change on the EventStoreDB server', () => 
       await world.callback(buildOwnerCallback(roomId, owner)).expect(200)
     }
 
-    expect(await world.store.events(`room-${roomId}`)).toEqual(
-      expect.arrayContaining([expect.objectContaining({ type: 'OwnerChanged', data: expect.objectContaining({ to: 'carla' }) as object })]),
-    )
+    // If the server is slow, a callback waits in the inbox.
+    await expect
+      .poll(() => world.store.events(`room-${roomId}`))
+      .toContainEqual(expect.objectContaining({ type: 'OwnerChanged', data: expect.objectContaining({ to: 'carla' }) as object }))
     await eventually(
       () => findListedRoom(roomId),
       (room) => room?.owner === 'carla',
