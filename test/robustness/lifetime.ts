@@ -48,6 +48,8 @@ export interface LifetimeOptions {
   readonly seed: number
   /** A lifetime on EventStoreDB has two instances. */
   readonly engine?: Engine
+  /** How far the vendor's clock is ahead. By default, the seed decides. */
+  readonly clockOffsetMs?: number
   /** Adds a proxy, the probe, and outages in front of the service. Each outage takes several simulated minutes. */
   readonly hasProxy?: boolean
   /** Steps to draw besides the seed's own groups. */
@@ -142,7 +144,8 @@ export const runLifetime = async (options: LifetimeOptions): Promise<void> => {
   const parameters = { seed, numRuns: 1, unbiased: true }
   const anyProfile = fc.record({ groups: fc.subarray(stepGroups, { minLength: 3, maxLength: 8 }), scope: fc.constantFrom('rooms', 'all') })
   const [{ groups, scope }] = fc.sample(anyProfile, parameters)
-  const [timing] = fc.sample(anyTiming, parameters)
+  const [drawnTiming] = fc.sample(anyTiming, parameters)
+  const timing = { ...drawnTiming, clockOffsetMs: options.clockOffsetMs ?? drawnTiming.clockOffsetMs }
   const steps: Record<string, Step> = Object.assign(
     { broadcast },
     ...groups,

@@ -67,6 +67,7 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'sync in random lifetimes',
       }
     }
 
-    await runLifetime({ seed, engine, afterStep, atEnd: syncAndCompare })
+    // `host_days` counts live time by the database's clock, and the API by the vendor's, so the two agree only if the clocks do.
+    await runLifetime({ seed, engine, clockOffsetMs: 0, afterStep, atEnd: syncAndCompare })
   })
 })
