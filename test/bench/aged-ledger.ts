@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto'
 import { cp } from 'node:fs/promises'
 import { basename } from 'node:path'
 import { generateActivity, toImportLine } from '../support/activity/generate-activity.js'
@@ -5,6 +6,7 @@ import { activitySettings } from '../support/activity.js'
 import { buildCreateCallback, buildDestroyCallback } from '../support/on-air-steps.js'
 import type { Bench } from './bench.js'
 import { importLines } from './ledger.js'
+import { checkout } from './service.js'
 
 /** The end of the generated activity. It is fixed, so that ledgers from different runs have the same last days. */
 export const activityEnd = Date.parse('2026-03-01T00:00:00Z')
@@ -40,12 +42,12 @@ export const buildDerivedFiles = async (bench: Bench, ...args: Parameters<Bench[
   return {}
 }
 
-/** Copies an aged ledger together with its derived files. */
-export const copyIndexedLedger = async (bench: Bench, events = bench.events): Promise<string> => {
+/** Copies an aged ledger with the derived files that `build` writes. Any others could cause a rebuild, which warms up only that build. */
+export const copyIndexedLedger = async (bench: Bench, events = bench.events, build = checkout): Promise<string> => {
   const ledger = await getAgedLedger(bench, events)
-  const { directory } = await bench.keep(`${basename(ledger.directory)}-indexed`, async (copy) => {
+  const { directory } = await bench.keep(`${basename(ledger.directory)}-indexed-${hash('sha256', build).slice(0, 8)}`, async (copy) => {
     await cp(ledger.directory, copy, { recursive: true, preserveTimestamps: true, filter: (file) => basename(file) !== 'about.json' })
-    return buildDerivedFiles(bench, copy, activitySettings)
+    return buildDerivedFiles(bench, copy, activitySettings, build)
   })
   return bench.copyDirectory(directory)
 }

@@ -22,7 +22,7 @@ const listsPerReader = 30
 /** Measures the everyday load of an application on an aged ledger. The baseline is the `--release` checkout, if given. */
 export const measureSteadyRate = (bench: Bench): Promise<Measurement[]> =>
   compareBuilds(bench, (build) =>
-    measureBuild(bench, async () => bench.service(await copyIndexedLedger(bench, bench.events / 10), activitySettings, build)),
+    measureBuild(bench, async () => bench.service(await copyIndexedLedger(bench, bench.events / 10, build), activitySettings, build)),
   )
 
 export const measureSteadyRateOnEventStore = async (bench: Bench): Promise<Measurement[]> => {
