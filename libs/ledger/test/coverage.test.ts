@@ -29,10 +29,11 @@ const simulate = (store: EventStore = createMemoryStore()) => {
   const directory = createDirectory()
   const epoch = Date.now()
   const clock = { seconds: 0, error: 0 }
-  const now = () => epoch + (clock.seconds + clock.error) * 1000
+  const sharedNow = () => epoch + (clock.seconds + clock.error) * 1000
   const running = new Set<Coverage>()
 
-  const start = async (name = 'a', hasBuiltInSandbox = false) => {
+  const start = async (name = 'a', hasBuiltInSandbox = false, clockLag = 0) => {
+    const now = () => sharedNow() - clockLag * 1000
     const dataDir = join(directory, name)
     mkdirSync(dataDir, { recursive: true })
     const inbox = { backlog: { waiting: 0, oldestReceivedAt: null as string | null } }
@@ -65,7 +66,7 @@ const simulate = (store: EventStore = createMemoryStore()) => {
       }
     }
   }
-  return { start, pass, clock, timestamp: () => new Date(now()).toISOString() }
+  return { start, pass, clock, timestamp: () => new Date(sharedNow()).toISOString() }
 }
 
 describe('the gaps', () => {
@@ -201,6 +202,19 @@ describe('a silent instance', () => {
 
     await start('b')
     expect(await a.listGaps()).toEqual([])
+  })
+
+  it.each([35, 50, 110])('is told from one whose clock is %i s behind', async (clockLag) => {
+    const { start, pass } = simulate(createSharedStore())
+    const [a, b] = [await start('a'), await start('b', false, clockLag)]
+    for (let second = 0; second < 150; second += 1) {
+      await pass(1)
+      expect([await a.listGaps(), a.coverage.silentInstances]).toEqual([[], []])
+    }
+
+    b.crash()
+    await pass(70)
+    expect(await a.listGaps()).toEqual([['instance-silent', 150 - clockLag, Infinity]])
   })
 
   it('is reported to a command, unless the command uses its data directory', async () => {

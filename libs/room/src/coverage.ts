@@ -42,6 +42,8 @@ export type InstanceRun = {
   readonly cleanStop?: boolean | undefined
   /** When the instance was asked for a report that it has not made yet. */
   readonly askedAt?: number | undefined
+  /** How far the instance's clock was at least behind the reader's at its last report. It is not stored. */
+  readonly clockLagMs?: number | undefined
   /** When the instance was gone, according to an administrator. */
   readonly goneAt?: number | undefined
   /** Present if the vendor was the built-in sandbox, which starts and stops with the process. */
@@ -89,12 +91,12 @@ export const isInstanceGone = (run: InstanceRun, now: number): boolean => run.go
 const findEndOfSilence = ({ until, goneAt = Infinity }: InstanceRun): number =>
   Math.min(until + goneAfterMs, Math.max(goneAt, until + silentAfterMs))
 
-export const isReporting = ({ cleanStop, until, askedAt = Infinity }: InstanceRun, now: number): boolean =>
-  cleanStop === undefined && now - until < silentAfterMs && now - askedAt < reportRequestTimeoutMs
+export const isReporting = ({ cleanStop, until, askedAt = Infinity, clockLagMs = 0 }: InstanceRun, now: number): boolean =>
+  cleanStop === undefined && now - clockLagMs - until < silentAfterMs && now - askedAt < reportRequestTimeoutMs
 
 /** Returns true if the instance, given its latest run, may hold acknowledged callbacks that it is not about to record. */
 export const isInstanceSilent = (run: InstanceRun, now: number): boolean =>
-  isReporting(run, now) ? now - (run.waitingSince ?? now) >= silentAfterMs : !hasStoppedDrained(run)
+  isReporting(run, now) ? now - (run.clockLagMs ?? 0) - (run.waitingSince ?? now) >= silentAfterMs : !hasStoppedDrained(run)
 
 /** Returns all gaps, oldest first. Gaps with different causes can overlap. */
 export const deriveCoverageGaps = (records: CoverageRecords): readonly GapSpan[] => {

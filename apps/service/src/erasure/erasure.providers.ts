@@ -1,9 +1,8 @@
 import type { Provider } from '@nestjs/common'
 import { AccountErasureService, createRetentionService, ErasurePlanner, HoldMeasurer, LegalHoldService, RewriteRunner } from '#ledger'
 import { Coverage, RunTracker } from '#ledger/coverage'
-import { readLatestRuns } from '#ledger/restore'
 import { LOGGER, provide, type Logger, type Settings } from '#platform'
-import { isReporting } from '#room'
+import { isReporting, selectLatestRuns } from '#room'
 import { markErrorAsSensitive } from '#store'
 import { CallbackGateway } from '../callbacks/callback-gateway.js'
 import { CALLBACK_RECEIVER } from '../callbacks/tokens.js'
@@ -79,17 +78,20 @@ export const erasureProviders: Provider[] = [
       runner: RewriteRunner,
       clock: Clock,
       logger: LOGGER,
+      coverage: Coverage,
       tracker: RunTracker,
     },
-    ({ settings, store, runLogTask, auditLog, roomIndex, erasureSync, runner, clock, logger, tracker: { instance } }) =>
+    ({ settings, store, runLogTask, auditLog, roomIndex, erasureSync, runner, clock, logger, coverage, tracker: { instance } }) =>
       createRetentionService(
         {
           store,
           stamp: { sdkAppId: settings.live.sdkAppId, now: clock.now },
           instances: {
             ownId: instance,
-            listReporting: async () =>
-              (await readLatestRuns(store)).filter((run) => isReporting(run, Date.now())).map((run) => run.instance),
+            listReporting: async () => {
+              await coverage.catchUp()
+              return selectLatestRuns(coverage.runs).flatMap((run) => (isReporting(run, Date.now()) ? [run.instance] : []))
+            },
           },
           days: settings.retentionDays,
           scope: settings.retentionScope,

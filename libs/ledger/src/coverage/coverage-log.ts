@@ -3,6 +3,7 @@ import { findStartOfLoss, type CoverageCause, type GapSpan, type InstanceRun, ty
 import { createNonRoomEvent, type EventLog, type EventStore, type JsonObject, type RecordedEvent } from '#store'
 import { coverageStream, heartbeatStream } from '../common/streams.js'
 import { mergeOutageRecords, type ArrivalEvidence, type Outage } from './outage.js'
+import { signatureToleranceMs } from './signatures.js'
 import type { GapStatement } from './statements.js'
 
 export type ReportedRun = InstanceRun & {
@@ -25,6 +26,9 @@ export type StoredResolution = TimeSpan & {
   readonly gaps: readonly GapSpan[]
 }
 
+/** Each of two instances can be a minute off the vendor's clock and still accept callbacks. */
+const maxClockLagMs = 2 * signatureToleranceMs
+
 const toStoredGap = (gap: GapSpan): StoredGap =>
   gap.cause === 'not-arriving' || gap.cause === 'declared' ? { ...gap, cause: 'rejecting', actualCause: gap.cause } : gap
 
@@ -43,6 +47,7 @@ export class CoverageReader<Store extends EventLog = EventLog> {
   private storedOutages: readonly Outage[] = []
   private readonly evidenceByInstance = new Map<string, ArrivalEvidence>()
   private readonly storedProofs = new Set<string>()
+  private lastRefreshAt = -Infinity
 
   /** @param now Returns Unix milliseconds. */
   constructor(
@@ -103,14 +108,16 @@ export class CoverageReader<Store extends EventLog = EventLog> {
   /** Reads the new records, or all of them if the store was restored. */
   refresh(): Promise<void> {
     return this.mutex.runExclusive(async () => {
+      const startedAt = this.now()
       // Heartbeats are read first, so that the run of each is known.
       const heartbeats = this.lastEvents.has(coverageStream) ? await this.readNewEvents(heartbeatStream) : undefined
       const records = heartbeats && (await this.readNewEvents(coverageStream))
       if (heartbeats && records) {
-        this.apply([...records, ...heartbeats])
+        this.apply([...records, ...heartbeats], this.lastRefreshAt)
       } else {
         await this.load()
       }
+      this.lastRefreshAt = startedAt
     })
   }
 
@@ -150,11 +157,13 @@ export class CoverageReader<Store extends EventLog = EventLog> {
     return heartbeats.toReversed()
   }
 
-  private apply(events: readonly RecordedEvent[]): void {
+  /** @param writtenAfter A time on our clock at which the events did not exist yet. An earlier timestamp comes from a clock that is behind. */
+  private apply(events: readonly RecordedEvent[], writtenAfter = -Infinity): void {
     const outageRecords: Outage[] = []
     for (const event of events) {
       const { stream, type, data, position, revision } = event
       const at = Date.parse(String(event.metadata['recordedAt']))
+      const clockLagMs = at < writtenAfter ? Math.min(writtenAfter - at, maxClockLagMs) : undefined
       this.lastEvents.set(stream, event)
       if (type === 'GapObserved' && data['cause'] === 'resolved') {
         const { from, to, gaps = [] } = data as StoredResolution
@@ -172,17 +181,20 @@ export class CoverageReader<Store extends EventLog = EventLog> {
           }
         }
       } else if (type === 'ReportsRequested') {
-        this.requests.push({ revision, at })
+        this.requests.push({ revision, at: at + (clockLagMs ?? 0) })
       } else if (type === 'RunReported') {
         const run = data as ReportedRun
         // Another instance can close a run as abandoned without having seen its newest heartbeat, which would then seem lost.
         const reportedUntil = run.cleanStop === false ? this.findRun(run.id)?.until : undefined
-        this.applyReport({ ...run, until: Math.max(run.until, reportedUntil ?? -Infinity) }, position)
+        this.applyReport({ ...run, until: Math.max(run.until, reportedUntil ?? -Infinity), clockLagMs }, position)
       } else {
         const { id, seen, waitingSince, signedRange, evidence } = data as Heartbeat
         const previous = this.reports.get(id)
         if (previous && previous.position < position) {
-          this.applyReport({ ...previous.run, until: at, seen, waitingSince, signedRange, evidence, goneAt: undefined }, position)
+          this.applyReport(
+            { ...previous.run, until: at, seen, waitingSince, signedRange, evidence, goneAt: undefined, clockLagMs },
+            position,
+          )
         } else if (previous?.run.cleanStop === false && previous.run.until < at) {
           this.reports.set(id, { ...previous, run: { ...previous.run, until: at } })
         }
@@ -207,7 +219,7 @@ export class CoverageReader<Store extends EventLog = EventLog> {
 /** Also writes the coverage records. A write becomes visible with the next `refresh`. */
 export class CoverageLog extends CoverageReader<EventStore> {
   /** Records the state of a run, as a heartbeat if the run only continues. */
-  async recordRun({ askedAt: _askedAt, ...run }: ReportedRun): Promise<void> {
+  async recordRun({ askedAt: _askedAt, clockLagMs: _clockLagMs, ...run }: ReportedRun): Promise<void> {
     const recorded = this.findRun(run.id)
     const continues = recorded?.startedAt === run.startedAt && recorded.cleanStop === undefined && run.cleanStop === undefined
     if (continues && !run.proofs?.length) {
