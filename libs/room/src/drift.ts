@@ -71,12 +71,13 @@ export const findLifeChangesNearRead = (state: RoomState, read: ReadTimes, grace
  */
 export const mayLagBehindCallbacks = (state: RoomState, read: Observation, graceMs: number): boolean => {
   const { life, facts } = state
-  const newest = facts.at(-1)
   const lastLifeChange = findLifeChangesNearRead(state, read, graceMs).at(-1)
   const isEarlierLife = (time: string): boolean => read.createdAt !== undefined && read.createdAt < time
   if (life?.status === 'destroyed') {
     const missesDestroy = lastLifeChange !== undefined && isEarlierLife(lastLifeChange.metadata.occurredAt)
-    return read.exists && (missesDestroy || (isNearRead(read, graceMs, newest!) && contradicts(read, newest!)))
+    const factsAfterDestroy = facts.slice(facts.findLastIndex(({ type }) => type === 'RoomDestroyed') + 1)
+    const newestOfEachType = new Map(factsAfterDestroy.map((fact) => [fact.type, fact])).values()
+    return read.exists && (missesDestroy || newestOfEachType.some((fact) => isNearRead(read, graceMs, fact) && contradicts(read, fact)))
   }
   // If the vendor has rejected a command because the room is gone, the read only confirms that.
   if (lastLifeChange?.type !== 'RoomCreated' || needsReconciliation(state)) {
@@ -125,6 +126,15 @@ export const decideDrift = (state: RoomState, read: Observation, graceMs: number
   const observation = drift.kind === 'new-values' ? selectNewValues(state.life!, drift.observation) : drift.observation
   return decideObservation(state, { ...observation, graceMs })
 }
+
+/**
+ * Decides to store only those values of the open life that no fact has reported. They contradict nothing, so they need no grace period.
+ * @throws FullHistoryRequiredError if the state is compacted and the decision needs older events
+ */
+export const decideNewValues = (state: RoomState, read: Observation): readonly UncommittedRoomEvent[] =>
+  state.life?.status === 'active' && read.exists && !isNewerRoom(state, read)
+    ? decideObservation(state, selectNewValues(state.life, read))
+    : []
 
 /** Leaves out the values that a fact near the read reports, and those that an open operation may have changed. */
 const withoutRecentValues = (state: RoomState, read: Observation, graceMs: number): Observation => {

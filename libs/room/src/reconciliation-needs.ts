@@ -33,6 +33,16 @@ const isMissingAtVendor = ({ calls, operations, facts }: RoomState): boolean => 
   return !facts.some(explainsRejection)
 }
 
+/** True if only a check can tell which of the room's events is right. A late callback can end the conflict first. */
+export const hasOpenConflict = (state: RoomState): boolean => {
+  const lastCheck = state.facts.findLast(({ type }) => type === 'RoomObserved')
+  const factsBeforeCheck = lastCheck ? state.facts.filter(({ metadata }) => metadata.occurredAt <= lastCheck.metadata.occurredAt) : []
+  return (
+    needsReconciliation(state) ||
+    factsBeforeCheck.some(({ id, revision }) => revision > lastCheck!.revision && needsRepeatReconciliation(state, id))
+  )
+}
+
 /**
  * True if a new fact contradicts a check that it precedes by no more than the error of the check's time. For example, a check at 10:00:01
  * found Anna as the owner, and a callback dated 10:00:00 then reports Ben. Only another check can tell which is newer.

@@ -49,7 +49,7 @@ export const deploy = async (conditions: Conditions) => {
     const sequence = new SeededRandom(`${conditions.seed} ${name}`)
     return () => sequence.next()
   }
-  const vendor = cleanup.use(new UntidyVendor(conditions, createRandom('delays')))
+  const vendor = cleanup.use(new UntidyVendor(conditions, createRandom))
   const { secret: apiKey } = await writeKey(directory, { mayActFor: true })
   const settings = { ...buildTestSettings(directory, await vendor.listen()), LIVE_RECORD_ON_AIR: 'true', RECONCILE_RATE: '2' }
   if (isShared) {

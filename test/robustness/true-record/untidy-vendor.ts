@@ -47,11 +47,12 @@ export class UntidyVendor {
   deliver: (body: object) => Promise<void>
   readonly #versions: { at: number; life: TrueLife }[] = []
   readonly #deliveries = new Set<Promise<unknown>>()
+  #pause: Promise<unknown> | undefined
   readonly #server = createServer((request, response) => void this.#handle(request, response).catch(() => response.destroy()))
 
   constructor(
     private readonly quirks: Quirks,
-    private readonly random: () => number,
+    private readonly createRandom: (name: string) => () => number,
   ) {}
 
   async listen(): Promise<string> {
@@ -65,6 +66,11 @@ export class UntidyVendor {
 
   async waitForCallbacks(): Promise<void> {
     await Promise.all(this.#deliveries)
+  }
+
+  /** Responds to no request until `work` has finished, so that no check comes between its steps. */
+  async pauseDuring(work: () => Promise<void>): Promise<void> {
+    await (this.#pause = work())
   }
 
   findOpenLife(roomId: string): TrueLife | undefined {
@@ -131,7 +137,10 @@ export class UntidyVendor {
     if (this.isLosingCallbacks) {
       this.lostCallbacks.push(body)
     } else {
-      this.#deliveries.add(clock.sleep(this.random() * this.quirks.maxDelayMs).then(() => this.deliver(body)))
+      // Each delay depends only on the room's own story, so a seed repeats it however the rooms interleave.
+      const changeCount = this.#versions.filter((version) => version.life.roomId === life.roomId).length
+      const random = this.createRandom(`delay ${life.roomId} ${changeCount}`)
+      this.#deliveries.add(clock.sleep(random() * this.quirks.maxDelayMs).then(() => this.deliver(body)))
     }
   }
 
@@ -150,6 +159,7 @@ export class UntidyVendor {
   async #handle(request, response): Promise<void> {
     const api = new URL(request.url, 'http://vendor.test').pathname.split('/').at(-1)
     const { RoomInfo, ...body } = await json(request)
+    await this.#pause
     const { RoomId: roomId, ...fields } = { ...body, ...RoomInfo }
     const result = api.startsWith('get_') ? this.#callRead(api, roomId) : this.#callWrite(api, roomId, fields)
     response.sendDate = false

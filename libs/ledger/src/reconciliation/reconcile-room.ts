@@ -4,10 +4,12 @@ import { isRoomNotFound, type LiveEngineClient, type VendorFailure } from '#live
 import {
   addMilliseconds,
   beganBefore,
+  decideNewValues,
   decideObservation,
   findFirstFactOfOpenLife,
   getEarliestReadTime,
   getLatestReadTime,
+  hasOpenConflict,
   isBackfilled,
   isReadOvertaken,
   mayLagBehindCallbacks,
@@ -121,6 +123,11 @@ export const reconcileInBackground = (deps: BackgroundReconciliationDeps, roomId
       mayLagBehindCallbacks(room, observation, deps.graceMs)
     ) {
       return false
+    }
+    // The read may lag, so any other difference is left to the drift scan, which waits for callbacks.
+    if (!hasOpenConflict(await ledger.loadCurrent(roomId))) {
+      await recordDecision(ledger, roomId, (current) => decideNewValues(current, observation))
+      return true
     }
     if (!observation.exists && room.life?.status === 'active' && !(await mayRecordAsGone())) {
       return false
