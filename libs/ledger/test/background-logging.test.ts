@@ -19,6 +19,7 @@ it('logs a failure in the operation reconciler with its stack and room ID', asyn
     live: { inBackground: () => ({}) },
     roomIndex: { openOperations: () => [], roomsToReconcile: () => [] },
     now,
+    confirmationTimeoutMs: 30_000,
     reconcileRate: 0,
     logger: createTestLogger((entry) => entries.push(entry)),
   } as unknown as ReconcilerDeps)

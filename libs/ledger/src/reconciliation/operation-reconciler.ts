@@ -24,6 +24,10 @@ const expectsCallback = (operation: Operation, life: Life | undefined): boolean 
   )
 }
 
+/** True if another fact has shown the operation's effect first, so that its own callback may still be on its way. */
+const isCallbackOvertaken = ({ evidence = [], hasCallback, parameters }: Operation): boolean =>
+  !hasCallback && parameters.notice === undefined && evidence.some(({ kind }) => kind === 'as-asked')
+
 interface OperationReconcilerDeps extends ResolveOperationDeps, Pick<RoomIndex, 'openOperations' | 'roomsToReconcile'> {
   /** How long to wait for a confirming callback after the vendor accepts an operation, in milliseconds. */
   readonly confirmationMs: number
@@ -117,11 +121,14 @@ export const createOperationReconciler = (deps: OperationReconcilerDeps) => {
     }
     const minWaitMs = status === 'accepted' ? promptMs : callMs
     const soonest = afterWaiting(status === 'unresolved' ? 0 : minWaitMs)
-    if (soonest > performance.now()) {
+    if (status !== 'accepted' || soonest > performance.now()) {
       return soonest
     }
     const { life } = await ledger.loadCurrent(roomId)
-    return status === 'accepted' && expectsCallback(operation, life) ? afterWaiting(confirmationMs) : soonest
+    if (expectsCallback(operation, life)) {
+      return afterWaiting(confirmationMs)
+    }
+    return isCallbackOvertaken(operation) ? afterWaiting(deps.graceMs) : soonest
   }
 
   /** Returns true if no retry is needed, because the operation has ended or a second reconciliation check is scheduled. */
