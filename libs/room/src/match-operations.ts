@@ -38,13 +38,17 @@ export const findMatchingOperations = (room: KnownRoom, incoming: FactToMatch): 
   const overdue = confirmed.filter(
     ({ confirmation, changedNothing }) => confirmation!.source !== 'callback' && occurredAt <= confirmation!.occurredAt && !changedNothing,
   )
+  const omitting = room.operations.filter((operation) => mayOmitRequest(room, operation, incoming) && wasRequested(operation))
+  // The callback of such an update repeats the values of earlier updates, whose own callbacks it can overtake.
+  const inFlight = omitting.filter((operation) => isDuringCall(operation, occurredAt))
+  if (inFlight.length > 0 && [...open, ...confirmed].every((operation) => isAfterCall(operation, occurredAt))) {
+    return inFlight
+  }
   if (overdue.length > 0 || open.length > 0) {
     return [...overdue, ...open]
   }
   const seenByCheck = confirmed.filter(({ confirmation }) => occurredAt <= confirmation!.occurredAt || !changesRoom(room, incoming))
-  return seenByCheck.length > 0
-    ? seenByCheck
-    : room.operations.filter((operation) => mayOmitRequest(room, operation, incoming) && wasRequested(operation))
+  return seenByCheck.length > 0 ? seenByCheck : omitting
 }
 
 /** True if the operation is confirmed, and the callback is early enough to be its own. */
@@ -111,6 +115,9 @@ const isDuringCall = (operation: Operation, vendorTime: string): boolean => {
   const isBeforeResponse = answeredAt === null || vendorTime <= addMilliseconds(toVendorTime(operation, answeredAt), errorMs)
   return vendorTime >= getVendorRequestTime(operation) && isBeforeResponse && vendorTime <= (confirmation?.occurredAt ?? vendorTime)
 }
+
+const isAfterCall = (operation: Operation, vendorTime: string): boolean =>
+  operation.answeredAt !== null && vendorTime > addMilliseconds(toVendorTime(operation, operation.answeredAt), estimateErrorMs)
 
 /** True if the fact differs from what the facts before it say about the room. */
 const changesRoom = ({ facts, snapshot }: KnownRoom, { fact, occurredAt }: FactToMatch): boolean => {

@@ -6,7 +6,7 @@ import { expectTrueRecord } from './expect-true-record.js'
 import { playStory } from './story.js'
 
 describe('the record, while no callback is lost', () => {
-  it.for(chooseSeeds('2-8').map((seed) => getConditions(seed)))('equals the truth with %j', async (conditions) => {
+  it.for(chooseSeeds('2-8,14,20,26').map((seed) => getConditions(seed)))('equals the truth with %j', async (conditions) => {
     await using deployment = await deploy(conditions)
     await playStory(deployment)
     await expectTrueRecord(deployment)
