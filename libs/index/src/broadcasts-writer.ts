@@ -62,7 +62,7 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
   }
 
   const addOnAirPeriods = (stored: StoredBroadcast): { broadcast: StoredBroadcast; hasChangedSettledPeriods: boolean } => {
-    if (!onAirEvents.mayHaveEvents()) {
+    if (!stored.onAirPeriods && !stored.onAirWarnings && !onAirEvents.hasEvents(stored.roomId)) {
       return { broadcast: stored, hasChangedSettledPeriods: false }
     }
     const { onAirPeriods: _outdatedPeriods, onAirWarnings: _outdatedWarnings, ...broadcast } = stored
@@ -167,7 +167,7 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
       if (previous && !mayChangeBroadcasts(previous, state)) {
         // A fact of any type shows that its operator was online, even in the millisecond in which a broadcast ended.
         const firstNewFact = state.facts[previous.facts.length]
-        if (firstNewFact && onAirEvents.mayHaveEvents()) {
+        if (firstNewFact && onAirEvents.hasEvents(roomId)) {
           replayBroadcasts(roomId, Date.parse(firstNewFact.metadata.occurredAt) - 1)
         }
         return

@@ -29,6 +29,7 @@ export const createOnAirEventTable = (db: DatabaseSync) => {
   const selectEvents = db.prepare(
     'SELECT view FROM on_air_events WHERE room_id = ? AND occurred_at >= ? AND occurred_at < ? ORDER BY occurred_at',
   )
+  const selectAnyEvent = db.prepare('SELECT 1 FROM on_air_events WHERE room_id = ? LIMIT 1')
   const deleteEvents = db.prepare('DELETE FROM on_air_events WHERE room_id = ?')
   const insertSeatHolder = db.prepare(`INSERT OR IGNORE INTO participants (id, room_id, account, role) VALUES (NULL, ?, ?, 'seat')`)
   const deleteSeatHolders = db.prepare(`DELETE FROM participants WHERE room_id = ? AND role = 'seat'`)
@@ -36,7 +37,7 @@ export const createOnAirEventTable = (db: DatabaseSync) => {
   // transaction that removes the last event may be rolled back.
   let mayHaveEvents = db.prepare('SELECT 1 FROM on_air_events LIMIT 1').get() !== undefined
   return {
-    mayHaveEvents: (): boolean => mayHaveEvents,
+    hasEvents: (roomId: string): boolean => mayHaveEvents && selectAnyEvent.get(roomId) !== undefined,
     insert: (recorded: RecordedEvent): OnAirEvent => {
       const event = toOnAirEvent(recorded)
       const roomId = parseOnAirStreamName(recorded.stream)
