@@ -84,7 +84,8 @@ export const createBench = ({ directory, ledgers, isQuick, rounds, events, relea
       keep: directoryCache,
       child,
       service: async (directory, env, build) => {
-        const profilingEnv = profile && { NODE_OPTIONS: `--cpu-prof --cpu-prof-dir=${resolve(profile)}` }
+        // At the default interval, the profiler alone keeps the service from ever counting as idle.
+        const profilingEnv = profile && { NODE_OPTIONS: `--cpu-prof --cpu-prof-interval=5000 --cpu-prof-dir=${resolve(profile)}` }
         const service = await startService(directory, { ...env, ...profilingEnv }, build)
         cleanup.defer(service.stop)
         return service

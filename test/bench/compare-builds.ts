@@ -11,7 +11,9 @@ export const compareBuilds = async (bench: Bench, measure: (build: string) => Sl
   const builds = bench.release === undefined ? [checkout] : [checkout, bench.release]
   const rounds: Measurement[][][] = []
   for (let round = 0; round < bench.rounds; round += 1) {
-    rounds.push(await interleaveRuns(builds.map(measure)))
+    // The builds take turns at going first, so that any cost of that position affects both.
+    const reorder = <Item>(items: Item[]): Item[] => (round % 2 === 0 ? items : items.toReversed())
+    rounds.push(reorder(await interleaveRuns(reorder(builds).map(measure))))
   }
   return rounds[0]![0]!.map(({ target, ...measurement }, row) => {
     const [values, earlier] = builds.map((_, build) => rounds.flatMap((results) => results[build]![row]!.values))

@@ -16,6 +16,7 @@ import type { Service } from '../service.js'
 
 const callbacksPerSecond = 20
 const openRooms = 500
+const warmUpSlices = 4
 const readers = 32
 const listsPerReader = 30
 
@@ -51,7 +52,8 @@ async function* measureBuild(bench: Bench, startService: () => Promise<Service>)
   /** Returns the CPU time per callback. */
   const sendSteadily = async (): Promise<number> => {
     const cpuMsBefore = readCpuTimeMs(service.pid)
-    const { length } = await runAtRate(callbacksPerSecond, seconds, sendNext)
+    // Without the random offset, the same build would always get its callback just before the other.
+    const { length } = await runAtRate(callbacksPerSecond, seconds, () => delay(randomInt(1000 / callbacksPerSecond)).then(sendNext))
     await waitUntilIdle(service.pid)
     return (readCpuTimeMs(service.pid) - cpuMsBefore) / length
   }
@@ -71,9 +73,12 @@ async function* measureBuild(bench: Bench, startService: () => Promise<Service>)
     return timeTask(() => Promise.all([read(`/v1/events?wait=5&after=${encodeURIComponent(cursor)}`), sendNext()]))
   }
 
-  // Warm up the service, and open the rooms.
-  await sendBurst(burstOptions)
-  await repeat(openRooms, sendNext)
+  // Warm up the service, and open the rooms. Short slices keep one build from cooling down while the other starts.
+  for (let slice = 0; slice < warmUpSlices; slice += 1) {
+    yield
+    await sendBurst({ ...burstOptions, count: burstOptions.count / warmUpSlices })
+    await repeat(openRooms / warmUpSlices, sendNext)
+  }
   await repeat(20, timeList)
   yield
 
