@@ -76,7 +76,7 @@ export const mayLagBehindCallbacks = (state: RoomState, read: Observation, grace
   if (life?.status === 'destroyed') {
     const missesDestroy = lastLifeChange !== undefined && isEarlierLife(lastLifeChange.metadata.occurredAt)
     const factsAfterDestroy = facts.slice(facts.findLastIndex(({ type }) => type === 'RoomDestroyed') + 1)
-    const newestOfEachType = new Map(factsAfterDestroy.map((fact) => [fact.type, fact])).values()
+    const newestOfEachType = [...new Map(factsAfterDestroy.map((fact) => [fact.type, fact])).values()]
     return read.exists && (missesDestroy || newestOfEachType.some((fact) => isNearRead(read, graceMs, fact) && contradicts(read, fact)))
   }
   // If the vendor has rejected a command because the room is gone, the read only confirms that.
