@@ -121,8 +121,12 @@ export const createOperationReconciler = (deps: OperationReconcilerDeps) => {
     }
     const minWaitMs = status === 'accepted' ? promptMs : callMs
     const soonest = afterWaiting(status === 'unresolved' ? 0 : minWaitMs)
-    if (status !== 'accepted' || soonest > performance.now()) {
+    if (status !== 'accepted') {
       return soonest
+    }
+    // Most callbacks arrive before this time, so the room is loaded, and the due time decided, only in a later tick.
+    if (soonest > performance.now()) {
+      return Infinity
     }
     const { life } = await ledger.loadCurrent(roomId)
     if (expectsCallback(operation, life)) {
