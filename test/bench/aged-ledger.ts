@@ -42,7 +42,7 @@ export const buildDerivedFiles = async (bench: Bench, ...args: Parameters<Bench[
   return {}
 }
 
-/** Copies an aged ledger with the derived files that `build` writes. Any others could cause a rebuild, which warms up only that build. */
+/** Copies an aged ledger with the derived files that `build` writes. Another version's files could force a rebuild, and skew the result. */
 export const copyIndexedLedger = async (bench: Bench, events = bench.events, build = checkout): Promise<string> => {
   const ledger = await getAgedLedger(bench, events)
   const { directory } = await bench.keep(`${basename(ledger.directory)}-indexed-${hash('sha256', build).slice(0, 8)}`, async (copy) => {

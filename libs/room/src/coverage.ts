@@ -42,7 +42,7 @@ export type InstanceRun = {
   readonly cleanStop?: boolean | undefined
   /** When the instance was asked for a report that it has not made yet. */
   readonly askedAt?: number | undefined
-  /** How far the instance's clock was at least behind the reader's at its last report. It is not stored. */
+  /** A lower bound on how far the instance's clock is behind ours. It is calculated when a report is read, and never stored. */
   readonly clockLagMs?: number | undefined
   /** When the instance was gone, according to an administrator. */
   readonly goneAt?: number | undefined

@@ -39,7 +39,7 @@ export const findMatchingOperations = (room: KnownRoom, incoming: FactToMatch): 
     ({ confirmation, changedNothing }) => confirmation!.source !== 'callback' && occurredAt <= confirmation!.occurredAt && !changedNothing,
   )
   const omitting = room.operations.filter((operation) => mayOmitRequest(room, operation, incoming) && wasRequested(operation))
-  // The callback of such an update repeats the values of earlier updates, whose own callbacks it can overtake.
+  // The callback of a `notice` update repeats the values of earlier updates. Only its time shows that it does not belong to them.
   const inFlight = omitting.filter((operation) => isDuringCall(operation, occurredAt))
   if (inFlight.length > 0 && [...open, ...confirmed].every((operation) => isAfterCall(operation, occurredAt))) {
     return inFlight

@@ -119,12 +119,11 @@ export const createOperationReconciler = (deps: OperationReconcilerDeps) => {
     if (firstCheckAt !== undefined) {
       return Math.max(firstCheckAt + secondCheckMs, afterWaiting(confirmationMs))
     }
-    const minWaitMs = status === 'accepted' ? promptMs : callMs
-    const soonest = afterWaiting(status === 'unresolved' ? 0 : minWaitMs)
     if (status !== 'accepted') {
-      return soonest
+      return afterWaiting(status === 'unresolved' ? 0 : callMs)
     }
-    // Most callbacks arrive before this time, so the room is loaded, and the due time decided, only in a later tick.
+    // Most callbacks arrive within `promptMs`. Until then, the operation is not due, and its room need not be loaded.
+    const soonest = afterWaiting(promptMs)
     if (soonest > performance.now()) {
       return Infinity
     }

@@ -124,7 +124,7 @@ export const reconcileInBackground = (deps: BackgroundReconciliationDeps, roomId
     ) {
       return false
     }
-    // The read may lag, so any other difference is left to the drift scan, which waits for callbacks.
+    // The read may lag. Without a conflict to resolve, store only unreported values, and leave differences to the drift scan.
     if (!hasOpenConflict(await ledger.loadCurrent(roomId))) {
       await recordDecision(ledger, roomId, (current) => decideNewValues(current, observation))
       return true
