@@ -1,4 +1,4 @@
-import { describe, expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { eventually } from '../../../test/support/eventually.js'
 import { createClock, type EventStore } from '#store'
@@ -155,8 +155,9 @@ describe('key rotation', () => {
   })
 })
 
-describe('two signers whose store was rolled back', () => {
-  it('both stop, even if the one that never saw the lost checkpoint has signed a longer log', async () => {
+describe('signers whose store was rolled back', () => {
+  /** Signs a checkpoint of one event, which the rollback keeps, and one of three events, which it loses. */
+  const prepareRollback = async () => {
     const double = await startDouble()
     const store = withRawView(await openEsdbStoreWithoutProjections({ connectionString: double.url }))
     onTestFinished(() => store.close().then(() => double.close()))
@@ -168,6 +169,32 @@ describe('two signers whose store was rolled back', () => {
     const rollBack = double.backUp()
     await appendToStreams(store, 'room-b', 'room-b')
     await first.checkpointNow()
+    return { store, key, now, first, rollBack }
+  }
+
+  it('stop at once, even if the Merkle tree still has the lost events', async () => {
+    const { store, first, rollBack } = await prepareRollback()
+    await rollBack()
+
+    expect(await captureSigningError(first)).toMatchObject({ kind: 'inconsistent' })
+    expect(await readSignedCheckpoints(store)).toMatchObject([{ size: 3, reportedLostAt: expect.any(String) }, { size: 1 }])
+  })
+
+  it('keep the lost checkpoint if the Merkle tree is rebuilt during their check', async () => {
+    const { store, first, rollBack } = await prepareRollback()
+    await rollBack()
+    // The signer makes this call after it has compared the tree with its checkpoints.
+    vi.spyOn(store, 'lastScavenge').mockImplementationOnce(first.auditLog.rebuild)
+
+    await captureSigningError(first)
+    const storedSizes = await readCheckpointSizes(store)
+
+    expect(await captureSigningError(first)).toMatchObject({ kind: 'inconsistent' })
+    expect(storedSizes).toEqual([1, 3])
+  })
+
+  it('both stop, even if the one that never saw the lost checkpoint has signed a longer log', async () => {
+    const { store, key, now, first, rollBack } = await prepareRollback()
     await rollBack()
     await first.auditLog.rebuild()
     const second = await createTestSigner(store, key, { now })

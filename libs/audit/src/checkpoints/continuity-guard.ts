@@ -17,32 +17,39 @@ import {
 export class ContinuityGuard {
   readonly lossDetector: LossDetector
   private hasRebuiltTree = false
+  private replacementCount: number | undefined
 
   /** @param restore The latest restore record. Create a new guard whenever another restore is acknowledged. */
   constructor(
-    store: EventStore,
+    private readonly store: EventStore,
     private readonly auditLog: AuditLog,
     readonly restore: RestoreRecord | undefined,
     private readonly logger: Logger,
   ) {
     this.lossDetector = new LossDetector(store, auditLog)
+    this.replacementCount = store.logReplacements?.count
   }
 
   /**
    * Checks the Merkle tree against earlier tree heads (sizes and root hashes). On a mismatch, the tree is rebuilt once, in case its file
-   * is merely corrupt or outdated.
+   * is merely corrupt or outdated. The result holds only until the caller's next I/O, during which the tree may be replaced.
    * @returns An error if the tree matches every head but events are missing from the store. Otherwise, undefined.
    * @throws UnacknowledgedLossError if the tree conflicts with one of the heads.
    * @throws CheckpointRefusedError if the tree is behind the log.
    */
   async checkContinuity(heads: TreeHeadsBySource): Promise<UnacknowledgedLossError | undefined> {
+    await this.rebuildTreeIfRestored()
     let mismatch = (await this.findMismatches(heads))[0]
     if (mismatch && !this.hasRebuiltTree) {
       this.logger.warn(`The Merkle tree does not match a checkpoint and will be rebuilt from the event log: ${mismatch.description}`)
       await this.rebuildTree()
       mismatch = (await this.findMismatches(heads))[0]
     }
+    const checkedFileId = this.auditLog.fileId()
     const loss = await this.lossDetector.check()
+    if (this.auditLog.fileId() !== checkedFileId) {
+      return this.checkContinuity(heads)
+    }
     const createError = (): UnacknowledgedLossError => {
       const missingRanges = listUnacknowledgedRanges(loss, this.restore)
       return new UnacknowledgedLossError(describeInconsistency(mismatch?.description, missingRanges), missingRanges)
@@ -73,6 +80,16 @@ export class ContinuityGuard {
   private async findMismatches(heads: TreeHeadsBySource): Promise<readonly TreeHeadMismatch[]> {
     await waitForMerkleTreeOrThrow(this.auditLog)
     return findMismatches(heads, this.auditLog.status().size, this.auditLog.root)
+  }
+
+  /** Until its projector notices a restore, the tree still has the lost events, and so it matches the lost checkpoints. */
+  private async rebuildTreeIfRestored(): Promise<void> {
+    await this.store.logReplacements?.check()
+    const count = this.store.logReplacements?.count
+    if (count !== this.replacementCount) {
+      await this.rebuildTree()
+      this.replacementCount = count
+    }
   }
 
   private async rebuildTree(): Promise<void> {
