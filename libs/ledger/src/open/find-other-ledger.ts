@@ -25,7 +25,7 @@ export const detectMisplacedLedger = async (settings: LedgerSettings): Promise<S
   if (eventStore.kind === 'eventstoredb' && lastPrefix !== undefined && lastPrefix !== (eventStore.prefix ?? '')) {
     return describeChangedPrefix(dataDir, lastPrefix)
   }
-  const storesInDataDir = (existsSync(dataDir) ? readdirSync(dataDir) : []).map((name) => resolve(dataDir, name)).filter(isSqliteEventStore)
+  const storesInDataDir = listStoresIn(dataDir)
   for (const path of new Set([...storesInDataDir, resolve(legacyLedgerPath)])) {
     const identity = isSqliteEventStore(path) ? await readIdentityAt(path, settings) : undefined
     // Ignore a sandbox ledger outside `DATA_DIR`. It is left over from trying out the service and contains no real rooms.
@@ -50,6 +50,15 @@ export const detectMisplacedLedger = async (settings: LedgerSettings): Promise<S
     `the files in ${resolve(dataDir)} belong to an existing ledger: ${remedy}. To start a new ledger, use a different DATA_DIR`,
   )
 }
+
+/**
+ * Skips SQLite's shared memory files. Reading one releases this process's locks on it. If the process has that store open, another one
+ * could then truncate the mapped file, which ends this process with SIGBUS.
+ */
+const listStoresIn = (directory: string): readonly string[] =>
+  (existsSync(directory) ? readdirSync(directory) : [])
+    .map((name) => resolve(directory, name))
+    .filter((path) => !path.endsWith('-shm') && isSqliteEventStore(path))
 
 const describeChangedPrefix = (dataDir: string, lastPrefix: string): SettingProblem => ({
   variable: 'EVENT_STORE_PREFIX',
