@@ -11,6 +11,18 @@ withRequiredPrograms(['chromium'], 'the console on a silent connection', () => {
     const setup = setUpBrowserAndService()
     beforeAll(() => createRoomSteps(setup.world).prepare('change-owner', 'hall'))
 
+    /**
+     * Installs a fake clock, and lets only the matching requests be aborted. A jump of the clock would otherwise also end any other request
+     * in progress, and after a failed liveness check, the console retries by itself.
+     */
+    const installClockFor = async (page: Page, urlPattern: RegExp) => {
+      await page.clock.install()
+      await page.addInitScript((source) => {
+        const send = fetch
+        globalThis.fetch = (request, init) => send(request, new RegExp(source).test(request.url) ? init : { ...init, signal: null })
+      }, urlPattern.source)
+    }
+
     /** Advances the page's clock in steps, because a wait begins only once the page has received what came before it. */
     const expectNoticeAfter = async (page: Page, stepMs: number) => {
       const notice = page.getByRole('alert').filter({ hasText: 'The service did not respond' })
@@ -28,12 +40,16 @@ withRequiredPrograms(['chromium'], 'the console on a silent connection', () => {
 
     it.each(['before the response', 'in the body'])('says that a read went silent %s, and loads it on request', async (place) => {
       const page = await openConsoleAs('auditor', setup, '/audit')
-      await page.clock.install()
+      const activity = /\/v1\/audit\/activity\?/
+      await installClockFor(page, activity)
       const url = place === 'in the body' ? await startStalledServer() : undefined
-      await page.route('**/v1/audit/activity?*', (route) => url && route.continue({ url }), { times: 1 })
+      await page.route(activity, (route) => url && route.continue({ url }))
+      const silenceStart = url ? page.waitForResponse(url) : page.waitForRequest(activity)
       await page.goto(`${setup.world.url}/audit/people?person=all`)
+      await silenceStart
 
       const notice = await expectNoticeAfter(page, 30_000)
+      await page.unroute(activity)
       await notice.getByRole('button', { name: 'Try again' }).click()
 
       await page.getByRole('link', { name: 'Room creation requested' }).waitFor()
@@ -42,9 +58,9 @@ withRequiredPrograms(['chromium'], 'the console on a silent connection', () => {
 
     it('keeps saying so while a page polls', async () => {
       const page = await openConsoleAs('analyst', setup, '/rooms')
-      await page.clock.install()
-      const isList = (url: URL | string) => String(url).includes('/v1/operations?') && !String(url).includes('status=')
-      await page.route(isList, () => undefined)
+      const list = /\/v1\/operations\?(?!.*status=)/
+      await installClockFor(page, list)
+      await page.route(list, () => undefined)
       await page.goto(`${setup.world.url}/operations`)
       const notice = await expectNoticeAfter(page, 30_000)
 
@@ -56,7 +72,7 @@ withRequiredPrograms(['chromium'], 'the console on a silent connection', () => {
 
     it('runs a command once if it is submitted again after its response was lost', async () => {
       const page = await openConsoleAs('support', setup, '/rooms')
-      await page.clock.install()
+      await installClockFor(page, /\/hall\/owner$/)
       await page.goto(`${setup.world.url}/rooms/hall`)
       const sent = Promise.withResolvers()
       await page.route('**/v1/rooms/hall/owner', (route) => route.fetch().then(sent.resolve), { times: 1 })
