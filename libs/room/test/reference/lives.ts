@@ -28,6 +28,9 @@ export const getEffectiveTime = ({ metadata: { occurredAt, recordedAt, timeSourc
   return isVendorTime && isImplausible ? recordedAt : occurredAt
 }
 
+const hasExactTime = (fact: RecordedFact): boolean =>
+  fact.metadata.timeSource !== 'received' && getEffectiveTime(fact) === fact.metadata.occurredAt
+
 const hasSecondPrecision = (fact: RecordedFact): boolean =>
   fact.type === 'RoomCreated' &&
   fact.metadata.timeSource === 'createTime' &&
@@ -67,8 +70,7 @@ const findReplacingCallback = (fact: RecordedFact, following: readonly RecordedF
       (other.type === 'RoomCreated' && !(isRounded && hasSecondPrecision(other))),
   )
   const isFromCheck = fact.type === 'RoomDestroyed' && fact.metadata.source === 'reconciliation'
-  const isCallback =
-    next?.type === 'RoomDestroyed' && next.metadata.source === 'callback' && (isRounded || next.metadata.timeSource !== 'received')
+  const isCallback = next?.type === 'RoomDestroyed' && next.metadata.source === 'callback' && (isRounded || hasExactTime(next))
   return isFromCheck && isCallback && Date.parse(getEffectiveTime(next)) <= time + (isRounded ? 1000 : 4000) ? next : undefined
 }
 
