@@ -105,12 +105,9 @@ export const findUnreportedChanges = ({
     }
     const isCallbackExpected =
       fact.type === 'RoomDestroyed' || (fact.type === 'RoomUpdated' && updateCallbackFields.some((field) => field in fact.data.info))
-    // The callback of an operation can omit the value that was requested, such as an empty category.
-    const { operationId } = fact.metadata
-    const isReportOf = (callback: RoomTimelineEntry<RecordedFact>): boolean =>
-      (operationId !== undefined && callback.fact.metadata.operationId === operationId && isExplainedBy(operations, fact)) ||
-      reportsSameChange(callback, finding)
-    return isCallbackExpected && !callbacks.some(isReportOf)
+    return (
+      isCallbackExpected && !isReportedByOperation(operations, fact) && !callbacks.some((callback) => reportsSameChange(callback, finding))
+    )
   })
   return [
     ...ownerChanges,
@@ -133,11 +130,17 @@ const updateCallbackFields: readonly (keyof RoomInfo)[] = [
   'customInfo',
 ]
 
-/** True if the finding has only values that its operation requested. */
-const isExplainedBy = (operations: readonly Operation[], finding: RecordedFact): boolean => {
-  const { parameters = {} } = operations.find(({ operationId }) => operationId === finding.metadata.operationId) ?? {}
-  return Object.keys(getReportedInfo(finding)).every((field) => field in parameters)
-}
+/**
+ * True if the finding's operation has a callback, and requested all of the finding's values. That callback can omit a value, such as an
+ * empty category, and compaction may have removed it from the facts.
+ */
+const isReportedByOperation = (operations: readonly Operation[], finding: RecordedFact): boolean =>
+  operations.some(
+    ({ operationId, hasCallback, confirmation, parameters }) =>
+      operationId === finding.metadata.operationId &&
+      (hasCallback || confirmation?.source === 'callback') &&
+      Object.keys(getReportedInfo(finding)).every((field) => field in parameters),
+  )
 
 const isCreatedByUs = (operations: readonly Operation[], { metadata: { operationId } }: RecordedFact): boolean =>
   operations.some((operation) => operation.operationId === operationId && operation.kind === 'create-room')

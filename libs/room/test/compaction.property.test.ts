@@ -16,7 +16,7 @@ import {
   type RoomEvent,
   type RoomState,
 } from '../src/index.js'
-import { created, fact, ownerChanged, updated } from './fixtures.js'
+import { created, fact, ownerChanged, requested, updated } from './fixtures.js'
 import { arbitraryLongRooms } from './recorded-rooms.js'
 import { scaleCaseCount } from '../../../test/support/random-cases.js'
 
@@ -84,6 +84,21 @@ describe('compactRoom', () => {
       { numRuns: scaleCaseCount(300) },
     )
     expect(compactions).toBeGreaterThan(scaleCaseCount(300))
+  })
+
+  it("does not make a command's callback count as missing by removing it", () => {
+    const events = [
+      created('anna', { category: [1] }).at(0),
+      requested('RoomUpdateRequested', 'edit', { roomName: 'New', category: [] }, 1_000),
+      updated({ roomName: 'New' }).at(1_100, { operationId: 'edit' }),
+      ...[2, 3, 4, 5].map((second) => updated({ activityStatus: second }).at(second * 1_000)),
+    ].map((event, revision) => ({ ...event, revision }))
+    const finding = updated({ category: [] }).at(20_000, { source: 'reconciliation', operationId: 'edit' }, { revision: events.length })
+
+    const room = evolveRoom(compactRoom(foldRoom(events), limits), [finding])
+
+    expect(room.facts.map(({ id }) => id)).not.toContain(events[2].id)
+    expect(findUnreportedChanges(room)).toEqual([])
   })
 
   it('preserves the state of a room with 200,000 events', () => {
