@@ -10,7 +10,16 @@ import type { Operation } from './operations.js'
 import { precedesRequest } from './request-order.js'
 import type { Life, OwnerTime, RoomSnapshot, RoomState, TimeBounds } from './room-state.js'
 import { buildRoomLifeState, findDestroyWithStatistics, selectStatistics } from './room.js'
-import { maxTimestamp, buildRoomTimeline, isCreateEventWithoutMilliseconds, summarizeFact, type RoomTimelineEntry } from './timeline.js'
+import {
+  addMilliseconds,
+  maxEarlyDestroyMs,
+  maxTimestamp,
+  buildRoomTimeline,
+  isCreateEventWithoutMilliseconds,
+  isDestroyEventFromReconciliation,
+  summarizeFact,
+  type RoomTimelineEntry,
+} from './timeline.js'
 
 interface BroadcastFields {
   readonly roomId: string
@@ -95,7 +104,7 @@ export const buildBroadcasts = (
   const destroys = findDestroysWithStatistics(spans, lives, operations)
   return spans.map((span, index) => {
     const lifeFacts = factsByLife.get(span.life)!
-    for (const { fact } of [...lifeFacts, ...findBoundaryFacts(spans, index + 1)]) {
+    for (const { fact } of [...lifeFacts, ...findBoundaryFacts(spans, index + 1), ...findFactsThatMoveDestroy(factsByLife, span.life)]) {
       if (relevantFacts.has(fact) && fact.metadata.recordedAt > recordedAt) {
         recordedAt = fact.metadata.recordedAt
       }
@@ -167,6 +176,29 @@ const findBoundaryFacts = (spans: readonly RoomLifeSpan<RecordedFact>[], next: n
     }
   }
   return starts
+}
+
+/**
+ * A check's destroy up to the second of the next create belongs to this broadcast, unless a destroy callback moves it to a later one. Returns
+ * the events that can decide this.
+ */
+const findFactsThatMoveDestroy = (
+  factsByLife: ReadonlyMap<number, readonly RoomTimelineEntry<RecordedFact>[]>,
+  life: number,
+): readonly RoomTimelineEntry<RecordedFact>[] => {
+  const create = factsByLife.get(life + 1)?.[0]?.summary
+  if (!create || !isCreateEventWithoutMilliseconds(create)) {
+    return []
+  }
+  const endOfSecond = addMilliseconds(create.occurredAt, 999)
+  const limit = addMilliseconds(endOfSecond, maxEarlyDestroyMs)
+  const nearby: RoomTimelineEntry<RecordedFact>[] = []
+  for (let next = life; factsByLife.has(next) && factsByLife.get(next)![0]!.at <= limit; next += 1) {
+    nearby.push(
+      ...factsByLife.get(next)!.filter(({ summary, at }) => (next > life ? at <= limit : summary.occurredAt >= create.occurredAt)),
+    )
+  }
+  return nearby.some(({ summary }) => isDestroyEventFromReconciliation(summary) && summary.occurredAt <= endOfSecond) ? nearby : []
 }
 
 const broadcastFactTypes = selectFactTypes('ownership', 'info')

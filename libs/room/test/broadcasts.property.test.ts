@@ -37,6 +37,15 @@ describe('buildBroadcasts', () => {
       [created('anna').at(0), destroyed(null).at(1_000), updated({}).at(90_000), destroyed().at(130_000, { timeSource: 'received' })],
       destroyed().at(120_000, { recordedAt: at(900_000) }),
     ],
+    [
+      "a late callback moves a check's destroy to the next broadcast",
+      [
+        created('anna').at(0),
+        created('ben').at(5_000, { timeSource: 'createTime' }),
+        destroyed(null).at(5_800, { source: 'reconciliation' }),
+      ],
+      destroyed().at(7_000, { recordedAt: at(900_000) }),
+    ],
   ])('advances the recordedAt of an earlier broadcast if %s', (_, facts, lateFact) => {
     const [before] = buildBroadcasts('r', foldRoom(facts))
     const [after] = buildBroadcasts('r', foldRoom([...facts, lateFact]))
