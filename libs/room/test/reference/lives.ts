@@ -34,7 +34,7 @@ const hasExactTime = (fact: RecordedFact): boolean =>
 const hasSecondPrecision = (fact: RecordedFact): boolean =>
   fact.type === 'RoomCreated' &&
   fact.metadata.timeSource === 'createTime' &&
-  getEffectiveTime(fact) === fact.metadata.occurredAt &&
+  hasExactTime(fact) &&
   new Date(getEffectiveTime(fact)).getUTCMilliseconds() === 0
 
 export const getReportedOwner = (fact: RecordedFact): string | undefined =>
@@ -128,11 +128,7 @@ const orderOwnerChanges = (
  */
 const isInLostLife = (facts: readonly RecordedFact[], endedAt: string): boolean => {
   const destroy = facts.find(({ type }) => type === 'RoomDestroyed')
-  if (
-    destroy?.metadata.source !== 'callback' ||
-    destroy.metadata.timeSource !== 'eventTime' ||
-    getEffectiveTime(destroy) !== destroy.metadata.occurredAt
-  ) {
+  if (destroy?.metadata.source !== 'callback' || destroy.metadata.timeSource !== 'eventTime' || !hasExactTime(destroy)) {
     return false
   }
   const isLongBefore = (time: string): boolean => Date.parse(getEffectiveTime(destroy)) - Date.parse(time) > minute
