@@ -179,8 +179,8 @@ const findBoundaryFacts = (spans: readonly RoomLifeSpan<RecordedFact>[], next: n
 }
 
 /**
- * A check's destroy up to the second of the next create belongs to this broadcast, unless a destroy callback moves it to a later one. Returns
- * the events that can decide this.
+ * Returns the events that decide which broadcast a reconciliation check has ended. For example, a room is re-created at 10:00:05, and a
+ * check finds it gone at 10:00:05.800. That ends the earlier broadcast, but a destroy callback dated 10:00:07 moves it to the new one.
  */
 const findFactsThatMoveDestroy = (
   factsByLife: ReadonlyMap<number, readonly RoomTimelineEntry<RecordedFact>[]>,

@@ -39,7 +39,8 @@ export const findMatchingOperations = (room: KnownRoom, incoming: FactToMatch): 
     ({ confirmation, changedNothing }) => confirmation!.source !== 'callback' && occurredAt <= confirmation!.occurredAt && !changedNothing,
   )
   const omitting = room.operations.filter((operation) => mayOmitRequest(room, operation, incoming) && wasRequested(operation))
-  // The callback of a `notice` update repeats the values of earlier updates. Only its time shows that it does not belong to them.
+  // The callback of a `notice` update lists the room's other values, so it also matches the earlier updates that set them.
+  // Use the callback's time to choose the update that was in progress.
   const inFlight = omitting.filter((operation) => isDuringCall(operation, occurredAt))
   if (inFlight.length > 0 && [...open, ...confirmed].every((operation) => isAfterCall(operation, occurredAt))) {
     return inFlight

@@ -124,7 +124,8 @@ export const reconcileInBackground = (deps: BackgroundReconciliationDeps, roomId
     ) {
       return false
     }
-    // The read may lag. Without a conflict to resolve, store only unreported values, and leave differences to the drift scan.
+    // The vendor's response may be outdated. Unless the room's events conflict, store only the values that the ledger lacks.
+    // The drift scan handles values that differ, because it waits for their callbacks.
     if (!hasOpenConflict(await ledger.loadCurrent(roomId))) {
       await recordDecision(ledger, roomId, (current) => decideNewValues(current, observation))
       return true
