@@ -79,7 +79,7 @@ withRequiredPrograms(['chromium'], "an event's page", () => {
       ['RequestRejected', '', ['Vendor’s code=100004'], ['服务商返回码=100004']],
       ['RequestUnresolved', '', ['Vendor’s code=100001'], ['服务商返回码=100001']],
       ['RoomUpdateRequested', 'gone', ['Name=erased', 'On behalf of=erased:1'], ['名称=已抹除']],
-      ['AuditAccessed', 'Spam', ['Path=/v1/rooms/hall', 'Status=403', 'Parameter “reason”=Spam'], ['方法=DELETE']],
+      ['AuditAccessed', '[redacted]', ['Path=/v1/rooms/hall', 'Status=403', 'Parameter “reason”=[redacted]'], ['方法=DELETE']],
     ] as const
 
     it.each(['en', 'zh'])('shows the values of every kind of event as text, and marks erased ones (%s)', async (language) => {
@@ -111,7 +111,7 @@ withRequiredPrograms(['chromium'], "an event's page", () => {
       await page.getByLabel('Key or account').fill('reader')
       await page.getByRole('button', { name: 'Show', exact: true }).click()
       const row = page.getByRole('row', { name: /Tried to destroy a room/ })
-      expect(await row.textContent()).toMatch(/reader.*Denied.*roomId=hall reason=Spam/)
+      expect(await row.textContent()).toMatch(/reader.*Denied.*roomId=hall reason=\[redacted\]/)
     })
   })
 })

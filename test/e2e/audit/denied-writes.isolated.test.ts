@@ -97,6 +97,28 @@ describe('a denied write', () => {
     expect((await audit('access-log?by=portal')).items.map(({ by }) => by.onBehalfOf)).toEqual([undefined, 'staff-17'])
   })
 
+  it.each([
+    ['portal', 'delete', '/v1/rooms/hall?reason=zq_illness', 'reason'],
+    ['plain', 'delete', '/v1/rooms/hall?reason=zq_illness', 'reason'],
+    ['portal', 'delete', '/v1/rooms/hall?%72eason=zq_illness', 'reason'],
+    ['portal', 'delete', '/v1/rooms/hall?Reason=zq_illness', 'Reason'],
+    ['portal', 'delete', '/v1/rooms/hall?reason[]=zq_illness', 'reason[]'],
+    ['portal', 'put', '/v1/rooms/hall/owner?reason=zq_illness', 'reason'],
+    ['portal', 'delete', '/v1/instances/a?reason=zq_illness', 'reason'],
+  ])('does not store the reason if %s sends %s %s', async (id, method, path, name) => {
+    await sendAs(id, method, `${path}&dryRun=true`).set('On-Behalf-Of', 'staff-18').expect(403)
+
+    expect((await audit(`access-log?by=${id}&limit=1`)).items[0].query).toEqual({ [name]: '[redacted]', dryRun: 'true' })
+    expect((await createAuditSteps(world).download('/v1/audit/export')).text).not.toContain('zq_illness')
+    expect(findFilesContaining(world.directory, 'zq_illness')).toEqual([])
+  })
+
+  it("differs from an administrator's allowed write, whose reason is logged", async () => {
+    await world.api('delete', '/v1/instances/unknown?reason=Replaced')
+
+    expect((await audit('access-log?limit=1')).items[0].query).toEqual({ reason: 'Replaced' })
+  })
+
   it("is recorded if the consumer belongs to another credential, unlike a write to the key's own", async () => {
     await world.api('put', '/v1/consumers/theirs').send({ from: 'start' }).expect(201)
     await sendAs('subscriber', 'put', '/v1/consumers/mine').send({ from: 'start' }).expect(201)

@@ -79,15 +79,16 @@ export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog
     if (rejection && this.rejectedAttempts.recordFailure(`${requester.kind} ${requester.id}`, rejection) !== rejection) {
       return
     }
+    const isDeniedWrite = rejection !== undefined && !isRead(request)
     const access = {
       requestId: request.id,
-      ...(await maskErasedIdentifiers(describeAccess(request), (parameter, value) =>
+      ...(await maskErasedIdentifiers(describeAccess(request, { isDeniedWrite }), (parameter, value) =>
         this.erasedNames.mayBeErased(parameter, value, this.accessLog),
       )),
       ...(isAutomaticRead(request) && { automatic: true }),
       requestedBy: { ...requester },
     }
-    if (rejection && !isRead(request)) {
+    if (isDeniedWrite) {
       return this.recordDeniedWrite(access)
     }
     if (rejection || !isRead(request)) {

@@ -30,8 +30,17 @@ const secretParameterPattern = /token|secret|passw|authorization|credential|api[
 /** The cursors of these lists encode a room ID, which an erasure could not find in the access log. */
 const routesWithRoomInCursor = ['/v1/audit/owner-changes', '/v1/audit/activity', '/v1/audit/anomalies', '/v1/broadcasts']
 
-/** Builds the access log entry for a request. The entry has a bounded size and contains no secrets. */
-export const describeAccess = ({ method, url, routeOptions, query, headers }: AuthenticatedRequest): AccessDescription => {
+/** A denied request is not validated, so its reason can also have a name such as `Reason` or `reason[]`. */
+const reasonParameterPattern = /reason/i
+
+/**
+ * Builds the access log entry for a request. The entry has a bounded size and contains no secrets. Nor does it contain the reason of a
+ * denied write, because an erasure cannot remove free text from the access log.
+ */
+export const describeAccess = (
+  { method, url, routeOptions, query, headers }: AuthenticatedRequest,
+  { isDeniedWrite = false } = {},
+): AccessDescription => {
   const bearerToken = /^Bearer +(\S+)/i.exec(headers.authorization ?? '')?.[1]
   const isSecret = (name: string, value: string): boolean =>
     secretParameterPattern.test(name) || (bearerToken !== undefined && value.includes(bearerToken))
@@ -49,7 +58,8 @@ export const describeAccess = ({ method, url, routeOptions, query, headers }: Au
     .map(([name, rawValue]) => {
       const value = String(rawValue)
       const encodesRoomId = name === 'cursor' && routesWithRoomInCursor.includes(routeOptions.url ?? '')
-      return { name, value: isSecret(name, value) || encodesRoomId ? redactedPlaceholder : value }
+      const isDeniedReason = isDeniedWrite && reasonParameterPattern.test(name)
+      return { name, value: isSecret(name, value) || encodesRoomId || isDeniedReason ? redactedPlaceholder : value }
     })
   const isTruncated =
     path.length > maxLength.path ||
