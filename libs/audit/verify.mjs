@@ -3897,13 +3897,14 @@ var isKnownField = (type, [part, name, ...rest]) => {
 // libs/audit/src/export/verify/comparison/match-text.ts
 /** Matches the substitute for a whole host name, or one of a placeholder's three spellings. */
 var spellingPattern = /((?<=\/\/)erased-\d+\.invalid(?![^\s/?#"'<>])|erased(?::|-|%3A)\d+)/;
-var escapePattern = /(?:%[\da-fA-F]{2})+|\\u[\da-fA-F]{4}|\\["\\/bfnrt]/g;
+var escapePattern = /%[0-7][\da-fA-F]|(?:%[89a-fA-F][\da-fA-F])+|\\u[\da-fA-F]{4}|\\["\\/bfnrt]/g;
 /** The last character of an escape is not part of a word, as in `%20ann`. */
 var wordEndPattern = /[A-Za-z\d]$(?<!%(?:25)*[\da-fA-F]{2}|(?:\\|%(?:25)*5[cC])(?:u[\da-fA-F]{4}|[bfnrt]))/;
 var maxEncodingLayers = 3;
 /** These limits bound the work for a text that a user chose. No account, and no character of it, has a longer spelling. */
 var maxSpellingLength = 1024;
 var maxEscapeLength = 24;
+var maxSeparatorLength = 256;
 var maxPartialReadings = 2e3;
 var decodeEscape = (escape) => {
 	try {
@@ -3919,6 +3920,11 @@ var listDecodings = (text) => {
 	const layers = [text];
 	while (layers.length <= maxEncodingLayers) layers.push(layers.at(-1).replace(escapePattern, decodeEscape));
 	return [...new Set(layers.flatMap((layer) => [layer, layer.replaceAll("+", " ")]))];
+};
+/** True if a letter or digit precedes the offset in every layer of escapes. For example, `%\u00320` becomes `%20`, and then a space. */
+var followsWord = (text, offset) => {
+	const preceding = text.slice(Math.max(0, offset - maxSeparatorLength), offset);
+	return wordEndPattern.test(preceding.slice(-16)) && listDecodings(preceding).every((layer) => /[A-Za-z\d]/.test(layer.slice(-1)));
 };
 var listWordSequences = (host) => {
 	const parts = host.split(/([^A-Za-z\d])/, 64).filter(Boolean);
@@ -3949,7 +3955,7 @@ var listReadings = ([before, after], isPossible) => {
 			};
 			return;
 		}
-		if (wordEndPattern.test(before.slice(Math.max(0, offset - 16), offset)) || /^[A-Za-z]/.test(literal) || spelling.includes("-") && !before.includes("//")) return;
+		if (followsWord(before, offset) || /^[A-Za-z]/.test(literal) || spelling.includes("-") && !before.includes("//")) return;
 		const placeholder = spelling.replace(/-|%3A/, ":").replace(".invalid", "");
 		const firstEnd = isLast ? before.length - literal.length : 0;
 		const knownAccount = accounts.get(placeholder);

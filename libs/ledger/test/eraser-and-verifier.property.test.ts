@@ -69,6 +69,14 @@ it.each([1, 2, 3])('accepts the erasure of a mention that is encoded %i times', 
   expect(await expectNoAlarm(events, ['siti@example.org'])).toMatchObject([{ people: ['siti@example.org'] }])
 })
 
+it.each(['%\\u00311', '%%320', '\\u002520', '\\u005cn', '%ff%\\u00320', '%E7%9A%\\u00384'])(
+  'accepts the erasure of a mention after %j, a separator whose escape is partly escaped again',
+  async (separator) => {
+    const events = append([], 'room-r', 'RoomUpdated', { roomId: 'r', info: { notice: `${separator}+62812` } })
+    expect(await expectNoAlarm(events, ['+62812'])).toMatchObject([{ people: ['+62812'] }])
+  },
+)
+
 it('accepts a long text that repeats two accounts', async () => {
   const events = append([], 'room-r', 'RoomUpdated', { roomId: 'r', info: { notice: 'ann bob '.repeat(500) } })
   expect(await expectNoAlarm(events, ['ann', 'bob'])).toMatchObject([{ people: ['ann'] }, { people: ['bob'] }])

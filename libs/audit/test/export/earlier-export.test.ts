@@ -71,6 +71,20 @@ describe('a forgery beside a real erasure', () => {
     expect(await compare(earlier, rewrite(current, 6, { data: { owner: 'zora' } }))).toMatch(/Neither an erasure[^]*its past was changed/)
   })
 
+  it.each([
+    ['%\\u00341ben', '%\\u00341erased:1'],
+    ['\\u00311ben', '\\u00311erased:1'],
+    ['%\\u00311reuben', '%\\u00311reuerased:1'],
+    ['%\\u00311bench', '%\\u00311erased:1ch'],
+    ['%\\u00311emil', '%\\u00311erased:1'],
+    ['%\\u00311ben', '%11erased:1'],
+  ])('fails if it changes %j to %j, which is not a replacement of the whole account', async (before, after) => {
+    const earlier = append(audited, 'room-solo', 'RoomUpdated', { roomId: 'solo', info: { notice: before } })
+    const current = rewrite(rewrite(earlier, 1, { data: { to: 'erased:1' } }), 2, { data: { from: 'erased:1' } })
+
+    expect(await compare(earlier, rewrite(current, 9, { data: { info: { notice: after } } }))).toMatch(/^NOT VERIFIED[^]*notice was/)
+  })
+
   it('fails if it uses the placeholder of an erasure from before the earlier export', async () => {
     expect(await compare(erased, rewrite(erased, 6, { data: { owner: 'erased:1' } }))).toMatch(/^NOT[^]*"emil".*already has erased:1/)
   })

@@ -8,13 +8,14 @@ type AccountCheck = (placeholder: string, account: string) => boolean
 
 /** Matches the substitute for a whole host name, or one of a placeholder's three spellings. */
 const spellingPattern = /((?<=\/\/)erased-\d+\.invalid(?![^\s/?#"'<>])|erased(?::|-|%3A)\d+)/
-const escapePattern = /(?:%[\da-fA-F]{2})+|\\u[\da-fA-F]{4}|\\["\\/bfnrt]/g
+const escapePattern = /%[0-7][\da-fA-F]|(?:%[89a-fA-F][\da-fA-F])+|\\u[\da-fA-F]{4}|\\["\\/bfnrt]/g
 /** The last character of an escape is not part of a word, as in `%20ann`. */
 const wordEndPattern = /[A-Za-z\d]$(?<!%(?:25)*[\da-fA-F]{2}|(?:\\|%(?:25)*5[cC])(?:u[\da-fA-F]{4}|[bfnrt]))/
 const maxEncodingLayers = 3
 /** These limits bound the work for a text that a user chose. No account, and no character of it, has a longer spelling. */
 const maxSpellingLength = 1_024
 const maxEscapeLength = 24
+const maxSeparatorLength = 256
 const maxPartialReadings = 2_000
 
 const decodeEscape = (escape: string): string => {
@@ -37,6 +38,12 @@ const listDecodings = (text: string): readonly string[] => {
     layers.push(layers.at(-1)!.replace(escapePattern, decodeEscape))
   }
   return [...new Set(layers.flatMap((layer) => [layer, layer.replaceAll('+', ' ')]))]
+}
+
+/** True if a letter or digit precedes the offset in every layer of escapes. For example, `%\u00320` becomes `%20`, and then a space. */
+const followsWord = (text: string, offset: number): boolean => {
+  const preceding = text.slice(Math.max(0, offset - maxSeparatorLength), offset)
+  return wordEndPattern.test(preceding.slice(-16)) && listDecodings(preceding).every((layer) => /[A-Za-z\d]/.test(layer.slice(-1)))
 }
 
 const listWordSequences = (host: string): readonly string[] => {
@@ -85,7 +92,7 @@ export const listReadings = ([before, after]: TextPair, isPossible: AccountCheck
       yield { offset: offset + spelling.length + literal.length, accounts }
       return
     }
-    const isInsideWord = wordEndPattern.test(before.slice(Math.max(0, offset - 16), offset)) || /^[A-Za-z]/.test(literal)
+    const isInsideWord = followsWord(before, offset) || /^[A-Za-z]/.test(literal)
     if (isInsideWord || (spelling.includes('-') && !before.includes('//'))) {
       return
     }
