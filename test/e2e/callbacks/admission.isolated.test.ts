@@ -143,6 +143,27 @@ describe('a callback that is older than the retention period', () => {
     expect(await isRecorded(create('adopted', 'gwendolyn', old))).toBe(false)
   })
 
+  it('does not become the start of a newer broadcast that reconciliation saw after its first callback', async () => {
+    const steps = createRoomSteps(world)
+    await steps.setFaults({ drop: 1 })
+    await steps.actAtVendor('create', 'joined')
+    await sendCallbacks(world, handOver('joined', 'ben', 'cy', Date.now()))
+    await steps.reconcile('joined').expect(200)
+
+    expect(await isRecorded(buildSeatsCallback('joined', { 0: 'gwendolyn' }, old + 1))).toBe(false)
+    expect(await isRecorded(create('joined', 'gwendolyn', old))).toBe(false)
+  })
+
+  it('is recorded if the start of its broadcast is unknown, and reconciliation has seen only a later broadcast', async () => {
+    const steps = createRoomSteps(world)
+    await sendCallbacks(world, handOver('reopened', 'ben', 'cy', recent))
+    await steps.setFaults({ drop: 1 })
+    await steps.actAtVendor('create', 'reopened')
+    await steps.reconcile('reopened').expect(200)
+
+    expect(await isRecorded(create('reopened', 'ben', old))).toBe(true)
+  })
+
   it('is recorded if its broadcast is in the ledger, or lasted beyond the cutoff', async () => {
     expect(await isRecorded(handOver('marathon', 'ben', 'cy', old + 1))).toBe(true)
     expect(await isRecorded(buildSeatsCallback('marathon', { 0: 'ben' }, old - 500))).toBe(true)

@@ -86,15 +86,17 @@ export class ExpiryCheck {
     const oldIds = new Set(old.map(({ id }) => id).filter((id) => !storedIds.has(id)))
     const newFacts = candidates.filter(({ id, type }) => isFact({ type }) && !storedIds.has(id))
     const timeline = buildRoomTimeline([...facts.map(summarizeFact), ...newFacts.map(summarizeCandidate)], (fact) => fact, emptied)
-    const firstRemaining = timeline.find(({ fact, afterDestroy }) => !oldIds.has(fact.eventId) && !afterDestroy && fact.exists !== false)
-    const start = timeline.find((entry) => entry.life === firstRemaining?.life)
+    const remaining = timeline.filter(({ fact, afterDestroy }) => !oldIds.has(fact.eventId) && !afterDestroy && fact.exists !== false)
+    const start = timeline.find((entry) => entry.life === remaining[0]?.life)
     if (!start) {
       return old
     }
     // If the life's create is missing, a reconciliation check may still know when the life began.
-    const check = facts.find(({ id, type }) => id === firstRemaining?.fact.eventId && type === 'RoomObserved')
+    const createOrCheck = remaining.find((entry) => entry.life === start.life && ['RoomCreated', 'RoomObserved'].includes(entry.fact.type))
+    const check = facts.find(({ id, type }) => id === createOrCheck?.fact.eventId && type === 'RoomObserved')
     const createdAt = check && (await ledger.readCreateTime(roomId, check.revision))
-    if (createdAt) {
+    // A callback from before that time shows that the check saw a later life.
+    if (createdAt && (createOrCheck === remaining[0] || createdAt <= remaining[0]!.at)) {
       return old.filter((candidate) => getTime(candidate) < addMilliseconds(createdAt, -earlySeatToleranceMs))
     }
     // Seat and presence events are not in the timeline. If the start of the life is unknown, any of them may belong to it.
