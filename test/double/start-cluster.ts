@@ -10,6 +10,11 @@ export interface Cluster {
   readonly members: readonly Double[]
   /** Makes a member the leader. The others redirect clients that require the leader to it. */
   setLeader(index: number): void
+  /**
+   * Elects a member without the leader's knowledge, as during a pause of that leader. The old leader still claims its role and serves reads
+   * from its old log. Returns a function that tells it of the election.
+   */
+  deposeLeader(successor: number): () => void
   /** Partitions a member from the others, but not from its clients. It sees no leader, and the others report it as dead. */
   isolate(index: number): void
   /** Stops a member. The others report it as dead. */
@@ -25,12 +30,13 @@ export const startCluster = async (size = 3): Promise<Cluster> => {
   const isolatedMembers = new Set<number>()
   const canReach = (self: number, index: number): boolean => self === index || !(isolatedMembers.has(self) || isolatedMembers.has(index))
   let leaderIndex = 0
+  let deposedIndex: number | undefined
   const listMembers = (self: number): readonly ClusterMember[] =>
     doubles.map(({ id, port }, index) => ({
       id,
       host: '127.0.0.1',
       port,
-      isLeader: index === leaderIndex && !isolatedMembers.has(index),
+      isLeader: index === (self === deposedIndex ? self : leaderIndex) && !isolatedMembers.has(index),
       isAlive: !stoppedMembers.has(index) && canReach(self, index),
       isSelf: index === self,
     }))
@@ -42,6 +48,15 @@ export const startCluster = async (size = 3): Promise<Cluster> => {
     members: doubles,
     setLeader: (index) => {
       leaderIndex = index
+    },
+    deposeLeader: (successor) => {
+      const catchUp = doubles[leaderIndex]!.stopReplicating()
+      deposedIndex = leaderIndex
+      leaderIndex = successor
+      return () => {
+        deposedIndex = undefined
+        catchUp()
+      }
     },
     isolate: (index) => void isolatedMembers.add(index),
     stop: async (index) => {

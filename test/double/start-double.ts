@@ -69,6 +69,8 @@ export interface Double {
   stop(options?: { readonly graceful?: boolean; readonly subscribersNotified?: Promise<unknown> }): Promise<void>
   /** Removes deleted, truncated, and expired events from the log, as `POST /admin/scavenge` does. */
   scavenge(): void
+  /** Makes this node fall behind its cluster. Returns a function that lets it catch up. */
+  stopReplicating(): () => void
   /** Takes a backup. Returns a function that stops the double, restores the backup, and starts it again. */
   backUp(): () => Promise<void>
   /**
@@ -106,7 +108,9 @@ export const startDouble = async (options: DoubleOptions = {}): Promise<Double> 
     { id, host: '127.0.0.1', port: listener.port, isLeader: true, isAlive: true, isSelf: true },
   ]
   const node: ServerNode = {
-    log,
+    get log() {
+      return node.staleLog ?? log
+    },
     faults,
     access: createAccessControl(log, users),
     members: options.members ?? listSingleMember,
@@ -162,6 +166,13 @@ export const startDouble = async (options: DoubleOptions = {}): Promise<Double> 
       await listener.close()
     },
     scavenge: () => scavenge(log),
+    stopReplicating: () => {
+      node.staleLog = log.copy()
+      return () => {
+        node.staleLog = undefined
+        endSubscriptions(failures.unavailable())
+      }
+    },
     backUp: () => {
       const count = log.records.length
       const restoreProjections = manager?.save()

@@ -40,6 +40,8 @@ export interface InMemoryLog {
   forgetIds(): void
   /** Truncates the log to `count` records, as restoring a backup would. New events reuse the positions of the removed ones. */
   truncateTo(count: number): void
+  /** Returns a log with the current records, which later appends to this log do not reach. */
+  copy(): InMemoryLog
 }
 
 interface Stream {
@@ -50,9 +52,7 @@ interface Stream {
 /** The bytes that each event occupies in addition to its contents. This leaves gaps between positions, as on a real server. */
 const recordOverheadBytes = 100
 
-export const createLog = (): InMemoryLog => {
-  const records: LogRecord[] = []
-  const streams = new Map<string, Stream>()
+export const createLog = (records: LogRecord[] = [], streams = new Map<string, Stream>()): InMemoryLog => {
   const listeners = new Set<() => void>()
   let idCache = new Map<string, { stream: string; revision: number }>()
   let nextPosition = 1_000n
@@ -190,6 +190,8 @@ export const createLog = (): InMemoryLog => {
     forgetIds: () => {
       idCache = new Map()
     },
+    copy: () =>
+      createLog([...records], new Map(Array.from(streams, ([name, stream]) => [name, { ...stream, records: [...stream.records] }]))),
     truncateTo: (count) => {
       for (const { stream, type } of records.slice(count)) {
         const streamState = streams.get(stream)!

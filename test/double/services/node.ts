@@ -9,6 +9,8 @@ import type { AccessControl } from './access.js'
 /** The state of one double, shared by its gRPC services. */
 export interface ServerNode {
   readonly log: InMemoryLog
+  /** Set while the node does not replicate. It then serves reads from this copy, and cannot commit a write. */
+  staleLog?: InMemoryLog | undefined
   readonly faults: FaultPlan
   readonly access: AccessControl
   readonly members: () => readonly ClusterMember[]
@@ -51,14 +53,21 @@ const createNotLeaderFailure = (node: ServerNode): Failure => {
   return failures.notLeader(host, port)
 }
 
-/** @throws Failure if the cluster has no leader, or if the call requires the leader and this member is a follower */
-export const checkLeader = (node: ServerNode, call: GrpcCall): void => {
+/** @throws Failure if the call needs a leader and there is none, or if it requires the leader and this member is a follower */
+export const checkLeader = (node: ServerNode, call: GrpcCall, kind: 'read' | 'write' = 'write'): void => {
+  const requiresLeader = call.metadata.get('requires-leader')[0] === 'true'
+  if (kind === 'read' && !requiresLeader) {
+    return
+  }
   const leader = findLeader(node)
   if (!leader) {
     throw failures.unavailable()
   }
-  if (call.metadata.get('requires-leader')[0] === 'true' && !leader.isSelf) {
+  if (requiresLeader && !leader.isSelf) {
     throw createNotLeaderFailure(node)
+  }
+  if (kind === 'write' && node.staleLog) {
+    throw failures.timeout('Commit phase timeout.')
   }
 }
 

@@ -18,7 +18,7 @@ export const read = (node: ServerNode) => async (call: ReadCall) => {
     const request = parseRead(call.request)
     const fault = node.faults.take(request.live ? 'subscribe' : 'read')
     const writer = createResponseWriter(node, call, fault)
-    checkLeader(node, call)
+    checkLeader(node, call, 'read')
     await applyFaultBefore(node, call, fault)
     node.access.check(call.metadata, request.stream ?? '$all', '$r')
     if (request.live) {
