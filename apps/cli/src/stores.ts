@@ -69,3 +69,7 @@ export const openStoreForCopy = async (name: string, settings: EventStoreSetting
     throw new UserError(`${name} ${describeEventStore(settings)}: ${(error as Error).message}`, { cause: error })
   }
 }
+
+/** Like `openStoreForCopy`, but reads from any node, because the last survivor of a cluster cannot become its leader. */
+export const openSourceForCopy = (name: string, settings: EventStoreSettings, options: OpenStoreOptions = {}): Promise<EventStore> =>
+  openStoreForCopy(name, settings, { ...options, requiresLeader: false })

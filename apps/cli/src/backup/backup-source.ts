@@ -5,7 +5,7 @@ import { shareLastBackupTime } from '#ledger/checklist'
 import { describeEventStore, type Settings } from '#platform/settings'
 import { createVerifiedCopy, removeStoreFiles } from '#store/sqlite'
 import { UserError } from '../run-command.js'
-import { checkStoreExists, openStoreForCopy } from '../stores.js'
+import { checkStoreExists, openSourceForCopy } from '../stores.js'
 import { assertSpaceForCopy, measureLedgerFile } from './copy-space.js'
 import { downloadLedger } from './download-ledger.js'
 
@@ -48,7 +48,7 @@ const openServer = async (settings: Settings): Promise<BackupSource> => {
   if (!owner) {
     throw new UserError(`No backup was written. AUDIT_SIGNING_KEY_FILE: ${audit.signingKeyFile} does not exist`)
   }
-  const server = await openStoreForCopy('EVENT_STORE_URL', eventStore)
+  const server = await openSourceForCopy('EVENT_STORE_URL', eventStore)
   return {
     owner,
     copyTo: async (path) => {

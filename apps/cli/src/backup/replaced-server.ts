@@ -4,7 +4,7 @@ import { findRunningInstances, readLatestRuns } from '#ledger/restore'
 import type { Settings } from '#platform/settings'
 import type { EventStore } from '#store'
 import { print, printError, UserError } from '../run-command.js'
-import { openStoreForCopy } from '../stores.js'
+import { openSourceForCopy } from '../stores.js'
 import { downloadLedger } from './download-ledger.js'
 
 /** The state in which a restore has read the configured ledger on EventStoreDB. */
@@ -19,7 +19,7 @@ const retirementNotice =
 
 /** An interrupted restore may have marked the ledger already. */
 const openReplacedServer = ({ eventStore }: Settings): Promise<EventStore> =>
-  openStoreForCopy('EVENT_STORE_URL', eventStore, { allowedMark: 'replaced' })
+  openSourceForCopy('EVENT_STORE_URL', eventStore, { allowedMark: 'replaced' })
 
 /**
  * Copies the configured ledger to a SQLite file, from which its decisions are carried over.

@@ -13,7 +13,7 @@ import {
 import { withPreservedFileOwnership } from '../file-ownership.js'
 import { createProgressReporter } from '../progress.js'
 import { formatCount, print, UserError, withResumeHint } from '../run-command.js'
-import { checkStoreExists, openStoreForCopy } from '../stores.js'
+import { checkStoreExists, openSourceForCopy, openStoreForCopy } from '../stores.js'
 import { migrateLog } from './migrate-log.js'
 import { selectStreamsToCopy } from './select-streams.js'
 
@@ -122,7 +122,7 @@ export const withStores = async <Result>(
   if (problem !== undefined) {
     throw new UserError(`--from ${problem}`)
   }
-  const source = await openStoreForCopy('--from', from, { allowedMark: 'replaced' })
+  const source = await openSourceForCopy('--from', from, { allowedMark: 'replaced' })
   try {
     const target = await openStoreForCopy('--to', to)
     return await work(source, target).finally(() => target.close())

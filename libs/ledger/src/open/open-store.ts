@@ -45,6 +45,8 @@ export interface OpenStoreOptions {
   readonly onWaiting?: ((message: string) => void) | undefined
   /** With `onWaiting`, also waits if the host name does not resolve, which otherwise counts as a wrong setting. */
   readonly waitsForHost?: boolean | undefined
+  /** Set it to false to read from any node, such as the last survivor of a cluster. That node may be behind. Default: true. */
+  readonly requiresLeader?: boolean | undefined
   /** Also opens a ledger that a restore has only partly written, or has replaced. */
   readonly allowedMark?: RestoreMark
 }
@@ -72,7 +74,7 @@ export const openStore = async (settings: EventStoreSettings, options: OpenStore
 
 const openAdapter = async (
   settings: EventStoreSettings,
-  { logger, retryForMs, onWaiting, waitsForHost, overlayPath }: OpenStoreOptions,
+  { logger, retryForMs, onWaiting, waitsForHost, overlayPath, requiresLeader }: OpenStoreOptions,
 ): Promise<OpenedStore> => {
   if (settings.kind === 'sqlite') {
     // Even a SQLite file can contain events that other programs wrote, because `migrate` copies them from EventStoreDB.
@@ -86,7 +88,7 @@ const openAdapter = async (
     projections,
     rewritten,
     guardServer,
-  } = await openEventStoreDb({ ...settings, stateStreams, logger, retryForMs, onWaiting, waitsForHost, overlayPath })
+  } = await openEventStoreDb({ ...settings, stateStreams, logger, retryForMs, onWaiting, waitsForHost, overlayPath, requiresLeader })
   const store = withMinimumReleaseChecks(filterForeignEvents(serverStore, findEventDefect))
   return {
     store,

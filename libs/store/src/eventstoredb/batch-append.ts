@@ -90,7 +90,8 @@ export const createBatchAppender = (connection: EsdbConnection) => {
   }
   // The call must go to the cluster leader. Without this requirement, a follower node would forward the appends, and the client would never
   // reconnect to a new leader.
-  const getCall = (): Promise<BatchCall> => prepareStreamingCall(connection.client, 'append', createCall, openCalls)()
+  const getCall = (): Promise<BatchCall> =>
+    prepareStreamingCall({ client: connection.client, requiresLeader: true }, 'append', createCall, openCalls)()
 
   return async (stream: string, events: readonly EventToAppend[], expected: ExpectedRevision): Promise<AppendAcknowledgment> => {
     await connection.guard.verify()

@@ -35,7 +35,7 @@ export const createCategoryReader = (connection: EsdbConnection, retryForMs: num
   const searchLinks = <Value>(category: string, select: (link: ResolvedEvent) => Value | undefined): Promise<Value | undefined> =>
     withRetry(connection, retryForMs, async () => {
       const options = { direction: BACKWARDS, fromRevision: END, resolveLinkTos: true } as const
-      const startCall = () => connection.client.readStream(`$ce-${category}`, options)
+      const startCall = () => connection.readStream(`$ce-${category}`, options)
       for await (const resolved of iterateStreamingCall<ResolvedEvent>(startCall, connection.closing, idleTimeoutMs)) {
         const value = select(resolved)
         if (value !== undefined) {

@@ -21,6 +21,13 @@ const closeTimeoutMs = 3_000
 export interface EsdbConnection {
   /** The current client. Do not keep a reference to it, because `renew` may replace it. */
   readonly client: EventStoreDBClient
+  /**
+   * Whether reads must go to the cluster's leader. A follower then rejects a read with the leader's address, and the client reconnects.
+   * During an election, the client connects to any follower, and the events that such a node still lacks would look lost.
+   */
+  readonly requiresLeader: boolean
+  /** The current client's `readStream`, with `requiresLeader` applied. */
+  readonly readStream: EventStoreDBClient['readStream']
   /** Aborts when the connection is closed. */
   readonly closing: AbortSignal
   /** Await its `verify` before each attempt to read or append. */
@@ -38,7 +45,7 @@ export interface EsdbConnection {
  * @param logger Receives the client's warnings about the connection string.
  * @throws InvalidConnectionStringError
  */
-export const openEsdbConnection = (connectionString: string, logger?: Logger): EsdbConnection => {
+export const openEsdbConnection = (connectionString: string, logger?: Logger, requiresLeader = true): EsdbConnection => {
   const closing = new AbortController()
   let client = createClient(connectionString, logger)
   let clientCreatedAt = performance.now()
@@ -46,6 +53,8 @@ export const openEsdbConnection = (connectionString: string, logger?: Logger): E
     get client() {
       return client
     },
+    requiresLeader,
+    readStream: (stream, options) => client.readStream(stream, { ...options, requiresLeader }),
     closing: closing.signal,
     guard: new ServerGuard(),
     usesTls: usesTls(connectionString),

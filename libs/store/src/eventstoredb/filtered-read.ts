@@ -5,7 +5,7 @@ import shared from '@eventstore/db-client/generated/shared_pb.js'
 import streams from '@eventstore/db-client/generated/streams_pb.js'
 import type { ReadReq as ReadRequest, ReadResp as ReadResponse } from '@eventstore/db-client/generated/streams_pb.js'
 import services from '@eventstore/db-client/generated/streams_grpc_pb.js'
-import { prepareStreamingCall } from './streaming-call.js'
+import { prepareStreamingCall, type CallTarget } from './streaming-call.js'
 
 export interface LogRange {
   readonly direction: 'forwards' | 'backwards'
@@ -25,9 +25,9 @@ export interface LogRange {
  * Reads the log with a server-side filter. The protocol and every server since 20.6 support this, but the client's own `readAll` always
  * sends "no filter", whatever its options.
  */
-export const readLogFiltered = (client: EventStoreDBClient, range: LogRange): ReadStream<ResolvedEvent> => {
+export const readLogFiltered = (target: CallTarget, range: LogRange): ReadStream<ResolvedEvent> => {
   const request = buildReadRequest(range)
-  const startCall = prepareStreamingCall(client, 'readAllFiltered', (grpc, metadata, options) => grpc.read(request, metadata, options))
+  const startCall = prepareStreamingCall(target, 'readAllFiltered', (grpc, metadata, options) => grpc.read(request, metadata, options))
   return new ReadStream<ResolvedEvent>(startCall, convertGrpcEvent, {})
 }
 
@@ -46,7 +46,7 @@ const userStreamsAndTheirMetadata = String.raw`^(\$\$)?[^$]`
 export const subscribeToLogGrowth = (client: EventStoreDBClient): ReadStream<true> => {
   const request = buildReadRequest({ direction: 'backwards', limit: 'live', pattern: userStreamsAndTheirMetadata })
   const { path, requestSerialize } = services.StreamsService.read
-  const startCall = prepareStreamingCall(client, 'listenToLog', (grpc, metadata, options) =>
+  const startCall = prepareStreamingCall({ client, requiresLeader: true }, 'listenToLog', (grpc, metadata, options) =>
     grpc.makeServerStreamRequest(path, requestSerialize, toNotification, request, metadata, options),
   )
   return new ReadStream<true>(startCall, () => true, {})

@@ -42,7 +42,7 @@ export const createStreamInspector = ({ connection, reader, append, retryForMs }
   const readSettings = (stream: string): Promise<StreamSettings> =>
     withRetry(connection, retryForMs, async () => {
       const options = { direction: BACKWARDS, fromRevision: END, maxCount: 1 } as const
-      const startCall = () => connection.client.readStream(toMetadataStream(stream), options)
+      const startCall = () => connection.readStream(toMetadataStream(stream), options)
       const [last] = await Array.fromAsync(iterateStreamingCall<ResolvedEvent>(startCall, connection.closing, idleTimeoutMs))
       return (last?.event?.data ?? {}) as StreamSettings
     }).catch((error: unknown) => {

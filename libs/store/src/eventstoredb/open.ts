@@ -33,6 +33,8 @@ export interface EsdbEventStoreOptions {
   readonly onWaiting?: ((message: string) => void) | undefined
   /** With `onWaiting`, also waits if the host name does not resolve, which otherwise counts as a wrong setting. */
   readonly waitsForHost?: boolean | undefined
+  /** Set it to false to read from any node, such as the last survivor of a cluster. That node may be behind. Default: true. */
+  readonly requiresLeader?: boolean | undefined
 }
 
 const waitingReportIntervalMs = 60_000
@@ -56,7 +58,7 @@ const retryAtStartupForMs = 6_000
  */
 export const openEventStoreDb = async (options: EsdbEventStoreOptions) => {
   const { connectionString, prefix, stateStreams = [], logger, retryForMs = 10_000, onWaiting, waitsForHost } = options
-  const connection = openEsdbConnection(connectionString, logger)
+  const connection = openEsdbConnection(connectionString, logger, options.requiresLeader)
   if (hasCredentialsWithoutTls(connectionString)) {
     logger?.warn('The EventStoreDB connection string has tls=false, so the user and password are not sent')
   }

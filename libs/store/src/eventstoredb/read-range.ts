@@ -31,7 +31,7 @@ export const readLogRange = async (
 ): Promise<RecordedEvent[]> => {
   const scan = createScanTimeout(connection, idleTimeoutMs)
   const readOnce = async (limit: number): Promise<(RecordedEvent | undefined)[]> => {
-    const call = readLogFiltered(connection.client, { ...range, limit })
+    const call = readLogFiltered(connection, { ...range, limit })
     const received: (RecordedEvent | undefined)[] = []
     using cleanup = new DisposableStack()
     for await (const message of scan.iterate(() => call)) {

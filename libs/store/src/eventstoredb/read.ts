@@ -94,7 +94,7 @@ export const createEsdbReader = (connection: EsdbConnection, retryForMs: number)
     let nextRevision = from ?? (isForward ? 0 : undefined)
     let remaining = limit ?? Number.MAX_SAFE_INTEGER
     const startCall = (): CancelableCall =>
-      connection.client.readStream(name, {
+      connection.readStream(name, {
         direction: isForward ? FORWARDS : BACKWARDS,
         fromRevision: toReadRevision(nextRevision, isForward),
         maxCount: remaining,
@@ -122,7 +122,7 @@ export const createEsdbReader = (connection: EsdbConnection, retryForMs: number)
     let position = after
     let remaining = limit
     const startCall = (): CancelableCall =>
-      readLogFiltered(connection.client, {
+      readLogFiltered(connection, {
         direction: 'forwards',
         from: position >= 0n ? position : undefined,
         // Request one extra event, because the server also returns the event at `position`.

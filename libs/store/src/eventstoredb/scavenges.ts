@@ -13,7 +13,7 @@ const hourMs = 3_600_000
  */
 export const readLastScavenge = (connection: EsdbConnection, retryForMs: number): Promise<string | undefined> =>
   withRetry(connection, retryForMs, async () => {
-    const startCall = () => connection.client.readStream('$scavenges', { direction: BACKWARDS, fromRevision: END, maxCount: 1 })
+    const startCall = () => connection.readStream('$scavenges', { direction: BACKWARDS, fromRevision: END, maxCount: 1 })
     const [last] = await Array.fromAsync(iterateStreamingCall<ResolvedEvent>(startCall, connection.closing, idleTimeoutMs))
     return (last?.link ?? last?.event)?.id
   }).catch((error: unknown) => {

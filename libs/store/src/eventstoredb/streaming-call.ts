@@ -1,6 +1,8 @@
-import type { EventStoreDBClient } from '@eventstore/db-client'
 import services from '@eventstore/db-client/generated/streams_grpc_pb.js'
 import type { StreamsClient } from '@eventstore/db-client/generated/streams_grpc_pb.js'
+import type { EsdbConnection } from './connection.js'
+
+export type CallTarget = Pick<EsdbConnection, 'client' | 'requiresLeader'>
 
 type Metadata = NonNullable<Parameters<StreamsClient['read']>[1]>
 type CallOptions = NonNullable<Parameters<StreamsClient['read']>[2]>
@@ -21,13 +23,11 @@ interface ClientInternals {
 /**
  * Prepares a gRPC call without a deadline, using the client's own connection and credentials.
  *
- * @param openCalls A cache of open calls, so that they can be reused. If a cache is passed, the call must go to the cluster leader. A
- *   follower node rejects the call and returns the leader's address, and the client reconnects to the leader. Without a cache, any node can
- *   serve the call.
+ * @param openCalls A cache of open calls, so that they can be reused.
  * @returns A function that starts the call.
  */
 export const prepareStreamingCall = <Call>(
-  client: EventStoreDBClient,
+  { client, requiresLeader }: CallTarget,
   name: string,
   create: (grpc: StreamsClient, metadata: Metadata, options: CallOptions) => Call,
   openCalls?: WeakMap<StreamsClient, Call>,
@@ -36,7 +36,7 @@ export const prepareStreamingCall = <Call>(
   return internals.GRPCStreamCreator(
     services.StreamsClient,
     name,
-    (grpc) => create(grpc, ...internals.callArguments({ requiresLeader: openCalls !== undefined }, { deadline: Infinity })),
+    (grpc) => create(grpc, ...internals.callArguments({ requiresLeader }, { deadline: Infinity })),
     openCalls,
   )
 }

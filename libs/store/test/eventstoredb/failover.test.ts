@@ -8,14 +8,14 @@ import { createCountingProjection } from './projections/workbench.js'
 
 const { definition } = createCountingProjection()
 
-/** While a cluster has no leader, the client connects to a follower node and stays connected to it. These tests start in that state. */
+/** During an election, the client connects to a follower. These tests allow reads there, so that another call has to find the leader. */
 describe('a client that is connected to a follower node', () => {
   let cluster: Cluster
   let store: EventStore
   let projections: Projections
   beforeEach(async () => {
     cluster = await startCluster(3)
-    const database = await openEventStoreDb({ connectionString: `${cluster.url}&nodePreference=follower` })
+    const database = await openEventStoreDb({ connectionString: `${cluster.url}&nodePreference=follower`, requiresLeader: false })
     store = database.store
     projections = database.projections([definition], { check: validateProjection })
   })

@@ -38,9 +38,9 @@ export const createProjectionAdminClient = (connection: EsdbConnection, retryFor
   }
 
   const readSystemStream = (stream: string): Promise<ResolvedEvent[]> =>
-    sendQuery((client) =>
+    sendQuery(() =>
       Array.fromAsync(
-        iterateStreamingCall<ResolvedEvent>(() => client.readStream(stream, { fromRevision: START }), closing, readTimeoutMs),
+        iterateStreamingCall<ResolvedEvent>(() => connection.readStream(stream, { fromRevision: START }), closing, readTimeoutMs),
       ),
     )
 
