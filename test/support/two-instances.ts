@@ -24,7 +24,7 @@ export const startTwoInstances = async (extraSettings: Record<string, string> = 
       await service?.stop()
       service = undefined
     },
-    api: (method: 'get' | 'post' | 'delete', path: string) =>
+    api: (method: 'get' | 'post' | 'put' | 'delete', path: string) =>
       createValidatingClient(service!.url)[method](path).set('Authorization', `Bearer ${world.secret}`),
   }
   onTestFinished(second.stop)

@@ -2,10 +2,12 @@ import {
   bisectStream,
   decryptCursor,
   isEncryptedStreamCursor,
+  isSharedStore,
   getSaltPrefix,
   loadCursorCipher,
   readEventAt,
   readFirstOwnEvent,
+  StoreUnavailableError,
   type EventStore,
   type RecordedEvent,
   type CursorCipher,
@@ -48,6 +50,9 @@ export const nowCursor = 'now'
 
 /** The maximum expected clock difference between instances. */
 export const maxClockSkewMs = 60_000
+
+/** A client leaves a paused node after about 20 s, when its keepalive fails, so such a node lacks only events younger than this. */
+const recentCursorMs = 60_000
 
 /** Returns an event's recording time. Returns 0 if another program wrote the event, because the timestamp cannot be trusted then. */
 const getRecordedAtMs = ({ metadata, foreign }: RecordedEvent): number =>
@@ -194,6 +199,13 @@ export const createCursorResolver = (store: EventStore, timeIndexStream: string 
     }
   }
 
+  /**
+   * True if the node may only be behind: a leader that wakes from a pause serves its old log until it learns of the election. Age decides
+   * instead of `recheckOnLeader`, which would write an event for each poll with a lost cursor.
+   */
+  const mayBeAheadOfNode = ({ recordedAt = 0 }: Cursor): boolean =>
+    isSharedStore(store) && Math.abs(Date.now() - recordedAt) < recentCursorMs && recordedAt > (store.logReplacements.lastDetectedAt ?? 0)
+
   const locateEvent = async (cursor: Cursor): Promise<FeedLocation | undefined> => {
     const { stream, revision, recordedAt = 0 } = cursor
     const findSearchStart = async (): Promise<bigint> => getMarkerPosition(await findMarkerBefore(recordedAt))
@@ -235,6 +247,9 @@ export const createCursorResolver = (store: EventStore, timeIndexStream: string 
         return { ok: false, problem: 'another-ledger' }
       }
       const place = await locateEvent(cursor)
+      if (!place && mayBeAheadOfNode(cursor)) {
+        throw new StoreUnavailableError("EventStoreDB store: the node does not have a recent cursor's event, and may be behind its cluster")
+      }
       return place ? { ok: true, place } : { ok: false, problem: 'not-in-ledger' }
     },
     /**

@@ -138,6 +138,8 @@ export interface StreamRestrictions {
 export interface LogReplacements {
   /** The number of replacements detected so far. Each one invalidates all caches. */
   readonly count: number
+  /** When the last replacement was detected, in Unix milliseconds. */
+  readonly lastDetectedAt?: number | undefined
   /**
    * Updates `count`, with one small read if the log has not changed.
    *
@@ -161,6 +163,13 @@ export interface SharedAccess {
   readonly getNewestSeenRewrite: () => bigint
 
   readonly logReplacements: LogReplacements
+
+  /**
+   * Appends a small event, which only the cluster's current leader can commit. Later reads then include every acknowledged event.
+   *
+   * @throws StoreUnavailableError
+   */
+  readonly confirmLeader: () => Promise<void>
 
   /** Makes all subscriptions read new events now, instead of waiting for a larger batch. */
   readonly wakeFollowers: () => void

@@ -49,3 +49,4 @@ export {
 } from './cursor-codec.js'
 export { markErrorAsSensitive } from './personal-data.js'
 export { missingProjectionReason } from './missing-projection.js'
+export { recheckOnLeader } from './recheck-on-leader.js'

@@ -184,7 +184,8 @@ describe('the API for named consumers', () => {
   })
 
   describe('when validating a request', () => {
-    const getCursorBeyondEnd = () => encryptCursor(`${decodeFeedCursor(cursor)!.recordedAt}.900000@consumed-8`)
+    // On EventStoreDB, an unknown cursor from the last minute gets 503.
+    const getCursorBeyondEnd = () => encryptCursor(`${decodeFeedCursor(cursor)!.recordedAt - 61_000}.900000@consumed-8`)
     const getForeignCursor = () => '1774546156000_12-sDQ9VwSYRQ7exoV-SJ8woxtT7KiZUCXrS74IH6IgqPfA'
     let cursor: string
     beforeAll(async () => {

@@ -116,7 +116,8 @@ describe('polling the feed', () => {
     const { roomId, recordedAt } = decodeFeedCursor(await getLastCursor())!
     const foreignCursor = '1774546156000_12-sDQ9VwSYRQ7exoV-SJ8woxtT7KiZUCXrS74IH6IgqPfA'
     const legacyForeignCursor = Buffer.from(`00000000000000000@${roomId}`).toString('base64url')
-    const cursorBeyondEnd = encryptCursor(`${recordedAt}.900000@${roomId}`)
+    // On EventStoreDB, an unknown cursor from the last minute gets 503.
+    const cursorBeyondEnd = encryptCursor(`${recordedAt - 61_000}.900000@${roomId}`)
     for (const cursor of [foreignCursor, legacyForeignCursor]) {
       expect(await get(`after=${cursor}`)).toMatchObject({ status: 409, body: { type: '/problems/cursor-of-another-ledger' } })
     }

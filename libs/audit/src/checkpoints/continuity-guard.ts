@@ -1,5 +1,5 @@
 import type { Logger } from 'pino'
-import type { EventStore } from '#store'
+import { recheckOnLeader, type EventStore } from '#store'
 import type { AuditLog } from '../log/audit-log.js'
 import { LossDetector } from '../restores/loss-detector.js'
 import type { RestoreRecord } from '../restores/restore-record.js'
@@ -39,7 +39,12 @@ export class ContinuityGuard {
    */
   async checkContinuity(heads: TreeHeadsBySource): Promise<UnacknowledgedLossError | undefined> {
     await this.rebuildTreeIfRestored()
-    let mismatch = (await this.findMismatches(heads))[0]
+    // The sink can have a checkpoint that another instance has signed on a new leader.
+    let [mismatch] = await recheckOnLeader(
+      this.store,
+      () => this.findMismatches(heads),
+      (mismatches) => mismatches.length > 0 && !this.hasRebuiltTree,
+    )
     if (mismatch && !this.hasRebuiltTree) {
       this.logger.warn(`The Merkle tree does not match a checkpoint and will be rebuilt from the event log: ${mismatch.description}`)
       await this.rebuildTree()

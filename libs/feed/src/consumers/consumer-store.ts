@@ -4,6 +4,7 @@ import {
   ConcurrencyExhaustedError,
   AggregateStore,
   appendPastForeignEvents,
+  recheckOnLeader,
   type EventStore,
   type Json,
   type JsonObject,
@@ -261,15 +262,20 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
      * @throws StoreUnavailableError
      */
     acknowledge: (name: string, upTo: FeedLocation): Promise<ConsumerProgressResult> =>
-      moveByPosition(name, 'ConsumerAcknowledged', ({ acked, delivered }) => {
-        if (upTo.position < acked.position) {
-          return 'backwards'
-        }
-        if (upTo.position > delivered.position) {
-          return 'beyond-delivery'
-        }
-        return upTo.position === acked.position ? undefined : { acked: upTo.cursor, delivered: delivered.cursor }
-      }),
+      recheckOnLeader(
+        store,
+        () =>
+          moveByPosition(name, 'ConsumerAcknowledged', ({ acked, delivered }) => {
+            if (upTo.position < acked.position) {
+              return 'backwards'
+            }
+            if (upTo.position > delivered.position) {
+              return 'beyond-delivery'
+            }
+            return upTo.position === acked.position ? undefined : { acked: upTo.cursor, delivered: delivered.cursor }
+          }),
+        (result) => !result.ok && (result.problem === 'backwards' || result.problem === 'beyond-delivery'),
+      ),
     /**
      * Moves a consumer to any location, even if its current cursor points to an event that is no longer in the ledger. Events after the
      * location are delivered again, and earlier deliveries can no longer be acknowledged.

@@ -1,7 +1,7 @@
 import type { Logger } from 'pino'
 import type { ProxySettings } from '#outbound'
 import type { ConsumerStore } from '#feed'
-import { pauseFor, StreamAccessDeniedError, StreamDeleted } from '#store'
+import { pauseFor, recheckOnLeader, StreamAccessDeniedError, StreamDeleted } from '#store'
 import type { ForwardResult } from './best-effort-forwarder.js'
 import { createCallbackSender, type SignatureRenewer } from './callback-sender.js'
 import {
@@ -227,7 +227,14 @@ export const createCallbackForwarder = ({
       if (!targets.some((target) => target.name === name)) {
         return 'target'
       }
-      const skipped = cursor === 'now' ? await store.last(prefixes) : await readEventAtCursor(store, cursor)
+      const skipped =
+        cursor === 'now'
+          ? await store.last(prefixes)
+          : await recheckOnLeader(
+              store,
+              () => readEventAtCursor(store, cursor),
+              (event) => !event,
+            )
       if (!skipped || !prefixes.some((prefix) => skipped.stream.startsWith(prefix))) {
         return cursor === 'now' ? undefined : 'callback'
       }

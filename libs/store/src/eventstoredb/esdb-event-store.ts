@@ -3,6 +3,8 @@ import {
   assertAppendable,
   readMatchingFromLog,
   StoreUnavailableError,
+  StreamAccessDeniedError,
+  StreamDeleted,
   CacheInvalidation,
   type RawEventStore,
   type EventToAppend,
@@ -36,7 +38,7 @@ export interface EsdbEventStoreDeps extends Pick<LogFollowerOptions, 'signalStre
   readonly retryForMs: number
   /** The position of the last event in the log when the store was opened. */
   readonly head: bigint
-  /** The prefix for the stream that `assertWritable` writes to. */
+  /** The prefix for the stream that `assertWritable` and `confirmLeader` write to. */
   readonly namePrefix?: string
 }
 
@@ -58,6 +60,7 @@ export const createEsdbEventStore = (deps: EsdbEventStoreDeps): ServerStore => {
   const logReplacements = new LogReplacementDetector(reader, inspector.inspectStream, invalidation, connection.guard)
   const { follow, wake, readFollowedEnd } = createLogFollower(connection, reader, logReplacements, { signalStream })
   const appendsInFlight = new Set<Promise<unknown>>()
+  const writeCheckStream = `${namePrefix}writeCheck`
   let lastWriteAt = -Infinity
   let knownHead = head
 
@@ -115,8 +118,17 @@ export const createEsdbEventStore = (deps: EsdbEventStoreDeps): ServerStore => {
         throw createStoreClosedError()
       }
       if (performance.now() - lastWriteAt > recentWriteMs) {
-        await append(`${namePrefix}writeCheck`, [writeCheckEvent], 'noStream')
+        await append(writeCheckStream, [writeCheckEvent], 'noStream')
       }
+    },
+    confirmLeader: async () => {
+      // The ID must be new, because a node acknowledges a duplicate without asking the others.
+      await append(writeCheckStream, [{ ...writeCheckEvent, id: randomUUID() }], 'any').catch((error: unknown) => {
+        // Otherwise, locking this one stream would keep a real loss from being reported.
+        if (!(error instanceof StreamAccessDeniedError || error instanceof StreamDeleted)) {
+          throw error
+        }
+      })
     },
     close: async () => {
       if (closing.aborted) {

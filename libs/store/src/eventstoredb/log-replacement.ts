@@ -6,6 +6,7 @@ import type { ServerGuard } from './server-guard.js'
 /** Detects that the server was restored from an older backup: an event that this connection has read is gone. */
 export class LogReplacementDetector implements LogReplacements {
   count = 0
+  lastDetectedAt: number | undefined
   /** The end of the log at the last check. The newest event that was read is not enough, because it may be from after the restore. */
   private checkedHead: RecordedEvent | undefined
   readonly check = singleFlight(() => this.compareWithServer())
@@ -28,6 +29,7 @@ export class LogReplacementDetector implements LogReplacements {
         await this.reader.head()
         this.reader.forgetNewestRead()
         this.count += 1
+        this.lastDetectedAt = Date.now()
         this.invalidation.invalidate('all')
         break
       }

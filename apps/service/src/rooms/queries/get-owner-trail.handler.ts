@@ -1,10 +1,11 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import type { SerializedJson } from '#formats'
-import { readOwnerPage, type OwnersPage, type PageCache, type Refusal, type RoomLedger } from '#ledger'
+import { isRefusal, readOwnerPage, type OwnersPage, type PageCache, type Refusal, type RoomLedger } from '#ledger'
+import { decodeListCursor, recheckOnLeader, type EventStore } from '#store'
 import type { Projections } from '#store/projections'
 import { toRoomStreamName } from '#room'
-import { PROJECTIONS, ROOM_LEDGER } from '../../infrastructure/tokens.js'
+import { EVENT_STORE, PROJECTIONS, ROOM_LEDGER } from '../../infrastructure/tokens.js'
 import type { PointInTimePageDto } from '../dto/page-as-of.dto.js'
 import { PAGE_CACHE } from '../tokens.js'
 
@@ -21,6 +22,7 @@ export class GetOwnerTrailQuery extends Query<SerializedJson<OwnersPage> | Refus
 @QueryHandler(GetOwnerTrailQuery)
 export class GetOwnerTrailHandler implements IQueryHandler<GetOwnerTrailQuery> {
   constructor(
+    @Inject(EVENT_STORE) private readonly store: EventStore,
     @Inject(PROJECTIONS) private readonly projections: Projections,
     @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
     @Inject(PAGE_CACHE) private readonly pageCache: PageCache,
@@ -30,6 +32,15 @@ export class GetOwnerTrailHandler implements IQueryHandler<GetOwnerTrailQuery> {
     roomId,
     options: { minPosition: _awaited, ...options },
   }: GetOwnerTrailQuery): Promise<SerializedJson<OwnersPage> | Refusal> {
+    // A well-formed cursor names an event, which a node that is behind may lack.
+    return recheckOnLeader(
+      this.store,
+      () => this.loadPage(roomId, options),
+      (page) => isRefusal(page) && decodeListCursor(options.cursor ?? '', ['count', 'text']) !== undefined,
+    )
+  }
+
+  private async loadPage(roomId: string, options: PointInTimePageDto): Promise<SerializedJson<OwnersPage> | Refusal> {
     const revision = await this.ledger.revisionOf(roomId)
     return this.pageCache.getOrLoad(['owners', roomId, options], revision, () => this.readPage(roomId, options), toRoomStreamName(roomId))
   }
