@@ -5,11 +5,11 @@ import { createRoomSteps } from '../../support/room-steps.js'
 import { createWorld } from '../../support/world.js'
 
 withRequiredPrograms(['curl', 'jq'], 'the list of rooms that staff have ended', () => {
-  it('has the person and the reason of each confirmed destroy command, and no other room', async () => {
+  it('has the person and the reason of each confirmed destroy command, marks a doubtful one, and has no other room', async () => {
     const world = await createWorld()
     onTestFinished(() => world.close())
     const steps = createRoomSteps(world)
-    for (const roomId of ['by-host', 'by-staff', 'by-key', 'by-leaver']) {
+    for (const roomId of ['by-host', 'by-staff', 'by-key', 'by-leaver', 'unclear']) {
       await steps.prepare('destroy-room', roomId)
     }
     const destroy = (roomId: string, reason?: string) => steps.destroy(roomId).query({ reason }).set('Prefer', 'wait=30')
@@ -19,6 +19,11 @@ withRequiredPrograms(['curl', 'jq'], 'the list of rooms that staff have ended', 
     await destroy('by-key').expect(200)
     await destroy('by-leaver', 'Fraud').set('On-Behalf-Of', 'leaver').expect(200)
     await world.api('post', '/v1/erasures').send({ account: 'leaver', reason: 'Request 17' }).expect(202)
+    await steps.setFaults({ http502: 1 })
+    const { body: unclear } = await steps.destroy('unclear').query({ reason: 'Gambling' }).set('On-Behalf-Of', 'staff-17').expect(202)
+    await steps.actAtVendor('dissolve', 'unclear')
+    await steps.setFaults()
+    expect(await steps.waitForOutcome(unclear.operationId)).toMatchObject({ status: 'confirmed' })
 
     const script = await readCodeBlock('docs/reference/audit-http.md', 'destroy-room')
     for (const code of [script, script.replace('limit=500', 'limit=2')]) {
@@ -29,7 +34,13 @@ withRequiredPrograms(['curl', 'jq'], 'the list of rooms that staff have ended', 
           .output()
           .replaceAll(/^\S+Z\t/gm, '')
           .split('\n'),
-      ).toEqual(['by-leaver\terased:1\t[erased]', 'by-key\tall\t-', 'by-staff\tstaff-17\tSpam,\\n"again"', ''])
+      ).toEqual([
+        'unclear\tstaff-17\tGambling\tdoubtful',
+        'by-leaver\terased:1\t[erased]',
+        'by-key\tall\t-',
+        'by-staff\tstaff-17\tSpam,\\n"again"',
+        '',
+      ])
     }
   })
 })
