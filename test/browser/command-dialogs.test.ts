@@ -1,8 +1,8 @@
 import type { Page } from 'playwright-core'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { withRequiredPrograms } from '../support/required-programs.js'
 import { createRoomSteps } from '../support/room-steps.js'
-import { getSubmitButton, openConsoleAs, setUpBrowserAndService } from './console.js'
+import { getSubmitButton, openConsoleAs, setUpBrowserAndService, switchToChinese } from './console.js'
 
 withRequiredPrograms(['chromium'], 'command dialogs', () => {
   describe('a command dialog', () => {
@@ -47,6 +47,49 @@ withRequiredPrograms(['chromium'], 'command dialogs', () => {
       await page.getByText('Someone else has sent a command for this room').waitFor()
       expect(await steps.getVendorRoom('contested')).toMatchObject({ owner: 'ben' })
       await page.close()
+    })
+
+    it("shows the vendor's rejection in both languages, without the advice that programs get", async () => {
+      const steps = createRoomSteps(setup.world)
+      await steps.prepare('destroy-room', 'ended')
+      await steps.setFaults({ failWith: 100006, commands: ['destroy_room'] })
+      onTestFinished(() => steps.setFaults())
+      const { body: problem } = await steps.destroy('ended').set('Idempotency-Key', 'of-a-program').expect(409)
+      expect(problem.detail).toContain('use a new Idempotency-Key')
+      const page = await openConsoleAs('support', setup, '/rooms/ended')
+      const expectRejection = async (name: string) => {
+        await page.getByRole('button', { name }).click()
+        await page.locator('[name=confirm]').fill('ended')
+        await submit(page)
+        const message = await page.getByRole('dialog').getByRole('alert').textContent()
+        expect(message).toContain(problem.vendor.errorInfo)
+        expect(message).not.toMatch(/key/i)
+      }
+
+      await expectRejection('Destroy room')
+      await switchToChinese(page)
+      await expectRejection('解散房间')
+    })
+
+    it.each([
+      ['vendor-throttled', 429, 'Nothing was changed'],
+      ['not-as-requested', 409, 'inconclusive'],
+      ['accepted-but-not-done', 502, 'does not show the change'],
+      ['retry-outdated', 409, 'not sent again'],
+      ['operation-removed', 409, 'not sent again'],
+      ['precondition-failed', 412, 'Check the room'],
+      ['store-unavailable', 503, 'may or may not have taken effect'],
+    ])('explains %s in its own words, however the service words its advice', async (type, status, explanation) => {
+      const page = await openConsoleAs('support', setup, '/rooms')
+      const json = { type: `/problems/${type}`, status, title: 'Failed', detail: 'Send another header.' }
+      await page.route('**/v1/rooms', (route) => route.fulfill({ status, json }))
+      await page.getByRole('button', { name: 'Create room' }).click()
+      await page.locator('[name=roomId]').fill('never')
+      await submit(page)
+
+      const message = await page.getByRole('dialog').getByRole('alert').textContent()
+      expect(message).toContain(explanation)
+      expect(message).not.toContain(json.detail)
     })
 
     it('keeps its key after the vendor throttled the command, and takes a new one after a rejection', async () => {

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { AxeResults } from 'axe-core'
 import type { Locator, Page } from 'playwright-core'
-import { afterAll, beforeAll, expect } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished } from 'vitest'
 import { updateKeyEntries } from '../../apps/cli/src/keys/keys-file.js'
 import { eventually } from '../support/eventually.js'
 import { buildKeyEntry } from '../support/keys-file.js'
@@ -66,6 +66,13 @@ export const openConsoleAs = async (role: Role, { browser, world }: Setup, path?
     await eventually(listKeyIds, (ids) => ids.includes(role))
   }
   return openConsole(browser, { url: world.url, secret: `${role}-${world.secret}` }, path)
+}
+
+/** Reloads the console in Chinese for the rest of the test. */
+export const switchToChinese = async (page: Page): Promise<void> => {
+  await page.evaluate(`localStorage.preferences = '{"language":"zh","zone":"utc"}'`)
+  onTestFinished(() => page.evaluate('localStorage.removeItem("preferences")'))
+  await page.reload()
 }
 
 /** Returns the submit button of the open dialog. */

@@ -5,7 +5,8 @@ import { canRetry, isNotCaughtUp, isStoreUnavailable, ForeignResponseError, toPr
 import { hasIndexLag } from '../api/completeness.js'
 import { SilenceError } from '../api/silence.js'
 import { usePreferences, useUiStrings, useTimeFormat } from '../preferences/preferences.js'
-import { getFieldLabel, omitManualPaths } from '../texts/format.js'
+import { getFieldLabel } from '../texts/format.js'
+import { describeProblem } from '../texts/problem-details.js'
 import { describeFieldErrors, FieldErrorsContext } from './field-errors.js'
 
 interface PageProps {
@@ -154,12 +155,12 @@ export const ErrorNotice = ({ error, onRetry }: { readonly error: unknown; reado
     )
   }
   const problem = toProblem(error)
-  const { type, status, title, detail, vendor, requestId } = problem
+  const { type, status, title, vendor, requestId } = problem
   const [failureTitle, failureDetail] =
     error instanceof SilenceError ? [texts.silent, texts.silentDetail] : [texts.unreachable, texts.unreachableDetail]
   const titlesByStatus: Readonly<Record<number, string>> = { 0: failureTitle, 403: texts.forbidden }
   const isTranslated = language !== 'en'
-  const originalMessage = omitManualPaths(detail ?? '')
+  const originalMessage = describeProblem(problem)
   const fieldLines = [...describeFieldErrors(problem, strings)]
     .filter(([field]) => !shownFields.has(field))
     .map(([field, message]) => `${getFieldLabel(fields, field)}: ${message}`)

@@ -6,6 +6,7 @@ import { api, toProblem, type Schemas } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
 import { Button } from '../components/page.js'
 import { useUiStrings } from '../preferences/preferences.js'
+import { describeProblem } from '../texts/problem-details.js'
 
 const buttonKinds = { 'change-owner': 'main', 'update-room': 'second', 'destroy-room': 'danger' } as const
 
@@ -45,8 +46,8 @@ export const ReconcileButton = ({ roomId, onChecked }: ReconcileButtonProps) => 
       void queryClient.invalidateQueries()
     },
     onError: (error) => {
-      const { type, detail } = toProblem(error)
-      onChecked(detail ? problems.title(type, detail) : states.unreachable)
+      const problem = toProblem(error)
+      onChecked(problem.detail ? problems.title(problem.type, describeProblem(problem)) : states.unreachable)
     },
   })
   return (
