@@ -88,7 +88,7 @@ export const EraseDialog = ({ account, onClose }: { readonly account: string; re
           label={texts.reason}
           name="reason"
           required
-          maxLength={500}
+
           onKeyDown={(event) => event.key === 'Enter' && event.preventDefault()}
         />
         <Field

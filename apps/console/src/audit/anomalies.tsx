@@ -4,8 +4,8 @@ import { useState } from 'react'
 import { apiClient, toProblem } from '../api/client.js'
 import { flattenPages, useLoadMore } from '../api/pagination.js'
 import { SelectFilter, FilterBar, TextFilter, useFilters } from '../components/filters.js'
-import { Checkbox, Field, Form, type FieldReader } from '../components/form.js'
-import { EmptyState, ErrorNotice, QueryResult } from '../components/page.js'
+import { Checkbox, Field, DialogForm, type FieldReader } from '../components/form.js'
+import { EmptyState, ErrorNotice, Notice, QueryResult } from '../components/page.js'
 import { Badge, Erased, EventLink, RoomLink } from '../components/inline.js'
 import { PeriodPicker } from '../components/period-picker.js'
 import { Sentence, toPlainText } from '../components/sentence.js'
@@ -169,7 +169,7 @@ const ReviewForm = ({ selected, onSelect: setSelected, selectable, counts }: Rev
   })
   const save = (read: FieldReader) => mutate(read('note'))
   return (
-    <Form className="reviewing" onSubmit={save}>
+    <DialogForm className="reviewing" error={error} onSubmit={save}>
       <Checkbox
         label={texts.selectAll(selectable.length)}
         checked={selected.length >= selectable.length}
@@ -185,14 +185,14 @@ const ReviewForm = ({ selected, onSelect: setSelected, selectable, counts }: Rev
         </ul>
       ) : (
         <div className="review-note">
-          <Field label={texts.note} name="note" maxLength={500} required />
+          <Field label={texts.note} name="note" maxCharacters={500} required />
           <button type="submit" disabled={isPending}>
             {texts.markReviewed(selected.length)}
           </button>
-          <ErrorNotice error={error} />
+          {toProblem(error).status === 404 ? <Notice role="alert" title={texts.anomalyGone} /> : <ErrorNotice error={error} />}
         </div>
       )}
-    </Form>
+    </DialogForm>
   )
 }
 

@@ -45,7 +45,7 @@ const AcknowledgeDialog = ({ onClose }: { readonly onClose: () => void }) => {
     <Dialog title={texts.acknowledge} onClose={onClose}>
       <p>{texts.acknowledgeDetail}</p>
       <DialogForm error={error} onSubmit={(read) => mutate({ body: { reason: read('reason') } })}>
-        <Field label={fields.reason} name="reason" required maxLength={500} />
+        <Field label={fields.reason} name="reason" required />
         <ErrorNotice error={error} />
         <div className="row">
           <SubmitButton label={texts.acknowledge} disabled={isPending} />

@@ -73,7 +73,7 @@ export const CommandDialog = ({ title, rooms = [], command, isDangerous, retry, 
       <DialogForm error={error ?? result} onSubmit={send} onChange={() => setCurl('')}>
         {rooms.length === 1 && <CurrentOwner room={conflicts[0]?.room ?? rooms[0]!} />}
         {children}
-        <Field label={fields.reason} name="reason" maxLength={500} defaultValue={retry?.reason ?? ''} />
+        <Field label={fields.reason} name="reason" maxCharacters={500} defaultValue={retry?.reason ?? ''} />
         {user?.mayActFor && <Field label={fields.onBehalfOf} name="onBehalfOf" placeholder={texts.onBehalfOfPlaceholder} />}
         {isUnchanged && (
           <div ref={reveal}>

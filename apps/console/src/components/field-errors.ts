@@ -19,6 +19,7 @@ const textsByMessage = [
   [/not be less than (-?\d+)/, 'minimum'],
   [/not be greater than (\d+)/, 'maximum'],
   [/at most (\d+) bytes/, 'maxBytes'],
+  [/shorter than or equal to (\d+) characters/, 'maxCharacters'],
   [/not contain control characters/, 'controlCharacters'],
   [/not contain the account/, 'namesAccount'],
 ] as const

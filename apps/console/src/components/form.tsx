@@ -3,6 +3,7 @@ import { use, useId, useLayoutEffect, useRef, useState, type AriaAttributes, typ
 import { createPortal } from 'react-dom'
 import { toProblem } from '../api/client.js'
 import { useUiStrings } from '../preferences/preferences.js'
+import { countCharacters } from './count-characters.js'
 import {
   describeFieldErrors,
   describeInvalidInput,
@@ -80,8 +81,14 @@ export const DialogForm = ({ error, onSubmit, ...props }: DialogFormProps) => {
   )
 }
 
-interface FieldProps extends ComponentProps<'input'> {
+/** There is no `maxLength`, because a browser enforces it by silently cutting pasted text. */
+interface LabeledInputProps extends Omit<ComponentProps<'input'>, 'maxLength'> {
   readonly label: ReactNode
+}
+
+interface FieldProps extends LabeledInputProps {
+  /** A longer text is not submitted. Omit it for a limit in bytes, which the service reports. */
+  readonly maxCharacters?: number | undefined
 }
 
 interface LabeledControlProps {
@@ -109,11 +116,25 @@ const LabeledControl = ({ label, name = '', renderControl }: LabeledControlProps
   )
 }
 
-export const Field = ({ label, ...input }: FieldProps) => (
-  <LabeledControl label={label} name={input.name} renderControl={(aria) => <input autoComplete="off" {...input} {...aria} />} />
-)
+export const Field = ({ label, maxCharacters, onInput, ...input }: FieldProps) => {
+  const texts = useUiStrings().fieldErrors
+  const handleInput: FieldProps['onInput'] = (event) => {
+    if (maxCharacters !== undefined) {
+      const isTooLong = countCharacters(event.currentTarget.value.trim()) > maxCharacters
+      event.currentTarget.setCustomValidity(isTooLong ? texts.maxCharacters(maxCharacters) : '')
+    }
+    onInput?.(event)
+  }
+  return (
+    <LabeledControl
+      label={label}
+      name={input.name}
+      renderControl={(aria) => <input autoComplete="off" {...input} {...aria} onInput={handleInput} />}
+    />
+  )
+}
 
-export const MultilineField = ({ label, ...textarea }: ComponentProps<'textarea'> & { readonly label: string }) => (
+export const MultilineField = ({ label, ...textarea }: Omit<ComponentProps<'textarea'>, 'maxLength'> & { readonly label: string }) => (
   <LabeledControl
     label={label}
     name={textarea.name}
@@ -122,7 +143,7 @@ export const MultilineField = ({ label, ...textarea }: ComponentProps<'textarea'
 )
 
 /** A checkbox followed by its label. */
-export const Checkbox = ({ label, ...input }: FieldProps) => (
+export const Checkbox = ({ label, ...input }: LabeledInputProps) => (
   <label className="check">
     <input type="checkbox" {...input} /> {label}
   </label>
@@ -193,18 +214,18 @@ export const SubmitButton = ({ label, isDangerous, ...props }: SubmitButtonProps
   </button>
 )
 
-interface ReasonAndSubmitProps extends Pick<SubmitButtonProps, 'label' | 'isDangerous'> {
+interface ReasonAndSubmitProps extends Pick<SubmitButtonProps, 'label' | 'isDangerous'>, Pick<FieldProps, 'maxCharacters'> {
   readonly error: unknown
   readonly isPending: boolean
   readonly onCancel: () => void
 }
 
 /** The end of a dialog's form for an action that is recorded with a reason: the field `reason`, any error, and the buttons. */
-export const ReasonAndSubmit = ({ error, isPending, onCancel, ...submit }: ReasonAndSubmitProps) => {
+export const ReasonAndSubmit = ({ error, isPending, onCancel, maxCharacters, ...submit }: ReasonAndSubmitProps) => {
   const { fields, cancel } = useUiStrings()
   return (
     <>
-      <Field label={fields.reason} name="reason" required maxLength={500} />
+      <Field label={fields.reason} name="reason" required maxCharacters={maxCharacters} />
       <ErrorNotice error={error} />
       <div className="row">
         <SubmitButton {...submit} disabled={isPending} />

@@ -29,7 +29,13 @@ export const ResolveDialog = ({ gaps, onClose }: ResolveDialogProps) => {
     <Dialog title={texts.resolveTitle} onClose={onClose}>
       <p>{texts.resolveDetail(formatTime(from), formatTime(to))}</p>
       <DialogForm error={resolution.error} onSubmit={(read) => resolution.mutate({ body: { from, to, reason: read('reason') } })}>
-        <ReasonAndSubmit label={texts.resolve} error={resolution.error} isPending={resolution.isPending} onCancel={onClose} />
+        <ReasonAndSubmit
+          label={texts.resolve}
+          maxCharacters={500}
+          error={resolution.error}
+          isPending={resolution.isPending}
+          onCancel={onClose}
+        />
       </DialogForm>
     </Dialog>
   )

@@ -87,6 +87,10 @@ export const auditTexts = {
     event: ['Event', '事件'],
     anomalies: ['Anomalies', '异常'],
     noAnomalies: ['No anomalies need review.', '没有需要审核的异常。'],
+    anomalyGone: [
+      'A selected anomaly no longer exists. Check the selection, and try again.',
+      '所选的某条异常已不存在，请检查所选内容后重试。',
+    ],
     noMatch: ['No anomalies match these filters.', '没有符合筛选条件的异常。'],
     kind: ['Type', '类型'],
     detected: ['Detected', '发现时间'],

@@ -94,6 +94,7 @@ export const problemTexts = {
     maximum: (limit: number) => [`Must not be greater than ${limit}.`, `不能大于 ${limit}。`],
     maxItems: (limit: number) => [`Enter at most ${limit} values.`, `最多填写 ${limit} 项。`],
     maxBytes: (limit: number) => [`Must be at most ${limit} bytes.`, `内容过长：最多 ${limit} 字节，约 ${Math.floor(limit / 3)} 个汉字。`],
+    maxCharacters: (limit: number) => [`Must be at most ${limit} characters.`, `内容过长：最多 ${limit} 个字符。`],
     controlCharacters: ['Must not contain control characters, such as tabs.', '不能包含制表符等控制字符。'],
     namesAccount: ['Must not contain the account, because the text is stored permanently.', '此内容会永久保存，因此不能包含该账号。'],
     other: (message: string) => [message, '此内容无效，请检查后重新填写。'],

@@ -140,7 +140,7 @@ const NewWebhookDialog = ({ onClose }: { readonly onClose: () => void }) => {
         error={error}
         onSubmit={(read, form) => mutate({ params: { path: { name: read('name') } }, body: buildRequestBody(read, form) })}
       >
-        <Field label={feed.name} name="name" required pattern="[\w.\-]+" maxLength={64} placeholder="warehouse" />
+        <Field label={feed.name} name="name" required pattern="[\w.\-]+" maxCharacters={64} placeholder="warehouse" />
         <Field label={texts.url} name="url" type="url" required placeholder="https://example.com/events" />
         <Field label={texts.from} name="from" placeholder={feed.seekDetail} defaultValue="now" />
         <details>
