@@ -1,6 +1,5 @@
 import { keepPreviousData, type InfiniteData } from '@tanstack/react-query'
 import { useCallback, useEffect, useSyncExternalStore } from 'react'
-import { hasIndexLag } from './completeness.js'
 
 interface Page<Item> {
   readonly items: readonly Item[]
@@ -71,15 +70,6 @@ export const useLoadEveryPage = (query: Omit<PagedQuery, 'data'> & { readonly is
       void fetchNextPage()
     }
   }, [hasNextPage, isFetching, error, fetchNextPage])
-}
-
-/** Loads all remaining pages and returns every item. Returns undefined if that fails or is incomplete, which the page already reports. */
-export const loadAllPages = async <Item>(query: PagedQuery<Item>): Promise<readonly Item[] | undefined> => {
-  let result = query
-  while (result.hasNextPage && !result.error) {
-    result = await result.fetchNextPage()
-  }
-  return result.data && !result.error && !hasIndexLag(result.data) ? flattenPages(result.data) : undefined
 }
 
 const subscribeToScroll = (onChange: () => void) => {

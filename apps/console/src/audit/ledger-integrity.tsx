@@ -17,7 +17,13 @@ export const IntegrityPage = () => {
   const texts = useUiStrings().audit
   const isSigningStopped = useReadiness()?.signingProblem !== undefined
   const check = useIntegrityCheck()
-  const checkpoint = check.data && 'last' in check.data && check.data.last
+  const hasCheckpoint = check.data && 'last' in check.data
+  const downloadCheckpoint = async () => {
+    const { data, isSuccess } = await check.refetch()
+    if (isSuccess && 'last' in data) {
+      downloadText('checkpoint.txt', 'text/plain', data.last.note)
+    }
+  }
   return (
     <AuditLayout>
       <Section title={texts.integrity}>
@@ -32,14 +38,10 @@ export const IntegrityPage = () => {
               <FileDescription name="key" />
               <DownloadLink label={texts.download.key} href={withBasePath('/v1/audit/public-key?format=vkey')} fileName="key.txt" />
             </li>
-            {checkpoint && (
+            {hasCheckpoint && (
               <li>
                 <FileDescription name="checkpoint" />
-                <Button
-                  icon={Download}
-                  label={texts.download.checkpoint}
-                  onClick={() => downloadText('checkpoint.txt', 'text/plain', checkpoint.note)}
-                />
+                <Button icon={Download} label={texts.download.checkpoint} onClick={() => void downloadCheckpoint()} />
               </li>
             )}
             <li>

@@ -1,5 +1,6 @@
 import { useQueryClient } from '@tanstack/react-query'
 import { ArrowDownToLine } from 'lucide-react'
+import { useState } from 'react'
 import { api, type Schemas } from '../api/client.js'
 import { paginationOptions } from '../api/pagination.js'
 import { Button, CopyableText, EmptyState, ErrorNotice, JsonBlock, QueryResult, Notice, Page, Section } from '../components/page.js'
@@ -37,7 +38,7 @@ export const CallbacksPage = () => {
           </>
         )}
       </QueryResult>
-      <Quarantine />
+      <Quarantine receivedCount={report.data && (report.data.results['quarantined'] ?? 0)} />
       {report.data && recent.length > 0 && (
         <>
           <RecentCallbacks arrivals={recent} />
@@ -158,10 +159,22 @@ const RejectedCallbacks = ({ refusals, since }: Pick<Report, 'refusals' | 'since
   )
 }
 
-/** Lists the callbacks that could not be parsed, each with the reason, the body, and a replay button. Renders nothing if there are none. */
-const Quarantine = () => {
-  const { callbacks: texts, history } = useUiStrings()
+/**
+ * Lists the callbacks that could not be parsed, each with the reason, the body, and a replay button. Renders nothing if there are none.
+ * Each read adds an access log entry, so the list does not poll. It offers a refresh when `receivedCount` changes.
+ */
+const Quarantine = ({ receivedCount }: { readonly receivedCount: number | undefined }) => {
+  const { callbacks: texts, history, refresh } = useUiStrings()
   const query = api.useInfiniteQuery('get', '/v1/quarantine', {}, paginationOptions)
+  const [shownCount, setShownCount] = useState(receivedCount)
+  if (shownCount === undefined && receivedCount !== undefined) {
+    setShownCount(receivedCount)
+  }
+  const needsRefresh = shownCount !== receivedCount && receivedCount !== 0
+  const update = () => {
+    setShownCount(receivedCount)
+    void query.refetch()
+  }
   const columns: readonly TableColumn<Schemas['QuarantinedCallback']>[] = [
     { title: history.time, className: 'recent', cell: ({ recordedAt }) => <Time at={recordedAt} isRelative /> },
     {
@@ -181,11 +194,15 @@ const Quarantine = () => {
     { title: texts.sender, className: 'narrow', cell: ({ callback }) => callback.receivedFrom },
     { title: texts.replay, className: 'narrow', cell: ({ eventId }) => <ReplayButton eventId={eventId} /> },
   ]
-  if (!query.error && !query.data?.pages[0]?.items.length) {
+  if (!needsRefresh && !query.error && !query.data?.pages[0]?.items.length) {
     return null
   }
   return (
-    <Section title={texts.quarantine} description={texts.quarantineDetail}>
+    <Section
+      title={texts.quarantine}
+      description={texts.quarantineDetail}
+      actions={needsRefresh && <Button label={refresh} onClick={update} />}
+    >
       <PagedTable label={texts.quarantine} columns={columns} query={query} pageSize={10} keyOf={({ eventId }) => eventId} />
     </Section>
   )

@@ -11,4 +11,4 @@ export const downloadText = (name: string, type: string, ...content: readonly Bl
 
 /** Downloads the given columns as CSV with a header row. A UTF-8 byte order mark lets spreadsheets detect the encoding. */
 export const downloadCsv = <Row extends object>(name: string, columns: readonly (keyof Row & string)[], rows: readonly Row[]): void =>
-  downloadText(name, 'text/csv', '\uFEFF', ...[columns, ...rows.map((row) => columns.map((column) => row[column]))].map(formatCsvRow))
+  downloadText(name, 'text/csv', '\uFEFF', [columns, ...rows.map((row) => columns.map((column) => row[column]))].map(formatCsvRow).join(''))

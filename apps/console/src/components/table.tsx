@@ -48,6 +48,8 @@ interface TableProps<Row> {
   readonly totalRow?: Row | undefined
   /** Returns a row's searchable text. The default is all of the row's values. */
   readonly getSearchText?: (row: Row) => string
+  /** Says where else to look if a search finds no row. */
+  readonly searchHint?: string
   /** Whether the page has its own search box, in which case the table does not add one. */
   readonly hasExternalSearch?: boolean
 }
@@ -106,6 +108,9 @@ export const Table = <Row,>(props: TableProps<Row>) => {
         <VirtualTable {...props} rows={rows} />
       ) : (
         <TableWithPager {...props} rows={rows} pageSize={pageSize} searchText={searchText} />
+      )}
+      {searchText && !hasMore && rows.length === 0 && (
+        <EmptyState title={texts.noMatchingRows(searchText.trim())}>{props.searchHint}</EmptyState>
       )}
     </>
   )

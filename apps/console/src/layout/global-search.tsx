@@ -5,6 +5,7 @@ import { apiClient, type Schemas } from '../api/client.js'
 import { hasIndexLag } from '../api/completeness.js'
 import { useHasScope } from '../api/session.js'
 import { Form } from '../components/form.js'
+import { TextLines } from '../components/page.js'
 import { handlePickerArrowKeys, useDebouncedSearch } from '../components/pickers.js'
 import { AccountLink, Badge, RoomLink } from '../components/inline.js'
 import { useUiStrings } from '../preferences/preferences.js'
@@ -22,7 +23,7 @@ export const GlobalSearch = () => {
   // Remember the URL at which the text was typed, so that the search box clears when the user navigates to another page.
   const [typed, setTyped] = useState({ text: '', href })
   const text = typed.href === href ? typed.text : ''
-  const { found: results } = useDebouncedSearch(text)
+  const { found: results, isCurrent } = useDebouncedSearch(text)
   useEffect(() => {
     const onKey = (event: KeyboardEvent) => {
       handlePickerArrowKeys(event)
@@ -78,16 +79,26 @@ export const GlobalSearch = () => {
         />
         <kbd aria-hidden="true">/</kbd>
       </Form>
-      {results && <Results results={results} text={text.trim()} />}
+      {results && <Results results={results} isCurrent={isCurrent} text={text.trim()} />}
     </search>
   )
 }
 
-const Results = ({ results, text }: { readonly results: Schemas['SearchAnswer']; readonly text: string }) => {
+interface ResultsProps {
+  readonly results: Schemas['SearchAnswer']
+  readonly text: string
+  /** False while the results are incomplete, or still belong to an earlier text. */
+  readonly isCurrent: boolean
+}
+
+const Results = ({ results, text, isCurrent }: ResultsProps) => {
   const { layout, rooms: texts, suggestions, operations: operationTexts, audit, completeness } = useUiStrings()
   const canAudit = useHasScope()('audit:read')
   const { rooms, accounts, operations } = results
   const hasNoResults = rooms.length + accounts.length + operations.length === 0
+  if (hasNoResults && !isCurrent && !hasIndexLag(results)) {
+    return null
+  }
   return (
     <ul className="found" aria-label={suggestions}>
       {accounts.map(({ account, activeRooms }) => (
@@ -117,7 +128,7 @@ const Results = ({ results, text }: { readonly results: Schemas['SearchAnswer'];
               {audit.event}
             </Link>
           ) : (
-            layout.noResults
+            <TextLines lines={[layout.noResults, layout.searched(text), texts.earlierTitles]} />
           )}
         </li>
       )}

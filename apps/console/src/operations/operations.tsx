@@ -11,12 +11,14 @@ import { Time, useUiStrings } from '../preferences/preferences.js'
 import type { ScopedListProps } from '../room/shared.js'
 import { capitalize } from '../texts/format.js'
 
+const pollingOptions = { ...paginationOptions, refetchInterval: 10_000 }
+
 /** Lists the operations of all users, with pending operations at the top. */
 export const OperationsPage = () => {
   const { layout, operations: texts, fields } = useUiStrings()
   const [{ operationId, ...search }] = useFilters()
   const query = { ...search, limit: 100 } as object
-  const operations = api.useInfiniteQuery('get', '/v1/operations', { params: { query } }, { ...paginationOptions, refetchInterval: 10_000 })
+  const operations = api.useInfiniteQuery('get', '/v1/operations', { params: { query } }, pollingOptions)
   const loadMore = useLoadMore(operations)
   const noMatch = search['requestedBy'] ? texts.noMatchForKey(search['requestedBy']) : texts.noMatch
   const statusOptions = Object.fromEntries(Object.entries(texts.statuses).map(([status, label]) => [status, capitalize(label)]))
@@ -86,7 +88,7 @@ const PendingOperations = ({ filter }: { readonly filter: SearchParams }) => {
 
 /** Lists the operations of one requester, or of one person on whose behalf they were sent. Renders nothing if there are none. */
 export const PersonOperations = ({ title, filter }: { readonly title: string; readonly filter: SearchParams }) => {
-  const query = api.useInfiniteQuery('get', '/v1/operations', { params: { query: filter as object } }, paginationOptions)
+  const query = api.useInfiniteQuery('get', '/v1/operations', { params: { query: filter as object } }, pollingOptions)
   const loadMore = useLoadMore(query)
   if (!query.error && !query.data?.pages[0]?.items.length) {
     return null

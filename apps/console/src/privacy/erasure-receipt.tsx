@@ -20,15 +20,16 @@ export const useErasure = (erasureId: string) =>
   )
 
 /** Shows an erasure's progress, and then its receipt. Like the ledger, the receipt does not name the account. */
-export const ErasureReceipt = ({ erasureId }: { readonly erasureId: string }) => (
-  <QueryResult query={useErasure(erasureId)}>{(erasure) => <Receipt erasure={erasure} />}</QueryResult>
-)
+export const ErasureReceipt = ({ erasureId }: { readonly erasureId: string }) => {
+  const query = useErasure(erasureId)
+  return <QueryResult query={query}>{(erasure) => <Receipt erasure={erasure} refetch={query.refetch} />}</QueryResult>
+}
 
-const Receipt = ({ erasure }: { readonly erasure: Erasure }) => {
+const Receipt = ({ erasure, refetch }: { readonly erasure: Erasure } & Pick<ReturnType<typeof useErasure>, 'refetch'>) => {
   const { erasures: texts, account, operations, fields, erased } = useUiStrings()
   const formatTime = useTimeFormat()
-  const { erasureId, status, requestedAt, requestedBy, reason, events, rooms, mentions, remaining } = erasure
-  const listDetails = (time: string) => [
+  const { erasureId, status, requestedAt, remaining } = erasure
+  const listDetails = ({ requestedBy, reason, events, rooms, mentions }: Erasure, time: string) => [
     { name: operations.requested, value: time },
     {
       name: operations.requestedBy,
@@ -40,11 +41,16 @@ const Receipt = ({ erasure }: { readonly erasure: Erasure }) => {
     { name: texts.extent, value: texts.counts(events, rooms) },
     { name: texts.keptMentions, value: mentions ? formatNumber(mentions.kept) : '–' },
   ]
-  const download = () => {
+  const download = async () => {
+    // A later erasure can have removed the requester or the reason.
+    const { data: current, isSuccess } = await refetch()
+    if (!isSuccess) {
+      return
+    }
     const details = [
       { name: texts.id, value: erasureId },
       { name: fields.status, value: texts.statuses[status] },
-      ...listDetails(requestedAt),
+      ...listDetails(current, requestedAt),
     ]
     // The operator's steps stay in the dialog, because the receipt is for people outside engineering.
     const steps = [...Object.values(texts.steps), account.erasure.backups].map((step) => `- ${step}`)
@@ -69,13 +75,13 @@ const Receipt = ({ erasure }: { readonly erasure: Erasure }) => {
       {status === 'running' && <ErasureProgress progress={erasure.progress} />}
       <dl className="properties">
         <DescriptionItem name={texts.id} value={<CopyableText text={erasureId} />} />
-        {listDetails(formatTime(requestedAt)).map((detail) => (
+        {listDetails(erasure, formatTime(requestedAt)).map((detail) => (
           <DescriptionItem key={detail.name} {...detail} />
         ))}
       </dl>
       <RemainingSteps remaining={remaining} />
       <p>
-        <Button kind="main" icon={Download} label={texts.downloadReceipt} disabled={status !== 'done'} onClick={download} />
+        <Button kind="main" icon={Download} label={texts.downloadReceipt} disabled={status !== 'done'} onClick={() => void download()} />
       </p>
     </>
   )

@@ -3,7 +3,7 @@ import { api } from '../api/client.js'
 import { livePaginationOptions, flattenPages, useIsScrolledDown, useLoadEveryPage, useLoadMore } from '../api/pagination.js'
 import { useFilters } from '../components/filters.js'
 import { Select } from '../components/form.js'
-import { QueryResult, Section } from '../components/page.js'
+import { Button, QueryResult, Section } from '../components/page.js'
 import { Badge, isEmptyValue, FieldValue } from '../components/inline.js'
 import { Table, toSearchText, type TableColumn } from '../components/table.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
@@ -86,6 +86,7 @@ export const RoomHistory = ({ roomId, position, scope, description, namesBroadca
           />
         )}
       </QueryResult>
+      {shownPosition !== position && <Button className="main floating" label={texts.refresh} onClick={() => setShownPosition(position)} />}
     </Section>
   )
 }

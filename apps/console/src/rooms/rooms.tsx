@@ -1,36 +1,32 @@
+import { useMutation } from '@tanstack/react-query'
 import { DoorOpen, Download, Plus, SearchX } from 'lucide-react'
 import { useState } from 'react'
 import { CreateRoomDialog } from '../commands/dialogs.js'
 import type { Schemas } from '../api/client.js'
 import { getExactTotal } from '../api/completeness.js'
-import { flattenPages, loadAllPages, useLoadMore } from '../api/pagination.js'
+import { flattenPages, useLoadMore } from '../api/pagination.js'
 import { useHasScope } from '../api/session.js'
-import { downloadCsv } from '../components/download.js'
 import { Table, type TableColumn } from '../components/table.js'
 import { SelectFilter, FilterBar, TextFilter, useFilters } from '../components/filters.js'
-import { Button, EmptyState, QueryResult, Page } from '../components/page.js'
+import { Button, EmptyState, ErrorNotice, Notice, QueryResult, Page, TextLines } from '../components/page.js'
 import { AccountWithAvatar, Badge, RoomLink } from '../components/inline.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
+import { downloadRooms } from './download-rooms.js'
 import { useRooms } from './use-rooms.js'
 
 type Room = Schemas['ListedRoom']
 
 /** Lists the rooms that match the filters. The filters are kept in the URL so that it can be shared. */
 export const RoomsPage = () => {
-  const { layout, rooms: texts, operations, downloadCsv: csvLabel } = useUiStrings()
+  const { layout, rooms: texts, operations, refresh, downloadCsv: csvLabel } = useUiStrings()
   const [search, setFilters] = useFilters()
-  const { rooms, changed, update } = useRooms(search)
+  const { rooms, needsRefresh, changed, update } = useRooms(search)
   const [isCreating, setCreating] = useState(false)
   const canCommand = useHasScope()('rooms:command')
   const loadMore = useLoadMore(rooms)
   const total = getExactTotal(rooms.data)
   const isFiltered = Object.keys(search).some((name) => name !== 'sort')
-  const save = async () => {
-    const all = (await loadAllPages(rooms))?.map((room) => ({ ...room, roomName: room.info.roomName }))
-    if (all) {
-      downloadCsv('rooms.csv', ['roomId', 'roomName', 'owner', 'status', 'life', 'createdAt', 'updatedAt', 'destroyedAt'], all)
-    }
-  }
+  const download = useMutation({ mutationFn: downloadRooms })
   return (
     <Page
       title={layout.rooms}
@@ -39,12 +35,19 @@ export const RoomsPage = () => {
     >
       {isCreating && <CreateRoomDialog onClose={() => setCreating(false)} />}
       <RoomFilters />
+      <ErrorNotice error={download.error} />
+      {download.data === 'incomplete' && (
+        <Notice role="alert" title={texts.notSaved}>
+          {texts.notSavedDetail}
+        </Notice>
+      )}
       <QueryResult query={rooms} showsIncomplete={Boolean(rooms.data?.pages[0]?.items.length)}>
         {(data) => {
           const items = flattenPages(data)
           if (items.length === 0) {
             return isFiltered ? (
               <EmptyState icon={SearchX} title={texts.noMatch}>
+                {search['q'] && <TextLines lines={[texts.searched(search['q']), texts.earlierTitles]} />}
                 <Button label={texts.showAll} onClick={() => setFilters({})} />
               </EmptyState>
             ) : (
@@ -57,10 +60,16 @@ export const RoomsPage = () => {
             <div className="stack">
               <p className="apart quiet small">
                 <span aria-live="polite">{texts.roomCount(total ?? items.length, total === undefined)}</span>
-                {changed > 0 && <Button label={texts.refreshList(changed)} onClick={update} />}
-                <Button kind="plain" icon={Download} label={csvLabel} onClick={() => void save()} />
+                {needsRefresh && <Button label={changed > 0 ? texts.refreshList(changed) : refresh} onClick={update} />}
+                <Button
+                  kind="plain"
+                  icon={Download}
+                  label={csvLabel}
+                  disabled={download.isPending}
+                  onClick={() => download.mutate(search)}
+                />
               </p>
-              <div onPointerLeave={changed > 0 && data.pages.length === 1 ? update : undefined}>
+              <div onPointerLeave={needsRefresh && data.pages.length === 1 ? update : undefined}>
                 <RoomsTable rooms={items} onEnd={loadMore} hasMore={rooms.hasNextPage} />
               </div>
             </div>

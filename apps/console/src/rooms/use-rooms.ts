@@ -1,5 +1,5 @@
 import { keepPreviousData, useQueryClient, type InfiniteData, type QueryClient } from '@tanstack/react-query'
-import { useEffect, useMemo, useState } from 'react'
+import { useCallback, useEffect, useMemo, useState } from 'react'
 import { api, apiClient, type Schemas } from '../api/client.js'
 import { createBatcher, useLiveEvents, usePollingWithoutFeed } from '../api/live-events.js'
 import { trimToFirstPages, paginationOptions } from '../api/pagination.js'
@@ -11,11 +11,17 @@ type RoomPages = InfiniteData<{ readonly items: readonly Room[]; readonly nextCu
 /** How long to wait for the search index to catch up with an event from the feed. */
 const indexDelayMs = 400
 
-const noRoomIds: ReadonlySet<string> = new Set()
+/** The changes that a list does not show yet. */
+interface DeferredChanges {
+  readonly listKey: string
+  /** The rooms that the feed has reported. A poll or a reconnection reports none, although any room may have changed. */
+  readonly roomIds: ReadonlySet<string>
+}
 
 /**
- * Returns the rooms that match the filters, and keeps them up to date. `changed` counts the rooms that may need to be added to the list,
- * removed from it, or moved within it. These changes are applied only when `update` is called, so that rows never shift under the pointer.
+ * Returns the rooms that match the filters, and keeps them up to date. `needsRefresh` is true if rooms may need to be added to the list,
+ * removed from it, or moved within it, and `changed` counts the known ones. These changes are applied only when `update` is called, so that
+ * rows never shift under the pointer.
  */
 export const useRooms = (search: SearchParams) => {
   const query = { ...search, limit: 100, count: true } as NonNullable<Parameters<typeof apiClient.GET<'/v1/rooms', object>>[1]>
@@ -27,33 +33,33 @@ export const useRooms = (search: SearchParams) => {
 const useLiveRooms = (queryKey: readonly unknown[]) => {
   const queryClient = useQueryClient()
   const key = JSON.stringify(queryKey)
-  const [{ changed, listKey }, setChanged] = useState({ changed: noRoomIds, listKey: key })
-  const refresh = useMemo(
-    () =>
-      createBatcher<string>(indexDelayMs, async (roomIds) => {
-        if (await refreshList(queryClient, JSON.parse(key), new Set(roomIds))) {
-          return setChanged({ changed: noRoomIds, listKey: key })
-        }
-        setChanged((previous) => ({
-          changed: new Set([...(previous.listKey === key ? previous.changed : noRoomIds), ...roomIds]),
-          listKey: key,
-        }))
-      }),
+  const [deferred, setDeferred] = useState<DeferredChanges>()
+  const refresh = useCallback(
+    async (roomIds?: readonly string[]) => {
+      const isCurrent = await refreshList(queryClient, JSON.parse(key), roomIds && new Set(roomIds)).catch(() => false)
+      if (isCurrent) {
+        return setDeferred(undefined)
+      }
+      setDeferred((previous) => {
+        const earlierIds = previous?.listKey === key ? previous.roomIds : []
+        return { listKey: key, roomIds: new Set([...earlierIds, ...(roomIds ?? [])]) }
+      })
+    },
     [queryClient, key],
   )
-  // A failure needs no handling, because another poll or connection follows.
-  const refreshAll = () => refreshList(queryClient, queryKey).catch(() => undefined)
+  const addChangedRoom = useMemo(() => createBatcher<string>(indexDelayMs, refresh), [refresh])
   // Rooms may have changed while the stream was disconnected.
-  useLiveEvents({ onEvent: ({ subject }) => refresh(subject), onOpen: () => setTimeout(refreshAll, indexDelayMs) })
-  usePollingWithoutFeed(() => queryClient.isFetching({ queryKey }) > 0 || refreshAll())
+  useLiveEvents({ onEvent: ({ subject }) => addChangedRoom(subject), onOpen: () => setTimeout(() => void refresh(), indexDelayMs) })
+  usePollingWithoutFeed(() => queryClient.isFetching({ queryKey }) > 0 || refresh())
   // Trim the cached list on unmount. When the user returns, each cached page is refetched with a separate request.
   useEffect(() => () => void queryClient.setQueryData<RoomPages>(JSON.parse(key), trimToFirstPages), [queryClient, key])
   const update = () => {
-    setChanged({ changed: noRoomIds, listKey: key })
+    setDeferred(undefined)
     queryClient.setQueryData<RoomPages>(JSON.parse(key), trimToFirstPages)
     void queryClient.invalidateQueries({ queryKey: JSON.parse(key) })
   }
-  return { changed: listKey === key ? changed.size : 0, update }
+  const needsRefresh = deferred?.listKey === key
+  return { needsRefresh, changed: needsRefresh ? deferred.roomIds.size : 0, update }
 }
 
 /**

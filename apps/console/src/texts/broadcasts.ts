@@ -66,6 +66,10 @@ export const broadcastsPageTexts = {
       `计入${owner === null ? '未知房主' : ` ${owner}`}`,
     ],
     countsTowardEndDay: ['counts toward its end date', '计入结束当天'],
+    searchHint: [
+      "It has only the selected period, and each broadcast's last title. A room's History and the audit export have the earlier titles.",
+      '此表只包含所选时段，以及每场直播最后使用的名称。以前的名称见房间的“历史”和审计导出文件。',
+    ],
     empty: ['No broadcasts in this period.', '此时段没有直播。'],
   },
 }

@@ -21,6 +21,8 @@ export const commonTexts = {
   suggestions: ['Suggestions', '建议'],
   searchTable: (table: string) => [`Search ${table}`, `在“${table}”中搜索`],
   searchRows: ['Search this table', '在此表中搜索'],
+  noMatchingRows: (text: string) => [`No row of this table contains “${text}”.`, `此表中没有包含“${text}”的行。`],
+  refresh: ['Refresh', '刷新'],
   paging: {
     previous: ['Previous page', '上一页'],
     next: ['Next page', '下一页'],

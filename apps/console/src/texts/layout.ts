@@ -36,6 +36,10 @@ export const layoutTexts = {
       rooms === 0 ? '账号' : `账号，现有 ${formatNumber(rooms)} 个房间`,
     ],
     noResults: ['No results', '没有结果'],
+    searched: (text: string) => [
+      `Only room IDs, current names, people, and full operation IDs were searched for “${text}”.`,
+      `只在房间号、当前名称、人员和完整的操作 ID 中搜索了“${text}”。`,
+    ],
     sandbox: ['SANDBOX', '沙箱'],
     sandboxDetail: [
       'The service is connected to a simulated vendor. All rooms are sample data.',

@@ -118,6 +118,7 @@ export const roomTexts = {
   },
   history: {
     title: ['History', '历史'],
+    refresh: ['Refresh (new events)', '刷新（有新事件）'],
     order: ['Sort order', '排序方式'],
     newestFirst: ['Last recorded first', '最近记录的在前'],
     oldestFirst: ['In recording order', '按记录顺序'],

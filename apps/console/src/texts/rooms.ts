@@ -40,6 +40,16 @@ export const roomsPageTexts = {
       'Rooms appear here when the vendor reports them. Check the Callbacks page to see whether callbacks are arriving.',
       '服务商上报后，房间会出现在这里。是否收到回调，请看“回调”页面。',
     ],
+    notSaved: ['No file was saved, because it would be incomplete', '文件会不完整，因此没有保存'],
+    notSavedDetail: ['The latest changes are still being processed. Try again shortly.', '最新的变更仍在处理中，请稍后重试。'],
+    searched: (text: string) => [
+      `Only room IDs, current names, and current owners were searched for “${text}”.`,
+      `只在房间号、当前名称和当前房主中搜索了“${text}”。`,
+    ],
+    earlierTitles: [
+      "Looking for an earlier title? Broadcasts lists each broadcast's last title. A room's History and the audit export have every title.",
+      '要找以前的名称？“直播场次”列出每场直播最后使用的名称，房间的“历史”和审计导出文件包含所有名称。',
+    ],
     showAll: ['Show all rooms', '显示全部房间'],
     noMatch: ['No rooms match these filters', '没有符合条件的房间'],
   },
