@@ -2,14 +2,14 @@
 const lib = (name) => `^libs/${name}/src/`
 const entryPoint = '(.+/|)index\\.ts$'
 
-/** A library may import only its own files, `async`, and the `index.ts` of the listed libraries. Inside one, `no-circular` applies. */
+/** A library may import only its own code, `async`, `files`, and the listed libraries' `index.ts`. Inside one, `no-circular` applies. */
 const only = (name, allowed, exceptFor = '^$') => ({
   name: `${name}-imports-only-${allowed.join('-') || 'itself'}`,
   severity: 'error',
   from: { path: lib(name), pathNot: exceptFor },
   to: {
     path: '^(libs|apps)/',
-    pathNot: [lib(name), lib('store') + 'event\\.ts$', ...['async', ...allowed].map((other) => lib(other) + entryPoint)],
+    pathNot: [lib(name), lib('store') + 'event\\.ts$', ...['async', 'files', ...allowed].map((other) => lib(other) + entryPoint)],
   },
 })
 
@@ -63,6 +63,7 @@ module.exports = {
       from: { path: lib('client') },
       to: { pathNot: [lib('client'), 'node_modules/openapi-fetch/'] },
     },
+    only('files', []),
     only('formats', []),
     only('outbound', []),
     only('store', ['formats']),
@@ -123,7 +124,7 @@ module.exports = {
       name: 'sandbox-imports-only-the-wire-format',
       severity: 'error',
       from: { path: '^apps/sandbox/src/' },
-      to: { path: '^libs/', pathNot: '^libs/(live-engine/src/wire|formats/src)/index\\.ts$' },
+      to: { path: '^libs/', pathNot: '^libs/(live-engine/src/wire|formats/src|files/src)/index\\.ts$' },
     },
     {
       name: 'console-imports-only-browser-code',

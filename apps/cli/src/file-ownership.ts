@@ -1,5 +1,6 @@
 import { chmodSync, lchownSync, lstatSync, readdirSync, statSync, type Stats } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
+import { syncDirectory, syncFile } from '#files'
 import { readSettings, type Settings } from '#platform/settings'
 import { getErrorCode, printError } from './run-command.js'
 import { readEnv } from './settings.js'
@@ -35,18 +36,37 @@ export const withPreservedFileOwnership = async <Result>(
     return await command()
   } finally {
     interruptSignals.forEach((signal) => process.off(signal, onSignal))
-    restoreOwnership()
+    // Only now has the command closed its SQLite files, whose locks a sync would release.
+    restoreOwnership().forEach(syncOwnership)
+  }
+}
+
+/** Flushes a change of owner or mode. Otherwise, a power failure could give the file back to root. See `syncFile` about SQLite files. */
+export const syncOwnership = (path: string): void => {
+  try {
+    const stats = lstatSync(path)
+    if (stats.isDirectory()) {
+      syncDirectory(path)
+    } else if (stats.isFile()) {
+      syncFile(path)
+    }
+  } catch (error) {
+    // A running service may have removed the file.
+    if (getErrorCode(error) !== 'ENOENT') {
+      throw error
+    }
   }
 }
 
 /**
  * Records the owner and mode of the service's files, if this process runs as root.
- * @returns a function that restores the owner and mode of replaced files, and transfers new files to the ledger's owner
+ * @returns a function that restores the owner and mode of replaced files, and transfers new files to the ledger's owner. It returns
+ *   all paths that it has changed so far.
  */
-export const snapshotFileOwnership = (otherFiles: readonly string[] = []): (() => void) => {
+export const snapshotFileOwnership = (otherFiles: readonly string[] = []): (() => readonly string[]) => {
   const settings = isRoot() ? tryReadSettings() : undefined
   if (!settings) {
-    return () => undefined
+    return () => []
   }
   const { dataDir, eventStore, audit, apiKeysFile } = settings
   const ledgerFile = eventStore.kind === 'sqlite' ? eventStore.path : undefined
@@ -56,15 +76,19 @@ export const snapshotFileOwnership = (otherFiles: readonly string[] = []): (() =
 
   const snapshot = new Map(listPaths().map((path) => [path, tryStat(path, lstatSync)]))
   const serviceOwner = findNonRootOwner([...otherFiles, ledgerFile, dataDir])
+  const changedPaths = new Set<string>()
   return () => {
     for (const path of new Set(listPaths())) {
       const previous = snapshot.get(path)
       try {
-        restoreFile(path, previous, previous ?? serviceOwner ?? findNonRootOwner([dirname(path)]))
+        if (restoreFile(path, previous, previous ?? serviceOwner ?? findNonRootOwner([dirname(path)]))) {
+          changedPaths.add(path)
+        }
       } catch (error) {
         printError(`Could not restore the owner of ${path} (${getErrorCode(error)}). Use chown to give it to the service's user.`)
       }
     }
+    return [...changedPaths]
   }
 }
 
@@ -77,20 +101,24 @@ const tryReadSettings = (): Settings | undefined => {
   }
 }
 
-const restoreFile = (path: string, previous: Stats | undefined, owner: Stats | undefined): void => {
+/** Returns true if the owner or the mode had to be changed. */
+const restoreFile = (path: string, previous: Stats | undefined, owner: Stats | undefined): boolean => {
   const current = tryStat(path, lstatSync)
   // Skip symbolic and hard links, because they may point to files that do not belong to the service.
   const isOwnFile = current !== undefined && (current.isDirectory() || (current.isFile() && current.nlink === 1))
   if (!owner || !isOwnFile || current.uid !== rootUserId) {
-    return
+    return false
   }
-  if (current.uid !== owner.uid || current.gid !== owner.gid) {
+  const hasOtherOwner = current.uid !== owner.uid || current.gid !== owner.gid
+  if (hasOtherOwner) {
     lchownSync(path, owner.uid, owner.gid)
   }
   const isReplaced = previous?.isFile() && (previous.ino !== current.ino || previous.birthtimeMs !== current.birthtimeMs)
   if (previous && isReplaced && previous.mode !== current.mode) {
     chmodSync(path, previous.mode)
+    return true
   }
+  return hasOtherOwner
 }
 
 const findNonRootOwner = (paths: readonly (string | undefined)[]): Stats | undefined =>

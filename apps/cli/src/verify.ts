@@ -1,4 +1,4 @@
-import { createReadStream, existsSync, readdirSync, statSync, writeFileSync } from 'node:fs'
+import { createReadStream, existsSync, readdirSync, statSync } from 'node:fs'
 import { basename } from 'node:path'
 import {
   buildReport,
@@ -13,6 +13,7 @@ import {
   type ReportSection,
   type TrustOptions,
 } from '#audit/export/verify'
+import { writeFileDurably } from '#files'
 import type { ProgressRunner } from './progress.js'
 import { toSingleLine, print, getErrorCode, UserError } from './run-command.js'
 import { readFileOption } from './service-client.js'
@@ -122,7 +123,7 @@ const saveCsv = (path: string, { ownerChanges }: ExportVerdict): void => {
     throw new UserError(`--csv: ${formatVerifierMessage(limitation!)}`)
   }
   try {
-    writeFileSync(path, formatOwnerChangesCsv(changes), { flag: 'wx', mode: 0o600 })
+    writeFileDurably(path, formatOwnerChangesCsv(changes), 'wx')
   } catch (error) {
     throw new UserError(`--csv: ${path} cannot be created (${getErrorCode(error)}). Choose a new file name.`, { cause: error })
   }

@@ -1,4 +1,15 @@
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { beforeEach, expect, it } from 'vitest'
@@ -85,6 +96,24 @@ it('waits until another command has finished changing the API keys file', async 
   await update
 
   expect(readKeyEntries(file).map(({ id }) => id)).toEqual(['first', 'second'])
+})
+
+it('removes a lock from before the machine started', async () => {
+  mkdirSync(`${file}.lock`)
+  utimesSync(`${file}.lock`, new Date('2001-01-01'), new Date('2001-01-01'))
+
+  expect(await runKeys('add', 'first', '--scopes', 'admin')).toMatchObject({ code: 0 })
+})
+
+it.each(['', '\n'])('gives the demo a new key if its key file contains %j', async (content) => {
+  await createTrialKey(directory)
+  writeFileSync(join(directory, 'sandbox-api-key'), content)
+
+  const demo = await createTrialKey(directory)
+
+  expect(demo.secret).toMatch(/^try-/)
+  expect(openApiKeys(demo.file, { isSandbox: true }).verify(demo.secret)?.id).toBe('demo-key')
+  expect(await createTrialKey(directory)).toEqual(demo)
 })
 
 it('detects a change when Kubernetes swaps the symbolic link of a mounted secret', () => {

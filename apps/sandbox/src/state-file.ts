@@ -1,5 +1,6 @@
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { readFileSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { createDirectoryDurably, replaceFileAtomicallySync } from '#files'
 import { decodeText } from '#formats'
 import type { CallbackTarget } from './callback-sender.js'
 import type { AutoDestroyTimers } from './rooms/auto-destroy.js'
@@ -16,11 +17,12 @@ interface SavedState {
 const WRITE_DELAY_MS = 200
 
 /**
- * Reads the saved state, or returns undefined if the file does not exist.
+ * Reads the saved state, or returns undefined if the file is missing or empty.
  * @throws if the file is not a sandbox state file. Failing to start is safer than overwriting it.
  */
 export function readStateFile(path: string): SavedState | undefined {
-  if (!existsSync(path)) {
+  const stats = statSync(path, { throwIfNoEntry: false })
+  if (!stats || (stats.isFile() && stats.size === 0)) {
     return undefined
   }
   const state = JSON.parse(decodeText(readFileSync(path))) as Partial<SavedState> | null
@@ -38,10 +40,9 @@ export function createStateFile(path: string, state: () => SavedState) {
   const write = () => {
     clearTimeout(timer)
     timer = undefined
-    mkdirSync(dirname(path), { recursive: true })
+    createDirectoryDurably(dirname(path))
     // Only the owner may read the file, because it can contain the callback token.
-    writeFileSync(`${path}.new`, JSON.stringify(state()), { mode: 0o600 })
-    renameSync(`${path}.new`, path)
+    replaceFileAtomicallySync(path, JSON.stringify(state()))
   }
   return {
     /** Schedules a write, unless one is already pending. */

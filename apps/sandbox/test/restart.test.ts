@@ -77,6 +77,14 @@ describe('the state file', () => {
     await second.sandbox.close()
   })
 
+  it('counts as missing if it is empty', async () => {
+    const stateFile = join(directory, 'empty.json')
+    writeFileSync(stateFile, '')
+    const { sandbox, vendor } = await startSandbox({ stateFile })
+    expect(await vendor.rooms()).toEqual([])
+    await sandbox.close()
+  })
+
   it('is rejected and left unchanged if it does not contain sandbox state', () => {
     const unrelatedFile = join(directory, 'other.json')
     writeFileSync(unrelatedFile, '{"mine":true}')

@@ -3,7 +3,7 @@
  * move or deletion never leaves it in place without its write-ahead log.
  * - `-seal` marks a clean shutdown, and `-head` records the newest acknowledged event.
  * - `-wal`, `-shm`, and `-journal` are SQLite's own.
- * - `-new` is a database that is being created or compacted.
+ * - `-new` is a database that is being compacted.
  */
 export const sqliteContentSuffixes: readonly string[] = ['', '-wal', '-shm', '-journal', '-head', '-seal', '-new']
 

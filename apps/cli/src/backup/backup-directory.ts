@@ -1,5 +1,7 @@
-import { existsSync, lchownSync, mkdirSync, readdirSync, statSync, writeFileSync, type Stats } from 'node:fs'
+import { existsSync, lchownSync, readdirSync, statSync, type Stats } from 'node:fs'
 import { join } from 'node:path'
+import { createDirectoryDurably, writeFileDurably } from '#files'
+import { syncOwnership } from '../file-ownership.js'
 import { getErrorCode, UserError } from '../run-command.js'
 
 /** Returns the paths of the files in a backup. The names do not depend on the settings, so a backup can be restored anywhere. */
@@ -21,9 +23,9 @@ export const createPrivateDirectory = (directory: string): void => {
   try {
     // Create parent directories with the default permissions. If root creates them, the ledger's owner must still be able to reach the new
     // directory.
-    mkdirSync(join(directory, '..'), { recursive: true })
-    mkdirSync(directory, { recursive: true, mode: 0o700 })
-    writeFileSync(join(directory, '.gitignore'), '*\n', { mode: 0o600, flag: 'wx' })
+    createDirectoryDurably(join(directory, '..'))
+    createDirectoryDurably(directory, 0o700)
+    writeFileDurably(join(directory, '.gitignore'), '*\n', 'wx')
   } catch (error) {
     throw new UserError(`${directory} cannot be written (${getErrorCode(error)}). Choose another directory.`, { cause: error })
   }
@@ -37,6 +39,7 @@ export const transferDirectoryOwnership = (directory: string, { uid, gid }: Stat
   try {
     for (const name of [...readdirSync(directory, { recursive: true, encoding: 'utf8' }), '.']) {
       lchownSync(join(directory, name), uid, gid)
+      syncOwnership(join(directory, name))
     }
   } catch (error) {
     // Some volumes, such as FAT drives and network shares, do not support file ownership.

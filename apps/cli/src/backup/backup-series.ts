@@ -1,6 +1,7 @@
 // The dated directories that `backup --keep` writes and prunes.
-import { readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, rmdirSync, rmSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
+import { syncDirectory, writeFileDurably } from '#files'
 import { sqliteFileSuffixes } from '#formats'
 import { formatCount, getErrorCode, print, printError, UserError } from '../run-command.js'
 import { removeInterruptedBackup } from './partial-backup.js'
@@ -90,7 +91,7 @@ export const addToSeries = (newDirectory: string, ledgerId: string): readonly st
     // Version 0.4.0 reused the sequence number of a backup with an added file.
     .toSorted((a, b) => b.sequence - a.sequence || b.directory.localeCompare(a.directory))
   const marker: SeriesMarker = { name: basename(newDirectory), ledgerId, sequence: (older[0]?.sequence ?? 0) + 1 }
-  writeFileSync(join(newDirectory, markerFileName), JSON.stringify(marker), { mode: 0o600, flush: true })
+  writeFileDurably(join(newDirectory, markerFileName), JSON.stringify(marker), 'w')
   for (const { directory, exemption } of older) {
     if (exemption !== undefined) {
       print(`Warning: --keep will not delete ${directory}, because ${exemption}. Erased data stays there until you delete it.\n`)
@@ -104,6 +105,7 @@ export const deleteOldBackups = (directories: readonly string[]): void => {
   for (const directory of directories) {
     try {
       rmSync(directory, { recursive: true })
+      syncDirectory(dirname(directory))
     } catch (error) {
       throw new UserError(`The new backup is complete, but ${directory} could not be deleted (${getErrorCode(error)}).`, { cause: error })
     }

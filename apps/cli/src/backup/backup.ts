@@ -1,12 +1,12 @@
 import { hash } from 'node:crypto'
-import { existsSync, mkdirSync, readdirSync, realpathSync, renameSync, rmSync } from 'node:fs'
+import { existsSync, readdirSync, realpathSync, renameSync, rmSync } from 'node:fs'
 import { join, resolve, sep } from 'node:path'
 import { readRegisteredSigningKeys } from '#audit'
+import { createDirectoryDurably, syncDirectory } from '#files'
 import { writeLastBackupTime } from '#ledger/checklist'
 import { listUndrainedInstances } from '#ledger/restore'
 import { checkDirectoryWritable, type Settings } from '#platform/settings'
 import { ledgerStreamName, readFirstOwnEvent, type EventLog } from '#store'
-import { syncDirectory } from '#store/sqlite'
 import { describeBacklog, tryReadBacklog } from '../local-inbox.js'
 import { formatCount, getErrorCode, print, printError, UserError } from '../run-command.js'
 import { loadServeSettings } from '../settings.js'
@@ -81,7 +81,7 @@ const createDatedBackup = async (settings: Settings, source: BackupSource, paren
   if (problem !== undefined) {
     throw new UserError(`No backup was written: ${problem}`)
   }
-  if (mkdirSync(parent, { recursive: true }) !== undefined) {
+  if (createDirectoryDurably(parent)) {
     transferDirectoryOwnership(parent, source.owner)
   }
   // Two runs at once could prune each other's backups.
@@ -106,6 +106,7 @@ const createBackup = async (settings: Settings, source: BackupSource, directory:
   createPrivateDirectory(directory)
   try {
     const backup = await writeBackup(settings, source, directory)
+    syncDirectory(directory)
     transferDirectoryOwnership(directory, source.owner)
     print(`Backed up and verified ${formatCount(backup.eventCount, 'event')} and the signing key in ${directory}\n`)
     print('The backup contains personal data and the private key. Copy it to a safe place on another machine.\n')
@@ -146,6 +147,5 @@ const writeBackup = async ({ dataDir, audit, eventStore }: Settings, source: Bac
   })
   copySigningKey(keyFile, backup.key)
   renameSync(partialCopy, backup.ledger)
-  syncDirectory(directory)
   return { eventCount, ...inspection }
 }

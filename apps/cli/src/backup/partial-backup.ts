@@ -37,7 +37,8 @@ export const lockBackup = (directory: string): Disposable => {
 /** Empties a directory that has nothing but the leftovers of an interrupted backup. Returns true if it did. */
 export const removeInterruptedBackup = (directory: string): boolean => {
   const names = existsSync(directory) && statSync(directory).isDirectory() ? readdirSync(directory) : []
-  const hasOnlyOwnIgnoreFile = names.join() === '.gitignore' && readFileSync(join(directory, '.gitignore'), 'utf8') === '*\n'
+  // A power failure can leave the file empty.
+  const hasOnlyOwnIgnoreFile = names.join() === '.gitignore' && ['*\n', ''].includes(readFileSync(join(directory, '.gitignore'), 'utf8'))
   const wasInterrupted = hasOnlyOwnIgnoreFile || names.some((name) => partialFileName.test(name))
   if (wasInterrupted && names.every((name) => partialFileName.test(name) || earlyFileName.test(name))) {
     using _lock = lockBackup(directory)

@@ -1,7 +1,8 @@
 import { createPublicKey } from 'node:crypto'
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { canRegisterSigningKey, createNoteVerifier, getRotationFilePath, readKeyFile, type NoteVerifier } from '#audit'
+import { createDirectoryDurably, syncDirectory, writeFileDurably } from '#files'
 import { decodeText } from '#formats'
 
 /**
@@ -28,14 +29,16 @@ export const checkSigningKey = (file: string, ledgerKey: NoteVerifier | undefine
 
 /** Copies a key file and its rotation file, if they exist. The copies are readable only by their owner, and replace any existing files. */
 export const copySigningKey = (from: string, to: string): void => {
-  mkdirSync(dirname(to), { recursive: true, mode: 0o700 })
+  createDirectoryDurably(dirname(to), 0o700)
   for (const [source, target] of [
     [from, to],
     [getRotationFilePath(from), getRotationFilePath(to)],
   ] as const) {
     rmSync(target, { force: true })
     if (existsSync(source)) {
-      writeFileSync(target, readFileSync(source), { mode: 0o600, flag: 'wx', flush: true })
+      writeFileDurably(target, readFileSync(source), 'wx')
+    } else {
+      syncDirectory(dirname(target))
     }
   }
 }

@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import type { NoteVerifier } from '#audit'
+import { createDirectoryDurably, syncDirectory } from '#files'
 import { checkDirectoryWritable, type Settings } from '#platform/settings'
 import { createVerifiedCopy } from '#store/sqlite'
 import { assertFreeSpace, isSqliteBusyError, lockSqliteFile } from '#store/sqlite-file'
@@ -25,8 +26,9 @@ export const prepareDataDirectory = (directory: string, backupLedger: string): v
     throw new UserError(`Nothing was restored: ${problem}`)
   }
   if (!existsSync(directory)) {
-    mkdirSync(resolve(directory, '..'), { recursive: true })
+    createDirectoryDurably(resolve(directory, '..'))
     mkdirSync(directory, { mode: 0o700 })
+    syncDirectory(resolve(directory, '..'))
     // The directory did not exist, so its previous owner is unknown. Assume that the service runs as the user who owns the backup.
     transferDirectoryOwnership(directory, statSync(backupLedger))
   }

@@ -1,8 +1,10 @@
 import { existsSync } from 'node:fs'
 import { rename, rm } from 'node:fs/promises'
+import { dirname } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { normalizeNote, type ExportFilter } from '#audit/export'
 import { parseUnverifiedCheckpoint } from '#audit/proofs'
+import { syncDirectory, syncFile } from '#files'
 import { createProgressReporter, type ProgressCallback } from '../progress.js'
 import { print, UserError, withResumeHint, getErrorCode } from '../run-command.js'
 import { createServiceClient, readFileOption, type NamedOptionValue, type ServiceClient } from '../service-client.js'
@@ -41,8 +43,15 @@ export const exportEvents = async (options: ExportOptions): Promise<void> => {
   // Write to a temporary name, so that an incomplete export is never mistaken for a complete one.
   const partPath = `${out}.part`
   const count = await withResumeHint(runWithProgress('Exporting', undefined, (advance) => fetchExport(options, partPath, advance)))
-  await withResumeHint(rename(partPath, out))
+  await withResumeHint(publishExport(partPath, out))
   print(`${out}: ${count} ${format === 'csv' ? 'lines.' : `events. Verify it: room-ledger verify ${out} --key PUBLIC-KEY`}\n`)
+}
+
+const publishExport = async (partPath: string, out: string): Promise<void> => {
+  // An earlier run may have completed the file without flushing it.
+  syncFile(partPath)
+  await rename(partPath, out)
+  syncDirectory(dirname(out))
 }
 
 const getKeyOption = ({ keyFile, keyEnv }: ExportOptions): NamedOptionValue<'--key-file' | '--key-env'> => {

@@ -1,4 +1,6 @@
-import { appendFileSync, existsSync, readFileSync, renameSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, rmSync, statSync, truncateSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { replaceFileAtomicallySync, syncDirectory, writeFileDurably } from '#files'
 import { tryParseJson } from '#formats'
 import type { ImportResult } from '#ledger'
 import type { TimeWarning } from '#live-engine'
@@ -52,11 +54,13 @@ export const readImportProgress = async (
 
 /** Replaces the progress file atomically. */
 export const writeImportProgress = (file: string, progress: ImportProgress): void => {
-  writeFileSync(`${file}.progress.new`, `${JSON.stringify(progress)}\n`, { mode: 0o600 })
-  renameSync(`${file}.progress.new`, `${file}.progress`)
+  replaceFileAtomicallySync(`${file}.progress`, `${JSON.stringify(progress)}\n`)
 }
 
-export const removeImportProgress = (file: string): void => rmSync(`${file}.progress`, { force: true })
+export const removeImportProgress = (file: string): void => {
+  rmSync(`${file}.progress`, { force: true })
+  syncDirectory(dirname(file))
+}
 
 export type RejectedLine = Readonly<{ line: number; why: string; text: string }>
 
@@ -79,7 +83,7 @@ export const openRejectedLinesFile = (file: string, savedBytes: number) => {
     bytes: getSize,
     add: (rejected: readonly RejectedLine[]): void => {
       if (rejected.length > 0) {
-        appendFileSync(path, rejected.map((line) => `${JSON.stringify(line)}\n`).join(''), { mode: 0o600 })
+        writeFileDurably(path, rejected.map((line) => `${JSON.stringify(line)}\n`).join(''), 'a')
       }
     },
   }

@@ -1,6 +1,7 @@
 // With Docker Compose and EventStoreDB, the signing key and the store's certificates are in one directory that every instance mounts.
 import { chownSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
+import { syncOwnership } from '../file-ownership.js'
 import { getErrorCode, printError, UserError } from '../run-command.js'
 
 export const secretsDirectory = 'secrets'
@@ -32,6 +33,7 @@ export const giveSecretsToContainer = (): void => {
   try {
     for (const name of [...readdirSync(secretsDirectory), '.']) {
       chownSync(join(secretsDirectory, name), containerUserId, containerUserId)
+      syncOwnership(join(secretsDirectory, name))
     }
   } catch {
     printError(`On Linux, let the container read the signing key with: sudo chown -R ${containerUserId} ${secretsDirectory}`)

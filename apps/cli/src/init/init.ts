@@ -1,7 +1,8 @@
 import { hash, randomBytes } from 'node:crypto'
 import { chmodSync, closeSync, fsyncSync, lstatSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs'
-import { resolve } from 'node:path'
+import { dirname, resolve } from 'node:path'
 import { createKeyFile } from '#audit'
+import { syncDirectory, syncFile } from '#files'
 import {
   checkDirectoryWritable,
   getLocalUrl,
@@ -150,6 +151,7 @@ const writeFiles = (
     } finally {
       closeSync(descriptor)
     }
+    syncDirectory(dirname(file))
   }
   const storeUrl = containerFiles && { EVENT_STORE_URL: useCertificateCopies(variables['EVENT_STORE_URL']!) }
   createFile(envFile, formatEnvFile({ ...variables, ...storeUrl }))
@@ -157,10 +159,12 @@ const writeFiles = (
   if (compose) {
     // The container runs as another user. The file contains only hashes.
     chmodSync(keysFile, 0o644)
+    syncFile(keysFile)
   }
   if (containerFiles) {
     mkdirSync(secretsDirectory, 0o700)
     rollback.defer(() => rmSync(secretsDirectory, { recursive: true }))
+    syncDirectory(dirname(secretsDirectory))
     containerFiles.forEach((content, file) => createFile(file, content))
   }
   if (variables['AUDIT_SIGNING_KEY_FILE'] !== undefined) {

@@ -7,11 +7,15 @@ import {
   mkdirSync,
   openSync,
   readFileSync,
+  realpathSync,
   rmdirSync,
+  statSync,
   writeSync,
 } from 'node:fs'
+import { uptime } from 'node:os'
 import { dirname } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
+import { createDirectoryDurably, syncDirectory } from '#files'
 import { decodeText } from '#formats'
 import { checkDirectoryWritable, checkFileAccess, openApiKeys, parseApiKeys } from '#platform/settings'
 import { getErrorCode, printError, UserError } from '../run-command.js'
@@ -50,7 +54,7 @@ export const updateKeyEntries = async (file: string, update: (entries: readonly 
   if (accessProblem !== undefined) {
     throw new UserError(`API_KEYS_FILE: ${accessProblem}`)
   }
-  mkdirSync(dirname(file), { recursive: true })
+  createDirectoryDurably(dirname(file))
   const releaseLock = await acquireLock(`${file}.lock`)
   try {
     const text = `${JSON.stringify(update(readKeyEntries(file)), null, 2)}\n`
@@ -75,13 +79,28 @@ export const warnIfServiceRejects = (file: string): boolean => {
 
 const lockTimeoutMs = 5000
 
+/** A lock from before the machine started was left by a power failure. */
+const removeStaleLock = (lockPath: string): void => {
+  try {
+    if (statSync(lockPath).mtimeMs < Date.now() - uptime() * 1000) {
+      rmdirSync(lockPath)
+    }
+  } catch {
+    // There is usually no lock. If one cannot be removed, `acquireLock` reports it.
+  }
+}
+
 /** @returns a function that releases the lock */
 const acquireLock = async (lockPath: string): Promise<() => void> => {
+  removeStaleLock(lockPath)
   const deadline = performance.now() + lockTimeoutMs
   while (performance.now() < deadline) {
     try {
       mkdirSync(lockPath)
-      return () => rmdirSync(lockPath)
+      return () => {
+        rmdirSync(lockPath)
+        syncDirectory(dirname(lockPath))
+      }
     } catch (error) {
       // Continue without a lock if the lock cannot be created. The keys file may be writable even though its directory is read-only, for
       // example if the file is mounted into a container.
@@ -103,6 +122,9 @@ const overwriteFile = (file: string, content: Buffer): void => {
   try {
     const previousContent = readFileSync(descriptor)
     try {
+      if (content.length > previousContent.length) {
+        writePadded(descriptor, previousContent, content.length)
+      }
       replaceContent(descriptor, content, previousContent.length)
     } catch (error) {
       replaceContent(descriptor, previousContent, 0)
@@ -111,15 +133,24 @@ const overwriteFile = (file: string, content: Buffer): void => {
   } finally {
     closeSync(descriptor)
   }
+  syncDirectory(dirname(realpathSync(file)))
 }
 
 const replaceContent = (descriptor: number, content: Buffer, previousLength: number): void => {
-  // Pad shorter content with spaces, so that the file is valid JSON both before and after it is truncated.
-  const padded = Buffer.alloc(Math.max(content.length, previousLength), ' ')
+  writePadded(descriptor, content, previousLength)
+  ftruncateSync(descriptor, content.length)
+  fsyncSync(descriptor)
+}
+
+/**
+ * A file's content and its size reach the disk separately. The size therefore changes only by trailing spaces, in a step of its own, so
+ * that the file is valid JSON with either size.
+ */
+const writePadded = (descriptor: number, content: Buffer, minLength: number): void => {
+  const padded = Buffer.alloc(Math.max(content.length, minLength), ' ')
   content.copy(padded)
   for (let offset = 0; offset < padded.length;) {
     offset += writeSync(descriptor, padded, offset, padded.length - offset, offset)
   }
-  ftruncateSync(descriptor, content.length)
   fsyncSync(descriptor)
 }

@@ -1,10 +1,11 @@
 import { fork } from 'node:child_process'
 import { createHash, randomBytes } from 'node:crypto'
 import { once } from 'node:events'
-import { mkdir, readFile, writeFile } from 'node:fs/promises'
+import { readFile } from 'node:fs/promises'
 import type { Socket } from 'node:net'
 import { fileURLToPath } from 'node:url'
 import { join } from 'node:path'
+import { createDirectoryDurably, writeFileDurably } from '#files'
 import {
   getLocalUrl,
   assertFreePort,
@@ -114,16 +115,13 @@ export const createDemoKeyEntry = (id: string, secret: string) => ({
  * readable only by the current user. The API keys file contains only a hash of the secret, and keeps any keys that the user added.
  */
 export const createTrialKey = async (dataDir: string): Promise<{ file: string; secret: string }> => {
-  await mkdir(dataDir, { recursive: true })
+  createDirectoryDurably(dataDir)
   const secretFile = join(dataDir, 'sandbox-api-key')
-  const secret = await readFile(secretFile, 'utf8').then(
-    (text) => text.trim(),
-    async () => {
-      const newSecret = `try-${randomBytes(18).toString('base64url')}`
-      await writeFile(secretFile, `${newSecret}\n`, { mode: 0o600 })
-      return newSecret
-    },
-  )
+  let secret = (await readFile(secretFile, 'utf8').catch(() => '')).trim()
+  if (secret === '') {
+    secret = `try-${randomBytes(18).toString('base64url')}`
+    writeFileDurably(secretFile, `${secret}\n`, 'w')
+  }
   const file = join(dataDir, 'sandbox-api-keys.json')
   await updateKeyEntries(file, (entries) => {
     // A directory from 0.3.0 or earlier keeps its key's ID, because webhooks and idempotency keys belong to that ID.

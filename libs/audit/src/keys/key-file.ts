@@ -1,8 +1,8 @@
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject } from 'node:crypto'
-import { existsSync, linkSync, lstatSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, linkSync, lstatSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { createDirectoryDurably, replaceFileAtomically, syncDirectory } from '#files'
 import { decodeText } from '#formats'
-import { replaceFileAtomically } from '#store'
 import { signRotationStatement } from '../notes/sign.js'
 import { createNoteVerifier } from '../notes/verifier.js'
 
@@ -42,7 +42,7 @@ const toPem = (privateKey: KeyObject): string => privateKey.export({ type: 'pkcs
  */
 export const createKeyFile = (file: string): KeyObject => {
   const { privateKey } = generateKeyPairSync('ed25519')
-  mkdirSync(dirname(file), { recursive: true })
+  createDirectoryDurably(dirname(file))
   // Write to a temporary file first, so that a crash cannot leave a partial key. Unlike a rename, a link never overwrites a file.
   const tempPath = `${file}.${process.pid}.new`
   writeFileSync(tempPath, toPem(privateKey), { mode: 0o600, flush: true })
@@ -57,6 +57,7 @@ export const createKeyFile = (file: string): KeyObject => {
   } finally {
     rmSync(tempPath, { force: true })
   }
+  syncDirectory(dirname(file))
   return privateKey
 }
 

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
 import type { Logger } from 'pino'
 import { Mutex } from '#async'
-import { replaceFileAtomically } from '#store'
+import { replaceFileAtomically } from '#files'
 
-/** A small file in `DATA_DIR`. Writes are serialized and atomic, so a crash leaves either the old or the new content. */
+/** A small file in `DATA_DIR`. Writes are serialized, durable, and atomic, so a crash leaves either the old or the new content. */
 export class StateFile {
   readonly #mutex = new Mutex()
   #savedText: string | undefined

@@ -1,7 +1,8 @@
-import { existsSync, mkdirSync, renameSync, rmSync, statSync } from 'node:fs'
+import { existsSync, renameSync, rmSync, statSync } from 'node:fs'
 import type { DatabaseSync } from 'node:sqlite'
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import type { Logger } from 'pino'
+import { createDirectoryDurably } from '#files'
 import { StoreUnavailableError } from '#store'
 import { inTransaction, isSqliteBusyError, lockSqliteFile, readDiskSpace } from '#store/sqlite-file'
 import {
@@ -67,7 +68,7 @@ export class Inbox {
   /** @throws InboxInUseError */
   constructor(private readonly options: InboxOptions) {
     this.path = getInboxPath(options.dataDir)
-    mkdirSync(options.dataDir, { recursive: true, mode: 0o700 })
+    createDirectoryDurably(options.dataDir, 0o700)
     using cleanup = new DisposableStack()
     this.lock = cleanup.use(lockInbox(this.path))
     const fileBytes = statSync(this.path, { throwIfNoEntry: false })?.size

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { getStagedRestorePath, isSqliteEventStore } from '#store/sqlite'
+import { getStagedRestorePath, isSqliteEventStore, unfinishedStoreSuffix } from '#store/sqlite'
 import { describeEventStore, findVendorAppMismatch, type SettingProblem, type Settings } from '#platform/settings'
 import { readLedgerIdentity } from './ledger-identity.js'
 import { describeLastUsedPrefix, readLastUsedPrefix } from './last-used-prefix.js'
@@ -58,7 +58,7 @@ export const detectMisplacedLedger = async (settings: LedgerSettings): Promise<S
 const listStoresIn = (directory: string): readonly string[] =>
   (existsSync(directory) ? readdirSync(directory) : [])
     .map((name) => resolve(directory, name))
-    .filter((path) => !path.endsWith('-shm') && isSqliteEventStore(path))
+    .filter((path) => !path.endsWith('-shm') && !path.endsWith(unfinishedStoreSuffix) && isSqliteEventStore(path))
 
 const describeChangedPrefix = (dataDir: string, lastPrefix: string): SettingProblem => ({
   variable: 'EVENT_STORE_PREFIX',

@@ -1,6 +1,7 @@
 // The one rule for whether a store has the ledger that an instance belongs to. It applies at startup and while the instance runs.
 import { rmSync } from 'node:fs'
 import { resolve } from 'node:path'
+import { syncDirectory } from '#files'
 import { describeEventStore, type SettingProblem, type Settings } from '#platform/settings'
 import { ledgerStreamName, readFirstOwnEvent, readVisibleEventAt, StoreUnavailableError, type EventLog } from '#store'
 import { StateFile } from '../common/state-file.js'
@@ -105,4 +106,7 @@ export const saveOwnLedger = async ({ dataDir, eventStore }: LedgerSettings, log
 }
 
 /** Lets `DATA_DIR` belong to the next ledger that the service opens. */
-export const forgetOwnLedger = (dataDir: string): void => rmSync(getOwnLedgerPath(dataDir), { force: true })
+export const forgetOwnLedger = (dataDir: string): void => {
+  rmSync(getOwnLedgerPath(dataDir), { force: true })
+  syncDirectory(dataDir)
+}

@@ -1,11 +1,15 @@
-import { closeSync, fsyncSync, openSync, renameSync, rmSync } from 'node:fs'
+import { renameSync, rmSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
+import { syncDirectory } from '#files'
 import { inTransaction } from '#store/sqlite-file'
 import { getLastPositionFilePath, readLastPositionFile } from './detect-loss.js'
 import { createDamagedFileError } from './errors.js'
 import { computeRowChecksum, type EventRow } from './integrity.js'
 import { addChecksumColumnSql, sqliteApplicationId, initialFormatVersion, eventsTableSql } from './schema.js'
+
+/** Marks a store that is being created. Unlike a compaction's `-new` file, it never has events. */
+export const unfinishedStoreSuffix = '-creating'
 
 /**
  * Creates an empty store. The file is written under a temporary name and then renamed, so a crash never leaves a partial store.
@@ -22,8 +26,8 @@ export const createStoreFile = (path: string): void => {
       `it is missing or empty, but ${getLastPositionFilePath(path)} shows that it had ${lostEvents}. ${remedy}`,
     )
   }
-  const temporaryPath = `${path}-new`
-  for (const leftover of [temporaryPath, `${temporaryPath}-journal`]) {
+  const temporaryPath = path + unfinishedStoreSuffix
+  for (const leftover of [temporaryPath, `${temporaryPath}-journal`, `${path}-new`, `${path}-new-journal`]) {
     rmSync(leftover, { force: true })
   }
   {
@@ -32,21 +36,18 @@ export const createStoreFile = (path: string): void => {
       `PRAGMA synchronous = FULL; BEGIN; PRAGMA application_id = ${sqliteApplicationId}; PRAGMA user_version = ${initialFormatVersion}; ${eventsTableSql} COMMIT`,
     )
   }
+  enableWriteAheadLog(temporaryPath)
   renameSync(temporaryPath, path)
   syncDirectory(dirname(path))
 }
 
-/** Calls fsync on a directory, so that a rename survives a power failure. This is unnecessary and unsupported on Windows. */
-export const syncDirectory = (path: string): void => {
-  if (process.platform === 'win32') {
-    return
-  }
-  const descriptor = openSync(path, 'r')
-  try {
-    fsyncSync(descriptor)
-  } finally {
-    closeSync(descriptor)
-  }
+/**
+ * Call this before a file gets the store's name. From then on, a backup may be reading it, which prevents a change of journal mode. A power
+ * failure during the change would also leave a journal that the read-only checks at startup cannot roll back.
+ */
+export const enableWriteAheadLog = (path: string): void => {
+  using db = new DatabaseSync(path)
+  db.exec('PRAGMA journal_mode = WAL')
 }
 
 const rowsPerBatch = 2_000

@@ -1,6 +1,7 @@
-import { closeSync, constants, existsSync, fsyncSync, openSync, readFileSync, statSync, writeSync } from 'node:fs'
+import { closeSync, existsSync, fsyncSync, openSync, readFileSync, statSync, writeSync } from 'node:fs'
 import { crc32 } from 'node:zlib'
 import type { Logger } from 'pino'
+import { replaceFileAtomicallySync } from '#files'
 import { StoreUnavailableError } from '#store'
 
 // This module detects two silent ways of losing acknowledged events: a truncated write-ahead log, and a database file that is deleted while
@@ -50,10 +51,15 @@ export const readLastPositionFile = (path: string): LastAcknowledgedEvent | 'abs
  * the last one in the store, which is harmless.
  */
 export const openLastPositionFile = (path: string, head: LastAcknowledgedEvent): LastPositionFile => {
-  const descriptor = openSync(getLastPositionFilePath(path), constants.O_RDWR | constants.O_CREAT, 0o600)
+  const headPath = getLastPositionFilePath(path)
+  if (!existsSync(headPath)) {
+    // If a power failure left the new file empty, the next start would report it as damaged.
+    replaceFileAtomicallySync(headPath, serializeHead(head))
+  }
+  const descriptor = openSync(headPath, 'r+')
   try {
     writeSync(descriptor, serializeHead(head), 0, 'latin1')
-    // Sync once on opening, in case the file is new. Later writes need no fsync, because they never change the file's size.
+    // Sync once on opening. Later writes need no fsync, because they never change the file's size.
     fsyncSync(descriptor)
   } catch (error) {
     closeSync(descriptor)

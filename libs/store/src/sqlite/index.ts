@@ -1,5 +1,5 @@
 /** The SQLite adapter for the event store. Start reading at `sqlite-event-store.ts`. */
-export { syncDirectory } from './create-file.js'
+export { unfinishedStoreSuffix } from './create-file.js'
 export { readLastPositionFile } from './detect-loss.js'
 export { UnusableStoreFileError, type StoreFileErrorReason } from './errors.js'
 export { isSqliteEventStore } from './inspect-file.js'

@@ -14,6 +14,9 @@ const notADatabaseCode = 26
 /**
  * Checks that a file is a Room Ledger store that this release can open. Does not modify the file.
  *
+ * Do not call this while any thread of this process has the store open. If the write-ahead log is empty, this function opens the file
+ * without SQLite, and closing that descriptor releases all of the process's locks on the file.
+ *
  * @returns The format version, or `absent` if the file is missing or empty.
  * @throws UnusableStoreFileError
  */

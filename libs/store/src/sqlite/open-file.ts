@@ -1,10 +1,11 @@
-import { existsSync, mkdirSync, realpathSync, renameSync, rmSync, statSync } from 'node:fs'
+import { existsSync, realpathSync, renameSync, rmSync, statSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
+import { createDirectoryDurably, syncDirectory } from '#files'
 import { isSqliteBusyError, isSqliteError, lockSqliteFile, acquireFileSwapLock, writeCleanShutdownMarker } from '#store/sqlite-file'
 import { assertStoreIntegrity, type IntegrityCheckLimits } from './assert-integrity.js'
 import { busyTimeoutMs } from './busy-wait.js'
-import { createStoreFile, syncDirectory, upgradeStoreFile } from './create-file.js'
+import { createStoreFile, enableWriteAheadLog, upgradeStoreFile } from './create-file.js'
 import { openLastPositionFile, type LastAcknowledgedEvent, type LastPositionFile } from './detect-loss.js'
 import { queryStoreFormat, readStoreFormat } from './inspect-file.js'
 import { UnusableStoreFileError } from './errors.js'
@@ -43,7 +44,7 @@ export interface StoreFile {
  */
 export const openStoreFile = async (path: string, limits?: IntegrityCheckLimits): Promise<StoreFile> => {
   try {
-    mkdirSync(dirname(resolve(path)), { recursive: true })
+    createDirectoryDurably(dirname(resolve(path)))
     return await lockAndOpen(resolve(path), limits)
   } catch (error) {
     const isSystemError = error instanceof Error && (isSqliteError(error) || 'syscall' in error)
@@ -179,12 +180,6 @@ const openDatabase = (path: string): DatabaseSync => {
     db.close()
     throw error
   }
-}
-
-/** Call this before the copy gets the store's name. From then on, a backup may be reading it, which prevents a change of journal mode. */
-const enableWriteAheadLog = (copyPath: string): void => {
-  using copy = new DatabaseSync(copyPath)
-  copy.exec('PRAGMA journal_mode = WAL')
 }
 
 /** Checkpoints and empties the write-ahead log. Returns false if another connection has a transaction open. */

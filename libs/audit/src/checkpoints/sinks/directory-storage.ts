@@ -1,5 +1,6 @@
 import { constants, mkdir, open, opendir, readFile, stat, writeFile } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
+import { syncDirectoryAsync } from '#files'
 import type { SinkStorage } from './listing-sink.js'
 
 const hasCode = (error: unknown, code: string): boolean => (error as NodeJS.ErrnoException).code === code
@@ -25,6 +26,7 @@ export const createDirectoryStorage = (path: string): SinkStorage => {
     await handle.writeFile(content)
     await handle.truncate(Buffer.byteLength(content))
     await handle.sync()
+    await syncDirectoryAsync(directory)
   }
   /** Completes a file whose first write was interrupted, for example by a full disk. A sink that forbids this keeps the partial file. */
   const completePartialFile = async (file: string, content: string): Promise<void> => {
@@ -70,11 +72,7 @@ export const createDirectoryStorage = (path: string): SinkStorage => {
           await createDirectory(directory)
         }
         await writeFile(join(directory, file), content, { flag: 'wx', mode: 0o600, flush: true })
-        // Sync the directory to make the new file name durable.
-        if (process.platform !== 'win32') {
-          await using handle = await open(directory, 'r')
-          await handle.sync()
-        }
+        await syncDirectoryAsync(directory)
         return true
       } catch (error) {
         if (!hasCode(error, 'EEXIST')) {
@@ -98,4 +96,5 @@ const createDirectory = async (directory: string): Promise<void> => {
       throw error
     }
   })
+  await syncDirectoryAsync(dirname(directory))
 }

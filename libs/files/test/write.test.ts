@@ -3,7 +3,7 @@ import { syncBuiltinESMExports } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { replaceFileAtomically } from '../../store/src/replace-file.js'
+import { replaceFileAtomically } from '#files'
 
 it('flushes the content to disk before renaming, so that a power failure cannot leave an empty file', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'room-ledger-replace-'))

@@ -1,0 +1,6 @@
+/**
+ * Writes small files so that they survive a power failure. That takes two flushes: one of the file for its content, and one of the
+ * directory for its name. Use this library for every file that a later start or command depends on.
+ */
+export { syncDirectory, syncDirectoryAsync, syncFile } from './sync.js'
+export { createDirectoryDurably, replaceFileAtomically, replaceFileAtomicallySync, writeFileDurably } from './write.js'
