@@ -40,17 +40,20 @@ const preloadFlags = [
 /**
  * Runs `room-ledger` as a child process without inheriting any environment variable except PATH.
  * @param buildDirectory the directory that contains `dist`
+ * @param launcher a command that runs its remaining arguments, such as `nsenter`
  */
 export const runProgram = (
   args: readonly string[],
   env: Readonly<Record<string, string>>,
   cwd?: string,
   buildDirectory = programBuildDirectory,
+  launcher: readonly string[] = [],
 ): Program => {
   const startedAt = performance.now()
+  const [command, ...launcherArgs] = [...launcher, process.execPath]
   const child = spawn(
-    process.execPath,
-    [...serviceNodeFlags, ...preloadFlags, join(buildDirectory, 'dist/apps/cli/src/main.js'), ...args],
+    command,
+    [...launcherArgs, ...serviceNodeFlags, ...preloadFlags, join(buildDirectory, 'dist/apps/cli/src/main.js'), ...args],
     {
       cwd,
       env: { PATH: process.env['PATH'], ...env, ENDS_WITH_PARENT: 'true' },
