@@ -71,6 +71,29 @@ it("delivers a backlog after the steps that the start's warning advises", async 
   await expectTransfers(await startDocumentedReceiver(port, token), { hall: ['ann', 'ben'] })
 })
 
+it.each([
+  ['everything since its backlog, if it is unchanged', '', ['ann', 'ben', 'cy', 'dora']],
+  ["only the current URL's backlog, if it has a new parameter as the manual advises", '?version=2', ['cy', 'dora']],
+])('sends a former URL %s', async (_, query, owners) => {
+  const { world, port } = await setUp()
+  const formerUrl = `http://127.0.0.1:${port}/callbacks`
+  const current = await startReceiver(({ body }) => (body.includes('"cy"') ? 503 : 204))
+  onTestFinished(() => current.close())
+  await world.restart({ LIVE_CALLBACK_FORWARD_URL: `${formerUrl},${current.url}` })
+  await reportTransfer(world, 'hall', 'ann')
+  await expectBlockedRooms(world, 1)
+  await world.restart({ LIVE_CALLBACK_FORWARD_URL: current.url })
+  await reportTransfer(world, 'hall', 'ben')
+  await reportTransfer(world, 'hall', 'cy')
+  await expectBlockedRooms(world, 1)
+  const facts = await startDocumentedReceiver(port, token)
+
+  await world.restart({ LIVE_CALLBACK_FORWARD_URL: formerUrl + query })
+  await reportTransfer(world, 'hall', 'dora')
+
+  await expectTransfers(facts, { hall: owners })
+})
+
 it('erases a room ID from a backlog that was handed over, and delivers the rest', async () => {
   const { world, port, forwardTo, erase } = await setUp('/callback')
   await reportTransfer(world, 'live_annabelle', 'annabelle')
