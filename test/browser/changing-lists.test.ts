@@ -17,13 +17,14 @@ const download = async (page: Page, name: string): Promise<string> => {
   return readFile(await file.path(), 'utf8')
 }
 
-const scrollPastRow = (page: Page, tableName: string, row: number) =>
-  expect
+const scrollPastRow = async (page: Page, tableName: string, row: number): Promise<void> => {
+  await expect
     .poll(async () => {
       await page.evaluate('scrollTo(0, document.body.scrollHeight)')
       return Number(await page.getByRole('table', { name: tableName }).getAttribute('aria-rowcount')) - 1
     })
     .toBeGreaterThan(row)
+}
 
 withRequiredPrograms(['chromium'], 'lists that keep changing', () => {
   describe('the console with several pages of rooms that keep changing', () => {
@@ -96,6 +97,21 @@ withRequiredPrograms(['chromium'], 'lists that keep changing', () => {
 
       await expect.poll(() => page.getByRole('row').nth(1).innerText()).toContain(`new-for-${role}`)
       expect(await page.getByRole('row').nth(2).innerText()).toContain(`Renamed for ${role}`)
+    })
+
+    it('keeps loading the next page when a room changes', async () => {
+      const page = await openConsoleAs('developer', setup, '/rooms')
+      const nextPageRequest = Promise.withResolvers()
+      await page.route(/\/v1\/rooms\?.*cursor=/, nextPageRequest.resolve)
+      const scrolling = scrollPastRow(page, 'Rooms', 100)
+      const route = await nextPageRequest.promise
+
+      await create('new-while-loading')
+      await page.getByRole('button', { name: 'Refresh' }).waitFor()
+      await route.continue()
+
+      await scrolling
+      expect(route.request().failure()).toBeNull()
     })
 
     it('offers a refresh of a short list only while the pointer holds its rows in place', async () => {

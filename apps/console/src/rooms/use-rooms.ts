@@ -62,6 +62,13 @@ const useLiveRooms = (queryKey: readonly unknown[]) => {
   return { needsRefresh, changed: needsRefresh ? deferred.roomIds.size : 0, update }
 }
 
+/** A page that is still loading counts too, because its request and a refetch cancel each other. */
+const hasSeveralPages = (queryClient: QueryClient, queryKey: readonly unknown[]): boolean => {
+  const state = queryClient.getQueryState<RoomPages>(queryKey)
+  const isLoadingMore = state?.fetchStatus === 'fetching' && state.fetchMeta?.fetchMore !== undefined
+  return isLoadingMore || (state?.data?.pages.length ?? 0) > 1
+}
+
 /**
  * Refetches the list if only its first page is loaded and the pointer is not over it. Otherwise, updates the changed rooms in
  * place without reordering the list.
@@ -71,9 +78,9 @@ const useLiveRooms = (queryKey: readonly unknown[]) => {
  */
 const refreshList = async (queryClient: QueryClient, queryKey: readonly unknown[], changed?: ReadonlySet<string>): Promise<boolean> => {
   const pages = queryClient.getQueryData<RoomPages>(queryKey)?.pages ?? []
-  if (pages.length <= 1 && !document.querySelector('main table:hover')) {
+  if (!hasSeveralPages(queryClient, queryKey) && !document.querySelector('main table:hover')) {
     await queryClient.invalidateQueries({ queryKey })
-    return true
+    return !hasSeveralPages(queryClient, queryKey)
   }
   const shown = pages.flatMap(({ items }) => items.filter(({ roomId }) => changed?.has(roomId) ?? true))
   if (shown.length === 0) {
