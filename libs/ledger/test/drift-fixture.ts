@@ -84,7 +84,7 @@ export const setUpDriftScan = async (
     stop: async () => void (await Promise.all([scan.stop(), gracePeriod.stop()])),
   }
   onTestFinished(() => drift.stop())
-  return { drift, ledger, vendor, checkedRoomIds, errors, foundChanges, hold, holdAlerts, gaps }
+  return { drift, ledger, live, now, vendor, checkedRoomIds, errors, foundChanges, hold, holdAlerts, gaps }
 }
 export const countChecksPerRoom = (checkedRoomIds: readonly string[]) =>
   Object.values(Object.groupBy(checkedRoomIds, (roomId) => roomId)).map((checks) => checks!.length)

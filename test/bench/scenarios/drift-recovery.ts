@@ -13,12 +13,12 @@ import { checkout } from '../service.js'
 
 const graceSeconds = 10
 
-/** Starts a vendor at which every second room has ended, and every other one has a new owner. */
-const startVendor = async (createdAt: number) => {
+/** Starts a vendor at which the matching rooms have ended, and the others have a new owner. */
+const startVendor = async (createdAt: number, endedRooms: RegExp) => {
   const server = createServer(async (request, response) => {
     const { RoomId = '' } = await json(request)
     const RoomInfo = { RoomId, Owner_Account: 'ben', CreateTime: createdAt / 1000 }
-    const isGone = /[13579]$/.test(RoomId)
+    const isGone = endedRooms.test(RoomId)
     const result = isGone ? { ActionStatus: 'FAIL', ErrorCode: 100004 } : { ActionStatus: 'OK', ErrorCode: 0, Response: { RoomInfo } }
     response.end(JSON.stringify(result))
   })
@@ -27,10 +27,19 @@ const startVendor = async (createdAt: number) => {
 }
 
 /** Measures how long the drift scan takes to record rooms that all changed while the service was stopped. */
-export const measureDriftRecovery = async (bench: Bench): Promise<readonly Measurement[]> => {
-  const roomIds = Array.from({ length: bench.isQuick ? 500 : 5_000 }, (_, index) => `room-${index}`)
+export const measureDriftRecovery = async (bench: Bench): Promise<readonly Measurement[]> => [
+  ...(await measureRecovery(bench, 'differ', /[13579]$/)),
+  ...(await measureRecovery(bench, 'are missing', /\d$/)),
+]
+
+const measureRecovery = async (bench: Bench, description: string, endedRooms: RegExp): Promise<readonly Measurement[]> => {
+  const count = bench.isQuick ? 500 : 5_000
+  // A few rooms always stay open, which proves that the vendor is the right application. Otherwise, the scan would wait for a decision.
+  const roomIds = Array.from({ length: count }, (_, index) => `room-${index}`).flatMap((id) =>
+    id.endsWith('00') ? [id, `${id}-open`] : id,
+  )
   const createdAt = Math.floor(Date.now() / 1000) * 1000 - 3_600_000
-  using vendor = await startVendor(createdAt)
+  using vendor = await startVendor(createdAt, endedRooms)
   const peaksMb = new Map<string, number[]>()
 
   const measureSeconds = async (build: string): Promise<number> => {
@@ -58,7 +67,7 @@ export const measureDriftRecovery = async (bench: Bench): Promise<readonly Measu
     current: () => measureSeconds(checkout),
     ...(release && { earlier: async () => (await measureSeconds(release)) + graceSeconds }),
   })
-  const label = `${roomIds.length.toLocaleString('en-US')} rooms that differ`
+  const label = `${count.toLocaleString('en-US')} rooms that ${description}`
   return [
     {
       what: `${label}: time until all are recorded`,

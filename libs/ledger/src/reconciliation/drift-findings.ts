@@ -1,5 +1,5 @@
 import { findDrift, toDriftKey, type Drift, type Observation, type RecordedFact } from '#room'
-import { recordDrift, type DriftCheckDeps } from './drift-check.js'
+import { readDrift, recordDrift, type DriftCheckDeps } from './drift-check.js'
 import type { MassDeletionGuard } from './mass-deletion-guard.js'
 
 /**
@@ -14,7 +14,7 @@ export interface DriftFindingsDeps extends DriftCheckDeps {
   readonly onCheck: (result: DriftCheckResult, roomId: string, found: readonly RecordedFact[]) => void
 }
 
-/** Takes the drift scan's reads through the grace period. A missing room must also pass the guard against mass deletion. */
+/** Takes the drift scan's reads through the grace period. A missing room must also pass the mass deletion guard and a second read. */
 export class DriftFindings {
   /** The missing rooms whose grace period has not passed. */
   private readonly newlyMissing = new Set<string>()
@@ -25,7 +25,7 @@ export class DriftFindings {
     return this.newlyMissing.size > 0
   }
 
-  /** @param hasWaited True for a room of a hold, which has been missing for longer than the grace period. */
+  /** @param hasWaited True for a room of a hold, which an earlier read has already found missing. */
   async add(read: Observation, drift: Drift | undefined, hasWaited: boolean): Promise<void> {
     const { gracePeriod, deletionGuard, onCheck } = this.deps
     const { roomId } = read
@@ -64,7 +64,29 @@ export class DriftFindings {
     if (deletionGuard.isUndecided(roomId)) {
       return 'wait'
     }
+    if (!deletionGuard.hasPermission(roomId)) {
+      return undefined
+    }
+    if (!(await this.confirmEnd(roomId))) {
+      return this.deps.hasBacklog?.() ? 'wait' : undefined
+    }
     return (await deletionGuard.takePermission(roomId)) ? this.record(read, !(await isOutdated())) : undefined
+  }
+
+  /**
+   * Reads a missing room again, because no callback would contradict a wrong "not found". Returns true if the room is still missing, or has
+   * been created again. If the read fails, the next scan finds a real loss again.
+   */
+  private async confirmEnd(roomId: string): Promise<boolean> {
+    const result = await readDrift(this.deps, roomId, ({ life }) => life?.status === 'active')
+    if (result.outcome !== 'read') {
+      return false
+    }
+    const hasEnded = !result.read.exists || result.drift?.kind === 'new-life'
+    if (!hasEnded) {
+      this.deps.deletionGuard.recordPresent(roomId)
+    }
+    return hasEnded
   }
 
   private async record(read: Observation, isCurrent: boolean): Promise<undefined> {

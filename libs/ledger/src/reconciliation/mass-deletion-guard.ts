@@ -79,6 +79,7 @@ export const createMassDeletionGuard = (
     }
   }
   const isCleared = (roomId: string): boolean => explainedRoomIds.has(roomId) || (credibleRoomIds.has(roomId) && !survey)
+  const hasPermission = (roomId: string): boolean => (state === 'running' ? isCleared(roomId) : acceptedRoomIds.has(roomId))
   const forget = (roomId: string): void => {
     credibleRoomIds.delete(roomId)
     explainedRoomIds.delete(roomId)
@@ -166,10 +167,13 @@ export const createMassDeletionGuard = (
      * mass deletion is suspected. The room is then forgotten.
      */
     takePermission: async (roomId: string): Promise<boolean> => {
-      const isPermitted = (await refresh()) === 'running' ? isCleared(roomId) : acceptedRoomIds.has(roomId)
+      await refresh()
+      const isPermitted = hasPermission(roomId)
       forget(roomId)
       return isPermitted
     },
+    /** Like `takePermission`, but from the cached state, and without forgetting the room. */
+    hasPermission,
     /** Returns true if a reconciliation check outside the drift scan may mark a missing room as destroyed. */
     mayRecordAsGone: async (): Promise<boolean> => (await refresh()) !== 'held' && tracker.unconfirmed.size <= missingRoomThreshold,
     /** Returns false while the vendor may be the wrong application, whose rooms do not belong in the ledger. */

@@ -13,6 +13,7 @@ import {
   isBackfilled,
   isReadOvertaken,
   mayLagBehindCallbacks,
+  needsReconciliation,
   type Observation,
   type ReadTimes,
   type RoomState,
@@ -130,12 +131,21 @@ export const reconcileInBackground = (deps: BackgroundReconciliationDeps, roomId
       await recordDecision(ledger, roomId, (current) => decideNewValues(current, observation))
       return true
     }
-    if (!observation.exists && room.life?.status === 'active' && !(await mayRecordAsGone())) {
-      return false
+    if (!observation.exists && room.life?.status === 'active') {
+      // If the vendor has rejected a command because the room is gone, this read was already its second "not found".
+      const isGone = needsReconciliation(room) || (await isStillMissing(deps, roomId, room))
+      if (!isGone || !(await mayRecordAsGone())) {
+        return false
+      }
     }
     await recordObservation(deps, observation)
     return true
   })
+
+const isStillMissing = async (deps: RoomReconciliationDeps, roomId: string, room: RoomState): Promise<boolean> => {
+  const read = await fetchRoomObservation(deps, roomId, room)
+  return !('failure' in read) && !read.exists
+}
 
 /** Stores the differences between the ledger and the room state that the vendor returned. */
 const recordObservation = async ({ ledger }: RoomReconciliationDeps, observation: Observation) => {
