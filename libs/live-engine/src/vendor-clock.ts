@@ -1,3 +1,5 @@
+import { RecentSignatures, sufficientSignatureCount } from './recent-signatures.js'
+
 /** The range in which the vendor's time minus ours lies, in milliseconds. It is positive if the vendor's clock is ahead. */
 export interface ClockOffset {
   readonly earliestMs: number
@@ -11,14 +13,23 @@ const maxCallbackDelayMs = 10_000
 /** Signed callbacks are rejected beyond this offset. */
 const maxPlausibleOffsetMs = 60_000
 const maxSamples = 64
+/** Some servers renew `Date` only once a second. */
+const maxDateAgeMs = 1_000
+/** A callback agrees with the system clock if it arrives within this time of the second that it was signed in. */
+const agreementToleranceMs = 500
+/** Callbacks cannot refute an offset up to this size, because rounding and their delay would hide it. */
+const maxHiddenOffsetMs = precisionMs + agreementToleranceMs
 
 /**
  * Estimates the vendor's time from the `Date` of its responses, or else from the `RequestTime` of its signed callbacks. The estimate runs
  * on the monotonic clock, so it stays right when the system clock is corrected.
+ *
+ * `Date` can come from a front end with a clock of its own, so the system clock and the callbacks together outvote it.
  */
 export class VendorClock {
   readonly #responses = new OffsetEstimate()
   readonly #callbacks = new OffsetEstimate()
+  readonly #signatures = new RecentSignatures()
   readonly #localNow: () => number
   #lastSignedAt = NaN
 
@@ -38,6 +49,7 @@ export class VendorClock {
 
   /** @param signedAt The `RequestTime` of a verified callback that has just arrived, in Unix milliseconds. */
   noteCallback(signedAt: number): void {
+    this.#signatures.add(signedAt)
     // The first callback of each second says the most, so the others cost nothing.
     if (signedAt !== this.#lastSignedAt && this.#responses.sampleCount === 0) {
       this.#lastSignedAt = signedAt
@@ -50,7 +62,7 @@ export class VendorClock {
   getOffset(): ClockOffset {
     const localLeadMs = Math.max(0, this.#localNow() - Date.now())
     const { earliestMs, latestMs } = this.#getSystemOffset()
-    return { earliestMs: earliestMs - localLeadMs, latestMs: latestMs - localLeadMs }
+    return { earliestMs: earliestMs - localLeadMs, latestMs: this.#allowForCachedDate(latestMs) - localLeadMs }
   }
 
   /** Returns the earliest time that the vendor's clock can show now, in Unix milliseconds. */
@@ -64,11 +76,42 @@ export class VendorClock {
     return this.#getSource().sampleCount < 2 || latestMs === 0 ? 0 : -(earliestMs > 0 ? earliestMs : latestMs)
   }
 
+  /** True if recent callbacks agree with the system clock, so that a `Date` that differs is wrong. */
+  isSystemClockConfirmed(): boolean {
+    const offsetsMs = this.#signatures.listOffsetsMs()
+    // A delay can explain an early signature, but not one from the future.
+    if (offsetsMs.length === 0 || offsetsMs.some((offsetMs) => offsetMs > agreementToleranceMs)) {
+      return false
+    }
+    const agreeingCount = offsetsMs.filter((offsetMs) => offsetMs > -maxHiddenOffsetMs).length
+    const { latestMs } = this.#estimateSystemOffset()
+    const doNewestAgreeWithDate =
+      latestMs < -maxHiddenOffsetMs && offsetsMs.slice(-2).every((offsetMs) => offsetMs <= latestMs + agreementToleranceMs)
+    return agreeingCount >= Math.min(sufficientSignatureCount, offsetsMs.length) && !doNewestAgreeWithDate
+  }
+
+  /** A cached `Date` looks like a clock that is slightly behind. Raises the upper bound if the system clock or a callback suggests one. */
+  #allowForCachedDate(latestMs: number): number {
+    if (latestMs === 0 || this.#responses.sampleCount === 0) {
+      return latestMs
+    }
+    const limitMs = latestMs + maxDateAgeMs
+    const assumedMs = latestMs < 0 && limitMs >= 0 ? 0 : latestMs
+    const isRefuted = this.#signatures.listOffsetsMs().some((offsetMs) => offsetMs > assumedMs && offsetMs <= limitMs)
+    return isRefuted ? limitMs : assumedMs
+  }
+
   #getSource(): OffsetEstimate {
     return this.#responses.sampleCount > 0 ? this.#responses : this.#callbacks
   }
 
   #getSystemOffset(): ClockOffset {
+    const offset = this.#estimateSystemOffset()
+    const isDateOff = this.#responses.sampleCount > 0 && (offset.earliestMs > maxHiddenOffsetMs || offset.latestMs < -maxHiddenOffsetMs)
+    return isDateOff && this.isSystemClockConfirmed() ? noOffset : offset
+  }
+
+  #estimateSystemOffset(): ClockOffset {
     const source = this.#getSource()
     const { range } = source
     if (range === undefined) {

@@ -75,6 +75,59 @@ it('prefers responses to callbacks, which may be delayed', () => {
   expect(clock.getOffset().earliestMs).toBe(0)
 })
 
+describe('a Date that differs from the system clock', () => {
+  /** Each second brings a response and a callback. */
+  const hear = (dateOffsetMs: number, signatureOffsetsMs: number[], clock = new VendorClock()): VendorClock => {
+    for (const offsetMs of signatureOffsetsMs) {
+      vi.advanceTimersByTime(1_370)
+      sources.Date(clock, Date.now() + dateOffsetMs)
+      sources.RequestTime(clock, Date.now() + offsetMs)
+    }
+    return clock
+  }
+  const expectCorrected = (clock: VendorClock, offsetMs: number): void => {
+    expect(Math.abs(clock.getOffset().earliestMs - offsetMs)).toBeLessThanOrEqual(1_001)
+    expect(Math.abs(clock.getSystemLeadMs() + offsetMs)).toBeLessThanOrEqual(1_001)
+  }
+
+  it.each([-600_000, -20_000, -3_000, 3_000, 20_000, 600_000])('by %i ms is outvoted, also if some callbacks are slow', (errorMs) => {
+    const clock = hear(errorMs, [-100, -100, -7_000, -100, -9_000])
+    expect([clock.getOffset(), clock.getSystemLeadMs()]).toEqual([{ earliestMs: 0, latestMs: 0 }, 0])
+  })
+
+  it.each([
+    ['the callbacks agree with it', 20_000, [20_000, 20_000]],
+    ['a relay delays the callbacks', -20_000, [-27_000, -27_000]],
+    ['only the slow callbacks agree with the system clock', 7_000, [7_000, 0, 0, 0]],
+    ['a single callback agrees with the system clock', -20_000, [-20_000, -20_000, 0]],
+  ])('counts if %s', (_, offsetMs, signatureOffsetsMs) => {
+    expectCorrected(hear(offsetMs, signatureOffsetsMs), offsetMs)
+  })
+
+  it.each([-6_000, 6_000])('counts once the callbacks have moved with it by %i ms', (offsetMs) => {
+    expectCorrected(hear(offsetMs, [offsetMs, offsetMs], hear(0, [0, 0, 0])), offsetMs)
+  })
+
+  it.each([-20_000, 20_000])('counts at once if the system clock jumps by %i ms', (jumpMs) => {
+    const clock = hear(0, [0, 0, 0])
+    vi.setSystemTime(Date.now() + jumpMs)
+    expectCorrected(clock, -jumpMs)
+  })
+
+  it.each([0, 300, -10_000, 10_000])('leaves a true offset of %i ms within the range if it is cached', (offsetMs) => {
+    const { earliestMs, latestMs } = hear(offsetMs - 800, Array(30).fill(offsetMs - 20)).getOffset()
+    expect(earliestMs).toBeLessThanOrEqual(offsetMs)
+    expect(latestMs).toBeGreaterThanOrEqual(offsetMs)
+    expect(latestMs - earliestMs).toBeLessThan(1_500)
+  })
+
+  it('counts after an hour without a callback', () => {
+    const clock = hear(20_000, [0, 0, 0])
+    vi.advanceTimersByTime(3_600_000)
+    expectCorrected(clock, 20_000)
+  })
+})
+
 it('allows for a local clock that is ahead of a system clock that was set back', () => {
   expect(new VendorClock(() => Date.now() + 7_000).getOffset()).toEqual({ earliestMs: -7_000, latestMs: -7_000 })
 })

@@ -10,6 +10,7 @@ interface CheckDetail {
   readonly stuckAt?: { readonly stream: string | null; readonly position: string }
   readonly credentialsFingerprint?: string
   readonly problem?: string | null
+  readonly confirmedByCallbacks?: boolean
 }
 
 /** The results of the service's readiness checks, by name. */
@@ -24,18 +25,29 @@ interface Readiness {
 const failingStoreAdvice =
   'cannot use its store. Do not stop it or restore a backup before you have read its log, because a deleted or replaced file can be rescued only while it runs. See docs/how-to/repair-a-damaged-store.md'
 
+/** Returns undefined if no service is using `DATA_DIR`. */
+const findReadinessUrl = ({ dataDir, host, port }: Settings): string | undefined =>
+  isInUse(getReadModelFilePath(dataDir, 'directory')) ? `${getLocalUrl(host, port)}/health/ready` : undefined
+
+const fetchReadiness = (url: string): Promise<Readiness | undefined> =>
+  fetch(url, { redirect: 'manual', signal: AbortSignal.timeout(10_000) })
+    .then((response) => response.json() as Promise<Readiness>)
+    .catch(() => undefined)
+
+/** True if the callbacks of the running service agree with this machine's clock. */
+export const isClockConfirmedByCallbacks = async (settings: Settings): Promise<boolean> => {
+  const url = findReadinessUrl(settings)
+  return url !== undefined && (await fetchReadiness(url))?.details?.['clock']?.confirmedByCallbacks === true
+}
+
 /** Checks what only the running service knows. Returns no findings if no service is using `DATA_DIR`. */
-export const checkRunningService = async (
-  { dataDir, eventStore, host, port, live }: Settings,
-  inSandbox: boolean,
-): Promise<readonly DoctorFinding[]> => {
-  if (!isInUse(getReadModelFilePath(dataDir, 'directory'))) {
+export const checkRunningService = async (settings: Settings, inSandbox: boolean): Promise<readonly DoctorFinding[]> => {
+  const { eventStore, live } = settings
+  const url = findReadinessUrl(settings)
+  if (url === undefined) {
     return []
   }
-  const url = `${getLocalUrl(host, port)}/health/ready`
-  const readiness = (await fetch(url, { redirect: 'manual', signal: AbortSignal.timeout(10_000) })
-    .then((response) => response.json())
-    .catch(() => undefined)) as Readiness | undefined
+  const readiness = await fetchReadiness(url)
   if (eventStore.kind === 'sqlite' && readiness?.errors?.['store']) {
     return [createErrorFinding('service', failingStoreAdvice)]
   }

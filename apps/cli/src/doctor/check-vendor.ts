@@ -7,6 +7,7 @@ import {
   type VendorFailure,
 } from '#live-engine'
 import type { Settings } from '#platform/settings'
+import { isClockConfirmedByCallbacks } from './check-running-service.js'
 import { createErrorFinding, createOkFinding, createSkippedFinding, type DoctorFinding } from './finding.js'
 
 /** The room ID for the test request. The room is not expected to exist, but reading it is harmless if it does. */
@@ -76,13 +77,17 @@ export const readVendorTime = async (baseUrl: string): Promise<number> => {
 }
 
 /** Compares this machine's clock with the `Date` header of the vendor's server. */
-export const checkClock = async ({ live }: Pick<Settings, 'live'>): Promise<DoctorFinding> => {
+export const checkClock = async (settings: Settings): Promise<DoctorFinding> => {
   const sentAt = Date.now()
-  const serverTime = await readVendorTime(live.baseUrl)
+  const serverTime = await readVendorTime(settings.live.baseUrl)
   if (Number.isNaN(serverTime)) {
     return createSkippedFinding('clock', 'not checked: the vendor sent no response with a Date header')
   }
-  return compareClocks(serverTime, sentAt, Date.now())
+  const finding = compareClocks(serverTime, sentAt, Date.now())
+  if (finding.verdict === 'fix' && (await isClockConfirmedByCallbacks(settings))) {
+    return createOkFinding('clock', "agrees with the vendor's callbacks, so the different Date header at LIVE_BASE_URL is ignored")
+  }
+  return finding
 }
 
 /**

@@ -46,7 +46,7 @@ export class ClockMonitor implements HealthCheck {
   }
 
   async check(): Promise<HealthResult> {
-    const detail = this.getStatus()
+    const detail = { ...this.getStatus(), confirmedByCallbacks: this.clock.vendor.isSystemClockConfirmed() }
     return { ok: detail.problem === null, detail }
   }
 
