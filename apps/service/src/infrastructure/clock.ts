@@ -13,7 +13,7 @@ export class Clock {
   /** The one estimate of the vendor's clock. Its offsets refer to `now`. */
   readonly vendor = new VendorClock(() => this.source.now())
 
-  /** Returns the latest time that the vendor's clock can show now, in RFC 3339. No fact that has arrived is newer. */
+  /** Returns the latest time that the vendor's clock can show now by the estimate, in RFC 3339. */
   latestVendorTime(): string {
     return new Date(this.source.now() + this.vendor.getOffset().latestMs).toISOString()
   }

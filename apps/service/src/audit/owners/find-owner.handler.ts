@@ -21,6 +21,7 @@ import type { OwnerLookupDto } from './owner-lookup.dto.js'
 import { describeOwner, type Language } from './owner-sentence.js'
 import { createTimeFormatter } from './time-formatter.js'
 import { checkRoomId } from '../validation.js'
+import { getPresentTime } from './present-time.js'
 
 /** @schemaName KnownThen */
 export interface OwnerSummary {
@@ -75,15 +76,18 @@ export class FindOwnerHandler implements IQueryHandler<FindOwnerQuery> {
       return refusal
     }
     const now = new Date().toISOString()
-    const at = lookup.at ?? this.clock.latestVendorTime()
     const knownAt = lookup.knownAt ?? lookup.at ?? now
     const inboxBacklog = this.inbox.backlog.waiting || undefined
-    const { room, span, knownNow, owners, knownThen } = await this.ledger.queryTimeline(roomId, async (timeline) => ({
-      room: timeline.room.life && (await readRoomAsOf(timeline, { at })),
-      span: await readCheckedLookupSpan(timeline, { at: lookup.at, now }, this.ledger.unchangedChecks),
-      ...(await readOwnerWithTrail(timeline, at)),
-      knownThen: await readOwnerAt(await getTimelineKnownAt(timeline, knownAt), at),
-    }))
+    const { at, room, span, knownNow, owners, knownThen } = await this.ledger.queryTimeline(roomId, async (timeline) => {
+      const at = lookup.at ?? getPresentTime(this.clock, timeline)
+      return {
+        at,
+        room: timeline.room.life && (await readRoomAsOf(timeline, { at })),
+        span: await readCheckedLookupSpan(timeline, { at: lookup.at, now }, this.ledger.unchangedChecks),
+        ...(await readOwnerWithTrail(timeline, at)),
+        knownThen: await readOwnerAt(await getTimelineKnownAt(timeline, knownAt), at),
+      }
+    })
     const isNameUncertain = room?.uncertain.some(({ field }) => field === 'roomName')
     const expiredBefore = this.retention.expiredBefore()
     const gaps = this.coverage.findGaps(span).filter((gap) => isNotableGap(gap, Date.parse(at)))

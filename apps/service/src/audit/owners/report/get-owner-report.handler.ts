@@ -33,6 +33,7 @@ import { presentRoomAsOf } from '../../../common/room.presenter.js'
 import { CheckpointsService, isSigningSuspended } from '../../proofs/checkpoints.service.js'
 import type { OwnerLookupDto } from '../owner-lookup.dto.js'
 import { describeOwner } from '../owner-sentence.js'
+import { getPresentTime } from '../present-time.js'
 import { renderOwnerReport, type ReportPage } from './owner-report.js'
 import { createTimeFormatter } from '../time-formatter.js'
 import { checkRoomId } from '../../validation.js'
@@ -124,7 +125,7 @@ const readReportContent = async (current: RoomTimeline, asOf: PointInTimeFilter,
     trail,
     lookupSpan: await readCheckedLookupSpan(timeline, { at: asOf.at, now: generatedAt }, unchangedChecks),
     trailSpan: getTrailSpan(timeline, maxTimestamp(getTrailEnd(latestLife, generatedAt), asOf.at ?? '')),
-    ownership: await readOwnerAt(timeline, asOf.at ?? clock.latestVendorTime()),
+    ownership: await readOwnerAt(timeline, asOf.at ?? getPresentTime(clock, current)),
     ends: await mapWithoutBlocking(await readRoomLifeEnds(timeline), (end) => toEndRow(timeline, end, latestLife)),
     lastRecordedAt: timeline.segments.map(({ lastFactRecordedAt }) => lastFactRecordedAt).reduce(maxTimestamp),
     generatedAt,
