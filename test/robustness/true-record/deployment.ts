@@ -38,6 +38,15 @@ export const getConditions = (seed: number, overrides: Partial<Conditions> = {})
   ...overrides,
 })
 
+const dateErrorsMs = [20_000, -20_000, 5_000, -45_000, 300_000]
+
+/** An odd seed has a cached `Date`. An even one has a wrong `Date`, which only a right clock and the callbacks together can outvote. */
+export const getConditionsWithBadDate = (seed: number, overrides: Partial<Conditions> = {}): Conditions => {
+  const wrongDate = { errorMs: dateErrorsMs[seed % dateErrorsMs.length], share: seed % 3 === 1 ? 0.2 : 1 }
+  const fault = seed % 2 === 1 ? { dateRenewalMs: 999 - ((seed * 97) % 1000) } : { wrongDate, clockErrorsMs: [0] }
+  return getConditions(seed, { hasDate: true, ...fault, ...overrides })
+}
+
 /** Starts the real service with its default grace period and a fast scan, on the simulated clock. */
 export const deploy = async (conditions: Conditions) => {
   await loadProduct()

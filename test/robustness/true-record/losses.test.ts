@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { chooseSeeds } from '../seeds.js'
 import { clock } from '../simulation/clock.js'
-import { deploy, getConditions, graceMs, type Deployment } from './deployment.js'
+import { deploy, getConditions, getConditionsWithBadDate, graceMs, type Deployment } from './deployment.js'
 import type { TrueLife, UntidyVendor } from './untidy-vendor.js'
 
 /** The contract's limit for the error of a bound. */
@@ -40,7 +40,10 @@ const changes: Record<string, (vendor: UntidyVendor, life: TrueLife) => unknown>
 }
 
 describe('a lost callback', () => {
-  const conditionsToTry = chooseSeeds('0-4').map((seed) => getConditions(seed, { isTerse: false }))
+  const conditionsToTry = [
+    ...chooseSeeds('0-4').map((seed) => getConditions(seed, { isTerse: false })),
+    ...chooseSeeds('0,1,6').map((seed) => getConditionsWithBadDate(seed, { isTerse: false })),
+  ]
 
   it.for(conditionsToTry)('is found as soon in a busy room as in a quiet one, within true bounds, with %j', async (conditions) => {
     await using deployment = await deploy(conditions)
@@ -69,6 +72,15 @@ describe('a lost callback', () => {
       const waitedMs = Date.parse(recordedtime) - conditions.clockErrorsMs[0] - Date.parse(time)
       expect(Math.abs(waitedMs - graceMs), roomId).toBeLessThanOrEqual(toleranceMs)
     }
+  })
+
+  it.for(chooseSeeds('0,3'))('of a destroy is told from wrong "not found" responses, with seed %i', async (seed) => {
+    await using deployment = await deploy(getConditions(seed, { wrongNotFoundShare: 0.04 }))
+    const [life] = await openRooms(deployment, ...Array.from({ length: 50 }, (_, index) => `room-${index}`))
+    lose(deployment, () => deployment.vendor.destroy(life))
+    await clock.sleep(8 * graceMs)
+
+    expect((await deployment.read('/v1/broadcasts?status=ended')).items).toMatchObject([{ roomId: life.roomId, uncertain: true }])
   })
 
   it('still marks the time on air if the room ends during the grace period', async () => {

@@ -1,7 +1,7 @@
-import { describe, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { chooseSeeds } from '../seeds.js'
 import { clock } from '../simulation/clock.js'
-import { deploy, getConditions } from './deployment.js'
+import { deploy, getConditions, getConditionsWithBadDate } from './deployment.js'
 import { expectTrueRecord } from './expect-true-record.js'
 import { playStory } from './story.js'
 
@@ -11,6 +11,26 @@ describe('the record, while no callback is lost', () => {
     await playStory(deployment)
     await expectTrueRecord(deployment)
   })
+
+  it.for(chooseSeeds('0-2').map((seed) => getConditions(seed, { wrongNotFoundShare: 0.04 })))(
+    'equals the truth despite single wrong "not found" responses, with %j',
+    async (conditions) => {
+      await using deployment = await deploy(conditions)
+      // With fewer rooms, the next scan would correct a wrong read within its grace period.
+      await playStory(deployment, 50)
+      expect(deployment.vendor.reads.some(({ isWrong }) => isWrong)).toBe(true)
+      await expectTrueRecord(deployment)
+    },
+  )
+
+  it.for(chooseSeeds('0-4,6,13').map((seed) => getConditionsWithBadDate(seed)))(
+    'equals the truth despite a wrong or cached Date, with %j',
+    async (conditions) => {
+      await using deployment = await deploy(conditions)
+      await playStory(deployment)
+      await expectTrueRecord(deployment)
+    },
+  )
 
   it.for([2, 3, 10].map((seed) => getConditions(seed)))(
     'equals the truth if the clock is corrected midway, with %j',

@@ -1,10 +1,18 @@
 import { expect } from 'vitest'
 import { clock } from '../simulation/clock.js'
 import { graceMs, type Deployment } from './deployment.js'
-import { getOwner, type TrueLife } from './untidy-vendor.js'
+import { getOwner, type TrueLife, type UntidyVendor } from './untidy-vendor.js'
 
 export const requester = 'staff-17'
 const hosts = ['anna', 'ben', 'carla']
+
+/** If a room really ends just after a wrong "not found", and its callback is slow, the second read confirms the first. That is a known limit. */
+const waitUntilNotDoubted = async (vendor: UntidyVendor, roomId: string): Promise<void> => {
+  const isDoubted = () => vendor.reads.some((read) => read.roomId === roomId && read.isWrong && clock.now() - read.at < graceMs + 1_000)
+  while (isDoubted()) {
+    await clock.sleep(500)
+  }
+}
 
 /** Plays two broadcasts in one room. Each step comes once, in a random order and at a random moment. */
 const playRoom = async ({ vendor, call, read, createRandom }: Deployment, roomId: string): Promise<void> => {
@@ -91,6 +99,7 @@ const playRoom = async ({ vendor, call, read, createRandom }: Deployment, roomId
     for (const step of [...steps.keys()].toSorted((a, b) => order[a] - order[b]).map((index) => steps[index])) {
       await runStep(() => step(life))
     }
+    await waitUntilNotDoubted(vendor, roomId)
     await runStep(pick([() => vendor.destroy(life), commandDestroy, () => sendWith502(commandDestroy)]))
   }
 }
@@ -102,10 +111,16 @@ const warmUp = async ({ vendor, instances }: Deployment): Promise<void> => {
   }
 }
 
-/** Plays the story in three rooms at once, and waits until the scan has nothing left to record. No callback is lost. */
-export const playStory = async (deployment: Deployment): Promise<void> => {
+/**
+ * Plays the story in three rooms at once, and waits until the scan has nothing left to record. No callback is lost.
+ * @param quietRoomCount Further rooms that are only open, and make each scan longer.
+ */
+export const playStory = async (deployment: Deployment, quietRoomCount = 0): Promise<void> => {
+  const { vendor } = deployment
   await warmUp(deployment)
+  const quietLives = Array.from({ length: quietRoomCount }, (_, index) => vendor.create(`quiet-${index}`, 'anna'))
   await Promise.all(['hall', 'stage', 'studio'].map((roomId) => playRoom(deployment, roomId)))
-  await deployment.vendor.waitForCallbacks()
+  await Promise.all(quietLives.map((life) => waitUntilNotDoubted(vendor, life.roomId).then(() => vendor.destroy(life))))
+  await vendor.waitForCallbacks()
   await clock.sleep(2 * graceMs)
 }

@@ -11,6 +11,12 @@ export interface Quirks {
   readonly maxDelayMs: number
   readonly readLagMs: number
   readonly hasDate: boolean
+  /** A front end whose clock is this far ahead writes this share of the `Date` headers. */
+  readonly wrongDate?: { readonly errorMs: number; readonly share: number }
+  /** `Date` is renewed only once a second, this long after the full second. */
+  readonly dateRenewalMs?: number
+  /** The share of the scan's reads that get "not found" for an open room. No room gets two in a row. */
+  readonly wrongNotFoundShare?: number
   /** Callbacks say `TakeSeatMode: None`, nothing has an empty `Category`, and a seat callback lists all seats. */
   readonly isTerse: boolean
 }
@@ -42,11 +48,12 @@ export class UntidyVendor {
   readonly unclearRooms = new Set<string>()
   /** A check that someone asked for trusts its read, so reads of these rooms do not lag. */
   readonly requestedChecks = new Set<{ roomId: string }>()
-  readonly reads: { roomId: string; at: number }[] = []
+  readonly reads: { roomId: string; at: number; isWrong: boolean }[] = []
   isLosingCallbacks = false
   deliver: (body: object) => Promise<void>
   readonly #versions: { at: number; life: TrueLife }[] = []
   readonly #deliveries = new Set<Promise<unknown>>()
+  #responseCount = 0
   #pause: Promise<unknown> | undefined
   readonly #server = createServer((request, response) => void this.#handle(request, response).catch(() => response.destroy()))
 
@@ -144,9 +151,26 @@ export class UntidyVendor {
     }
   }
 
+  #drawDate(): number {
+    const { wrongDate, dateRenewalMs } = this.quirks
+    const time = clock.now()
+    const ageMs = dateRenewalMs === undefined ? 0 : (time - dateRenewalMs) % 1000
+    const isWrong = wrongDate && this.createRandom(`date ${(this.#responseCount += 1)}`)() < wrongDate.share
+    return time - ageMs + (isWrong ? wrongDate.errorMs : 0)
+  }
+
+  #drawWrongNotFound(roomId: string): boolean {
+    const reads = this.reads.filter((read) => read.roomId === roomId)
+    const isDrawn = this.createRandom(`read ${roomId} ${reads.length}`)() < (this.quirks.wrongNotFoundShare ?? 0)
+    return isDrawn && !reads.at(-1)?.isWrong && !this.#isRequested(roomId)
+  }
+
+  #isRequested(roomId: string): boolean {
+    return this.requestedChecks.values().some((check) => check.roomId === roomId)
+  }
+
   #read(roomId: string): TrueLife | undefined {
-    const isRequested = this.requestedChecks.values().some((check) => check.roomId === roomId)
-    const time = clock.now() - (isRequested ? 0 : this.quirks.readLagMs)
+    const time = clock.now() - (this.#isRequested(roomId) ? 0 : this.quirks.readLagMs)
     const { life } = this.#versions.findLast(({ at, life: version }) => version.roomId === roomId && at <= time) ?? {}
     return life?.endedAt === undefined ? life : undefined
   }
@@ -164,7 +188,7 @@ export class UntidyVendor {
     const result = api.startsWith('get_') ? this.#callRead(api, roomId) : this.#callWrite(api, roomId, fields)
     response.sendDate = false
     if (this.quirks.hasDate) {
-      response.setHeader('Date', new Date(clock.now()).toUTCString())
+      response.setHeader('Date', new Date(this.#drawDate()).toUTCString())
     }
     response.statusCode = !api.startsWith('get_') && this.unclearRooms.delete(roomId) ? 502 : 200
     response.end(response.statusCode === 200 ? JSON.stringify({ ActionStatus: 'OK', ErrorCode: 0, ErrorInfo: '', ...result }) : '')
@@ -173,9 +197,11 @@ export class UntidyVendor {
   #callRead(api: string, roomId: string): object {
     const life = this.#read(roomId)
     switch (api) {
-      case 'get_room_info':
-        this.reads.push({ roomId, at: clock.now() })
-        return life ? { Response: { RoomInfo: this.#describe(life) } } : roomNotFound
+      case 'get_room_info': {
+        const isWrong = life !== undefined && this.#drawWrongNotFound(roomId)
+        this.reads.push({ roomId, at: clock.now(), isWrong })
+        return life && !isWrong ? { Response: { RoomInfo: this.#describe(life) } } : roomNotFound
+      }
       case 'get_seat_list':
         return life ? { Response: { SeatList: toSeatList(life, seatIndexes) } } : roomNotFound
       case 'get_room_list': {
