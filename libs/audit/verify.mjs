@@ -2235,7 +2235,7 @@ var isWithinBounds = (at, { after, by }) => (after === null || after < at) && at
 /** Builds the owner trail, which is the chronological list of a room's owners, from the entries of the `owner-trail` projection. */
 /** Converts a stored event to the entry that the `owner-trail` projection would emit for it. */
 var toOwnerTrailEntry = (fact) => {
-	const { occurredAfter, claimedAt, recordedAt, actor, operationId, attribution } = fact.metadata;
+	const { occurredAfter, claimedAt, recordedAt, clockOffsetMs, actor, operationId, attribution } = fact.metadata;
 	const { revision } = fact;
 	const cause = fact.type === "RoomDestroyed" ? { cause: fact.data.cause } : {};
 	const imported = isImported(fact) || void 0;
@@ -2245,6 +2245,7 @@ var toOwnerTrailEntry = (fact) => {
 		occurredAfter,
 		claimedAt,
 		recordedAt,
+		clockOffsetMs,
 		actor,
 		operationId,
 		attribution,
@@ -2307,7 +2308,7 @@ var unknownActor = {
 };
 var toTrailItem = (life, span, isLate) => {
 	const { value: to, from, since, sinceWithin, until, untilWithin, link, reportedBy } = span;
-	const { timeSource, occurredAfter, claimedAt, source, imported, eventId, recordedAt, revision } = reportedBy.fact;
+	const { timeSource, occurredAfter, claimedAt, source, imported, eventId, recordedAt, clockOffsetMs, revision } = reportedBy.fact;
 	const isInferred = link === "inferred";
 	const { actor, operationId, attribution } = isInferred ? { actor: unknownActor } : reportedBy.fact;
 	return {
@@ -2328,6 +2329,7 @@ var toTrailItem = (life, span, isLate) => {
 		attribution,
 		eventId,
 		recordedAt,
+		clockOffsetMs,
 		revision,
 		link,
 		late: !isInferred && isLate

@@ -30,11 +30,23 @@ export interface OwnerTrailEntry extends RoomProjectionEntry {
 
 /** Converts a stored event to the entry that the `owner-trail` projection would emit for it. */
 export const toOwnerTrailEntry = (fact: RecordedFact): OwnerTrailEntry => {
-  const { occurredAfter, claimedAt, recordedAt, actor, operationId, attribution } = fact.metadata
+  const { occurredAfter, claimedAt, recordedAt, clockOffsetMs, actor, operationId, attribution } = fact.metadata
   const { revision } = fact
   const cause = fact.type === 'RoomDestroyed' ? { cause: fact.data.cause } : {}
   const imported = isImported(fact) || undefined
-  return { ...summarizeFact(fact), revision, occurredAfter, claimedAt, recordedAt, actor, operationId, attribution, imported, ...cause }
+  return {
+    ...summarizeFact(fact),
+    revision,
+    occurredAfter,
+    claimedAt,
+    recordedAt,
+    clockOffsetMs,
+    actor,
+    operationId,
+    attribution,
+    imported,
+    ...cause,
+  }
 }
 
 /**
@@ -161,7 +173,7 @@ const unknownActor: Actor = { kind: 'system', id: 'unknown' }
 
 const toTrailItem = (life: number, span: FieldValuePeriod<string, OwnerTrailEntry>, isLate: boolean): OwnerTrailItem => {
   const { value: to, from, since, sinceWithin, until, untilWithin, link, reportedBy } = span
-  const { timeSource, occurredAfter, claimedAt, source, imported, eventId, recordedAt, revision } = reportedBy.fact
+  const { timeSource, occurredAfter, claimedAt, source, imported, eventId, recordedAt, clockOffsetMs, revision } = reportedBy.fact
   const isInferred = link === 'inferred'
   const { actor, operationId, attribution } = isInferred ? { actor: unknownActor } : reportedBy.fact
   return {
@@ -182,6 +194,7 @@ const toTrailItem = (life: number, span: FieldValuePeriod<string, OwnerTrailEntr
     attribution,
     eventId,
     recordedAt,
+    clockOffsetMs,
     revision,
     link,
     late: !isInferred && isLate,

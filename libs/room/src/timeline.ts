@@ -23,7 +23,7 @@ export interface FactSummary extends Pick<RoomEventMetadata, 'occurredAt' | 'occ
 
 /** The fields that the `room-history` and `owner-trail` projections both emit for every event. */
 export interface RoomProjectionEntry
-  extends FactSummary, Pick<RoomEventMetadata, 'claimedAt' | 'recordedAt' | 'actor' | 'operationId' | 'attribution'> {
+  extends FactSummary, Pick<RoomEventMetadata, 'claimedAt' | 'recordedAt' | 'clockOffsetMs' | 'actor' | 'operationId' | 'attribution'> {
   readonly revision: number
   /** Present if the event came from an imported file. An import is only as trustworthy as its file. */
   readonly imported?: true

@@ -212,7 +212,7 @@ const TimeCell = ({ entry }: { readonly entry: HistoryEntry }) => {
   return (
     <>
       <Time at={occurredAt} />
-      {(late || wasRecordedLate(occurredAt, recordedAt)) && (
+      {(late || wasRecordedLate(occurredAt, entry)) && (
         <span className="line quiet">
           {texts.recorded} <Time at={recordedAt} />
         </span>

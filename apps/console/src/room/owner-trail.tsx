@@ -121,7 +121,7 @@ export const OwnersTable = ({ owners }: { readonly owners: readonly Owner[] }) =
               )}
             </span>
             {link === 'inferred' && <span className="line quiet">{texts.inferredDetail}</span>}
-            {wasRecordedLate(since, recordedAt) && (
+            {wasRecordedLate(since, owner) && (
               <span className="line quiet">
                 {texts.recorded} <Time at={recordedAt} />
               </span>

@@ -32,9 +32,15 @@ export const TimeOrRange = ({ at, within, openLabel, isRelative = false }: TimeO
   return <span className="quiet">{openLabel ?? texts.unknownTime}</span>
 }
 
-/** Returns whether an event was recorded more than two seconds after it occurred. */
-export const wasRecordedLate = (occurredAt: string | null, recordedAt: string): boolean =>
-  occurredAt !== null && Date.parse(recordedAt) - Date.parse(occurredAt) > 2_000
+interface Recording {
+  readonly source: string
+  readonly recordedAt: string
+  readonly clockOffsetMs?: number
+}
+
+/** Returns whether a callback was recorded more than two seconds after its event. The two times are on different clocks. */
+export const wasRecordedLate = (occurredAt: string | null, { source, recordedAt, clockOffsetMs = 0 }: Recording): boolean =>
+  source === 'callback' && occurredAt !== null && Date.parse(recordedAt) + clockOffsetMs - Date.parse(occurredAt) > 2_000
 
 /** Marks a fact that came from a file instead of from the vendor. */
 export const ImportedBadge = () => {

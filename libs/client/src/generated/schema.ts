@@ -2620,6 +2620,11 @@ export interface components {
        * @description The vendor's timestamp, if it was implausible and was not used for `occurredAt`. A time after the year 9999 is shown as the last millisecond of that year.
        */
       claimedAt?: string
+      /**
+       * Format: int64
+       * @description The vendor's time minus the service's when the callback arrived, in milliseconds. Omitted if the clocks agreed, and for an import.
+       */
+      clockOffsetMs?: number
       /** @description Who caused the event: a vendor account, an API client (of this service or of the vendor's REST API), or the system. */
       actor: components['schemas']['Actor']
       /** @description The operation that this event confirms. The link is inferred; see `attribution`. */
@@ -2728,6 +2733,11 @@ export interface components {
        * @description The vendor's timestamp, if it was implausible and was not used for `occurredAt`. A time after the year 9999 is shown as the last millisecond of that year.
        */
       claimedAt?: string
+      /**
+       * Format: int64
+       * @description The vendor's time minus the service's when the callback arrived, in milliseconds. Omitted if the clocks agreed, and for an import.
+       */
+      clockOffsetMs?: number
       /** @description Who caused the event: a vendor account, an API client (of this service or of the vendor's REST API), or the system. */
       actor: components['schemas']['Actor']
       /** @description The operation that this event confirms. The link is inferred; see `attribution`. */
@@ -4701,6 +4711,11 @@ export interface components {
            * @description The vendor's timestamp, if it was implausible and was not used for `occurredAt`. A time after the year 9999 is shown as the last millisecond of that year.
            */
           claimedAt?: string
+          /**
+           * Format: int64
+           * @description The vendor's time minus the service's when the callback arrived, in milliseconds. Omitted if the clocks agreed, and for an import.
+           */
+          clockOffsetMs?: number
           /** @description Who caused the event: a vendor account, an API client (of this service or of the vendor's REST API), or the system. */
           actor: components['schemas']['Actor']
           /** @description The operation that this event confirms. The link is inferred; see `attribution`. */

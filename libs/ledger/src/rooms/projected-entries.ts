@@ -26,7 +26,13 @@ export const readProjectedEntries = async <Entry extends RoomProjectionEntry>(
     await yieldIfBusy()
     entries.push(await projections.readEmittedFor(`${emitted}-${roomId}`, run))
   }
-  // The projections do not emit `imported`. Adding it there would make every EventStoreDB server emit all entries again.
-  const importedRevisions = new Set(facts.filter(isImported).map(({ revision }) => revision))
-  return (entries.flat() as Entry[]).map((entry) => (importedRevisions.has(entry.revision) ? { ...entry, imported: true } : entry))
+  // The projections do not emit these two fields. Adding them there would make every EventStoreDB server emit all entries again.
+  const addedFields = new Map(
+    facts
+      .filter((fact) => isImported(fact) || fact.metadata.clockOffsetMs !== undefined)
+      .map((fact) => [fact.revision, { imported: isImported(fact) || undefined, clockOffsetMs: fact.metadata.clockOffsetMs }]),
+  )
+  return (entries.flat() as Entry[]).map((entry) =>
+    addedFields.has(entry.revision) ? { ...entry, ...addedFields.get(entry.revision) } : entry,
+  )
 }

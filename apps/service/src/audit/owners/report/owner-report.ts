@@ -43,7 +43,8 @@ export interface ReportPage {
 
 /**
  * Computes the report's verification code. It depends only on the recorded events, so the same report always has the same code. Printed
- * codes must stay valid across releases, so the hash covers all of the room's broadcasts and omits `imported` and `reasonErased`.
+ * codes must stay valid across releases, so the hash covers all of the room's broadcasts and omits `imported`, `reasonErased`, and
+ * the `clockOffsetMs` of owners.
  */
 const computeVerificationCode = async ({ room: { roomId, status, info }, owners, ends, gaps }: OwnerReport): Promise<string> => {
   // This hashes the canonical JSON of all these fields, with sorted keys. The lists can be long, so they are hashed one item at a time.
@@ -60,7 +61,7 @@ const computeVerificationCode = async ({ room: { roomId, status, info }, owners,
   await addList(',"gaps":', gaps)
   await addList(
     `${info.roomName === undefined ? '' : `,"name":${toCanonicalJson(info.roomName)}`},"owners":`,
-    owners.map((row) => ({ ...row, imported: undefined, reasonErased: undefined })),
+    owners.map((row) => ({ ...row, imported: undefined, reasonErased: undefined, clockOffsetMs: undefined })),
   )
   digest.update(`,"roomId":${toCanonicalJson(roomId)},"status":${toCanonicalJson(status)}}`)
   return digest

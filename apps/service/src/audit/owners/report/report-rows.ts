@@ -7,7 +7,7 @@ type OwnersItem = OwnersPage['items'][number]
 
 /** The event that a report row is based on. The event shows either who owned the room or that the room was destroyed. */
 type Evidence = Pick<OwnersItem, 'eventId' | 'requestedBy' | 'reason' | 'reasonErased' | 'imported'> &
-  Pick<RoomEventMetadata, 'actor' | 'source' | 'timeSource' | 'claimedAt' | 'recordedAt' | 'attribution'> & {
+  Pick<RoomEventMetadata, 'actor' | 'source' | 'timeSource' | 'claimedAt' | 'recordedAt' | 'clockOffsetMs' | 'attribution'> & {
     readonly late?: boolean
     /** The zero-based index of the event in the log, or undefined if the event is not in the Merkle tree. */
     readonly index: number | undefined
@@ -98,9 +98,10 @@ const formatDuration = (ms: number): string => {
  * @param occurredAt When the event occurred, or null if the exact time is not known.
  */
 const renderEvidence = (evidence: Evidence, occurredAt: string | null, formatTimes: TimeFormatter): Html => {
-  const { source, imported, timeSource, claimedAt, recordedAt, late, eventId, index } = evidence
-  // The time of an import says nothing about when the callback was delivered.
-  const delayMs = occurredAt === null || imported ? 0 : Date.parse(recordedAt) - Date.parse(occurredAt)
+  const { source, imported, timeSource, claimedAt, recordedAt, clockOffsetMs = 0, late, eventId, index } = evidence
+  // The time of an import says nothing about when the callback was delivered, and a check does not store the offset of the clocks.
+  const isDelayKnown = occurredAt !== null && source === 'callback' && !imported
+  const delayMs = isDelayKnown ? Date.parse(recordedAt) + clockOffsetMs - Date.parse(occurredAt) : 0
   const isLate = late || delayMs > defaultLateCallbackMs
   const channel = source === 'callback' ? 'by callback' : 'by check'
   return html`${formatTimes(recordedAt)}${imported && html` <mark>imported</mark>`}${isLate && html` <mark>late</mark>`}${timeSource === 'received' && html` <mark>time of receipt</mark>`}
