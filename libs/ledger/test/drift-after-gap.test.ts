@@ -23,7 +23,7 @@ const setUp = async (overrides = {}) => {
       return [(await scan.hold.read()).state, rooms.filter(({ life }) => life?.status === 'destroyed').length]
     },
     observe: (roomId: string) => {
-      const observation = { roomId, exists: true, owner: 'ben', observedAt: new Date().toISOString(), eventId: () => crypto.randomUUID() }
+      const observation = { roomId, exists: true, owner: 'ben', sentAt: new Date().toISOString(), eventId: () => crypto.randomUUID() }
       return scan.ledger.record(roomId, (state) => decideObservation(state, observation))
     },
   }

@@ -35,7 +35,7 @@ export const setUpDriftScan = async (
       exists: true,
       owner: 'anna',
       createdAt,
-      observedAt: now(),
+      sentAt: now(),
       eventId: (name: string) => `${roomId} ${name}`,
     }
     await ledger.record(roomId, (state) => decideObservation(state, observation))

@@ -75,7 +75,7 @@ describe('recording events', () => {
     const observe = (exists: boolean) => ({
       roomId: 'lives',
       exists,
-      observedAt: new Date(Date.now() + 10_000 * count++).toISOString(),
+      sentAt: new Date(Date.now() + 10_000 * count++).toISOString(),
       eventId: (name: string) => deriveId(name, String(exists), count),
     })
     let count = 1

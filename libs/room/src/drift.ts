@@ -49,7 +49,7 @@ interface DatedEvent {
  */
 export const isNearRead = (read: ReadTimes, graceMs: number, { revision, metadata }: DatedEvent): boolean => {
   const { occurredAt, recordedAt, source } = metadata
-  const receivedMsBefore = Date.parse(read.observedAt) - Date.parse(recordedAt)
+  const receivedMsBefore = Date.parse(read.sentAt) - Date.parse(recordedAt)
   return (
     isRecordedSinceRead(read, revision, recordedAt) ||
     Math.abs(Date.parse(getEarliestReadTime(read)) - Date.parse(occurredAt)) < graceMs ||

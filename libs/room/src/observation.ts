@@ -24,19 +24,19 @@ import { estimateErrorMs, getVendorRequestTime } from './vendor-time.js'
 /** When the vendor was read. */
 export interface ReadTimes {
   /** When the request was sent to the vendor, according to our clock. */
-  readonly observedAt: string
-  /** The earliest and the latest time that the vendor's clock can have shown during the read. Default: `observedAt`. */
+  readonly sentAt: string
+  /** The earliest and the latest time that the vendor's clock can have shown during the read. Default: `sentAt`. */
   readonly vendorTime?: { readonly earliest: string; readonly latest: string } | undefined
   /** The revision of the last event that was known before the request. Without it, recording times decide, which instances can differ on. */
   readonly knownRevision?: number | undefined
 }
 
-export const getEarliestReadTime = ({ observedAt, vendorTime }: ReadTimes): string => vendorTime?.earliest ?? observedAt
-export const getLatestReadTime = ({ observedAt, vendorTime }: ReadTimes): string => vendorTime?.latest ?? observedAt
+export const getEarliestReadTime = ({ sentAt, vendorTime }: ReadTimes): string => vendorTime?.earliest ?? sentAt
+export const getLatestReadTime = ({ sentAt, vendorTime }: ReadTimes): string => vendorTime?.latest ?? sentAt
 
 /** True if an event was recorded after the request began, so that it may be newer than the response. */
-export const isRecordedSinceRead = ({ observedAt, knownRevision }: ReadTimes, revision: number, recordedAt: string): boolean =>
-  knownRevision === undefined ? recordedAt >= observedAt : revision > knownRevision
+export const isRecordedSinceRead = ({ sentAt, knownRevision }: ReadTimes, revision: number, recordedAt: string): boolean =>
+  knownRevision === undefined ? recordedAt >= sentAt : revision > knownRevision
 
 /** True if any fact was recorded after the request began. */
 export const isReadOvertaken = (read: ReadTimes, { factRevision, heardAt }: RoomState): boolean =>
@@ -215,7 +215,7 @@ const getCheckEventTime = ({ facts, life }: RoomState, observation: Observation)
   // A slow read can have seen a change at its very end. The scan has left out every value that a callback reported meanwhile.
   const readAt = observation.graceMs === undefined ? earliest : maxTimestamp(earliest, addMilliseconds(latest, -estimateErrorMs))
   const time = maxTimestamp(readAt, isCreatedDuringRead ? latest : latestCreateTime)
-  const limit = addMilliseconds(maxTimestamp(observation.observedAt, earliest), maxVendorClockLeadMs)
+  const limit = addMilliseconds(maxTimestamp(observation.sentAt, earliest), maxVendorClockLeadMs)
   const newest = facts.findLast((fact) => isKnownBeforeRead(observation, fact) && fact.metadata.occurredAt <= limit)
   return newest && newest.metadata.occurredAt >= time ? addMilliseconds(newest.metadata.occurredAt, 1) : time
 }

@@ -89,11 +89,11 @@ export const accepted = (operationId: string, ms = 0, statistics?: Statistics): 
   outcome({ type: 'RequestAccepted', data: { operationId, vendor: { errorCode: 0 }, ...(statistics && { statistics }) } }, ms)
 
 /** Builds the result of a reconciliation check that started at `ms`. The default time is later than every other event in the tests. */
-export const buildObservation = (overrides: Omit<Partial<Observation>, 'observedAt'>, ms = 900_000): Observation => ({
+export const buildObservation = (overrides: Omit<Partial<Observation>, 'sentAt'>, ms = 900_000): Observation => ({
   roomId,
   exists: true,
   ...overrides,
-  observedAt: at(ms),
+  sentAt: at(ms),
   eventId: (name) => `check-${ms}-${name}`,
 })
 

@@ -38,5 +38,5 @@ const createRoomScenario = (state: RoomState) => ({
 })
 
 /** Returns the decision for a reconciliation check that started at `ms`. The default time is later than every other test event. */
-export const decideCheck = (response: Omit<Partial<Observation>, 'observedAt'>, ms?: number) => (state: RoomState) =>
+export const decideCheck = (response: Omit<Partial<Observation>, 'sentAt'>, ms?: number) => (state: RoomState) =>
   decideObservation(state, buildObservation(response, ms))

@@ -5,7 +5,7 @@ import { at, requested } from './fixtures.js'
 const createObservation = (overrides: Partial<Observation> = {}): Observation => ({
   roomId: 'r',
   exists: true,
-  observedAt: at(0),
+  sentAt: at(0),
   eventId: (name) => name,
   ...overrides,
 })

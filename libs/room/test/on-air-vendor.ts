@@ -235,10 +235,10 @@ class RoomSimulation {
 
   /** Runs a reconciliation check against the events that have arrived so far. */
   private check(): void {
-    const observedAt = at(this.time)
-    const hasArrived = ({ metadata }: RecordedFact | OnAirEvent): boolean => metadata.recordedAt <= observedAt
+    const sentAt = at(this.time)
+    const hasArrived = ({ metadata }: RecordedFact | OnAirEvent): boolean => metadata.recordedAt <= sentAt
     const findLife = () => referenceBroadcasts(this.facts.filter(hasArrived)).at(-1)
-    const metadata = { source: 'reconciliation', timeSource: 'observed', occurredAt: observedAt, recordedAt: observedAt } as const
+    const metadata = { source: 'reconciliation', timeSource: 'observed', occurredAt: sentAt, recordedAt: sentAt } as const
 
     if ((findLife()?.status === 'live') !== this.isOpen) {
       const finding = this.isOpen ? observed(true, 'anna') : destroyed(null)
@@ -246,19 +246,19 @@ class RoomSimulation {
       this.facts.push(fact(finding, this.time, { ...metadata, ...bounds }, { id: this.nextId() }))
       this.resolveLosses(true, ({ subject }) => subject === 'room')
     }
-    this.lastRoomCheck = this.isOpen ? observedAt : undefined
+    this.lastRoomCheck = this.isOpen ? sentAt : undefined
     if (!this.isOpen) {
       return
     }
 
     const life = findLife()!
-    const observation = { seats: this.listSeats(seatIndexes), observedAt, previousCheckAt: this.lastSeatCheck }
+    const observation = { seats: this.listSeats(seatIndexes), sentAt, previousCheckAt: this.lastSeatCheck }
     const differences = findSeatDifferences(life, this.onAir.filter(hasArrived), observation)
     if (differences === 'stale') {
       return
     }
     const { seats, lastKnownAt } = differences
-    this.lastSeatCheck = observedAt
+    this.lastSeatCheck = sentAt
     this.unreportedHolders.clear()
     this.resolveLosses(true, ({ subject, accounts }) => seats.some(({ index, account }) => index === subject && account !== accounts[0]))
     this.resolveLosses(false, ({ subject }) => typeof subject === 'number')

@@ -22,12 +22,12 @@ export const timeRead = async <Response>(
   { now, vendorClock }: VendorTimeDeps,
   read: () => Promise<Response>,
 ): Promise<{ readonly response: Response; readonly times: ReadTimes }> => {
-  const observedAt = now()
+  const sentAt = now()
   const startedAt = performance.now()
   const response = await read()
   const durationMs = Math.floor(performance.now() - startedAt)
   const endedAt = now()
   const { earliestMs = 0, latestMs = 0 } = vendorClock?.getOffset() ?? {}
   const vendorTime = { earliest: addMilliseconds(endedAt, earliestMs - durationMs), latest: addMilliseconds(endedAt, latestMs) }
-  return { response, times: { observedAt, vendorTime } }
+  return { response, times: { sentAt, vendorTime } }
 }

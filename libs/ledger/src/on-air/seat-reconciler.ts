@@ -92,7 +92,7 @@ export class SeatReconciler implements SeatCheck {
   private async rememberIfComplete(roomId: string, { isComplete }: SeatDifferences, read: SeatObservation, graceMs: number): Promise<void> {
     if (isComplete) {
       const observedAt = addMilliseconds(getEarliestReadTime(read), -graceMs)
-      await this.deps.ledger.unchangedChecks.remember(roomId, 'seats', { observedAt, checkedAt: read.observedAt, fields: [] })
+      await this.deps.ledger.unchangedChecks.remember(roomId, 'seats', { observedAt, checkedAt: read.sentAt, fields: [] })
     }
   }
 
@@ -122,7 +122,7 @@ const toFindings = (roomId: string, read: SeatObservation, { seats, lastKnownAt 
     source: 'reconciliation',
     actor: ledgerActor,
   } as const
-  const id = deriveId('seats', roomId, read.observedAt, JSON.stringify(seats))
+  const id = deriveId('seats', roomId, read.sentAt, JSON.stringify(seats))
   return seats.length === 0 ? [] : [{ id, type: 'SeatsChanged', data: { roomId, seats }, metadata }]
 }
 

@@ -46,7 +46,7 @@ export const fetchRoomObservation = async (
   const { live, ledger } = deps
   const previousCheck = await ledger.unchangedChecks.get(roomId, 'room')
   const { response, times } = await timeRead(deps, () => live.getRoomInfo({ roomId }))
-  const eventId = (name: string): string => deriveId('observation', roomId, times.observedAt, operationId ?? '', name)
+  const eventId = (name: string): string => deriveId('observation', roomId, times.sentAt, operationId ?? '', name)
   const base = {
     roomId,
     ...times,
@@ -170,7 +170,7 @@ export const recordDecision = async (ledger: RoomLedger, roomId: string, decide:
 
 /** @param lagMs How old the response may have been. It proves the values only for that much earlier. */
 export const rememberUnchanged = (ledger: RoomLedger, observation: Observation, lagMs = 0): Promise<void> => {
-  const { roomId, observedAt: checkedAt, owner, info } = observation
+  const { roomId, sentAt: checkedAt, owner, info } = observation
   const fields = Object.entries({ ...info, owner }).flatMap(([field, value]) => (value === undefined ? [] : [field]))
   const observedAt = addMilliseconds(getEarliestReadTime(observation), -lagMs)
   return ledger.unchangedChecks.remember(roomId, 'room', { observedAt, checkedAt, fields })
