@@ -124,7 +124,7 @@ export const decideDrift = (state: RoomState, read: Observation, graceMs: number
   }
   // A read that lags would confirm the known values for a time at which they may have changed.
   const observation = drift.kind === 'new-values' ? selectNewValues(state.life!, drift.observation) : drift.observation
-  return decideObservation(state, { ...observation, graceMs })
+  return decideObservation(state, { ...observation, hasPassedGracePeriod: true, maxReadLagMs: graceMs })
 }
 
 /**

@@ -49,8 +49,13 @@ const isKnownBeforeRead = (read: ReadTimes, { revision, metadata }: RecordedFact
 export interface Observation extends ObservedRoom, CreateTimes, ReadTimes {
   readonly roomId: string
   readonly owner?: string
-  /** The grace period that the drift scan has waited for. The scan has already removed the values that newer facts may have outdated. */
-  readonly graceMs?: number
+  /**
+   * True once the drift scan has waited for callbacks, and removed the values that they may have outdated. Facts that were recorded since
+   * the read then do not overrule it.
+   */
+  readonly hasPassedGracePeriod?: boolean
+  /** How old the responses to earlier checks may have been, which widens the bounds of a finding. Default: 0. */
+  readonly maxReadLagMs?: number
   /** The operation that this reconciliation check is meant to resolve, if any. */
   readonly operationId?: string
   /** The most recent reconciliation check that found no change. Any change found now must have happened after that check. */
@@ -88,8 +93,8 @@ export const decideObservation = (state: RoomState, observation: Observation): r
  * third life if it arrived after all.
  */
 const decideLostLifeChange = (state: RoomState, observation: Observation): readonly UncommittedRoomEvent[] => {
-  const { roomId, createdAt, graceMs } = observation
-  const isOvertaken = graceMs === undefined && isReadOvertaken(observation, state)
+  const { roomId, createdAt, hasPassedGracePeriod } = observation
+  const isOvertaken = !hasPassedGracePeriod && isReadOvertaken(observation, state)
   if (createdAt === undefined || isOvertaken || !isNewerRoom(state, observation)) {
     return []
   }
@@ -166,8 +171,8 @@ export const withoutFalseDifferences = ({ life, operations }: RoomState, observa
 }
 
 /** Returns the fields that all events of a reconciliation check share. */
-const describeFinding = (state: RoomState, { previousCheck, createdAt, graceMs }: Observation, fact: Fact, occurredAt: string) => {
-  const occurredAfter = computeOccurredAfter(state, fact, occurredAt, previousCheck, graceMs)
+const describeFinding = (state: RoomState, { previousCheck, createdAt, maxReadLagMs }: Observation, fact: Fact, occurredAt: string) => {
+  const occurredAfter = computeOccurredAfter(state, fact, occurredAt, previousCheck, maxReadLagMs)
   return {
     fact,
     occurredAt,
@@ -180,10 +185,10 @@ const describeFinding = (state: RoomState, { previousCheck, createdAt, graceMs }
 }
 
 const decideCheckFacts = (state: RoomState, observation: Observation): readonly UncommittedRoomEvent[] => {
-  const { operationId, graceMs } = observation
+  const { operationId, hasPassedGracePeriod } = observation
   const operation = state.operations.find((candidate) => candidate.operationId === operationId)
   const occurredAt = getCheckEventTime(state, observation)
-  const concurrentFacts = graceMs !== undefined ? [] : state.facts.filter((fact) => !isKnownBeforeRead(observation, fact))
+  const concurrentFacts = hasPassedGracePeriod ? [] : state.facts.filter((fact) => !isKnownBeforeRead(observation, fact))
   if (concurrentFacts.some((fact) => fact.metadata.occurredAt <= occurredAt && contradicts(observation, fact))) {
     return []
   }
@@ -213,7 +218,7 @@ const getCheckEventTime = ({ facts, life }: RoomState, observation: Observation)
   // A room that seems to be created after the read shows that the vendor's clock is further ahead than estimated.
   const isCreatedDuringRead = isCreateUnknown && createdAt <= latest && latest < latestCreateTime
   // A slow read can have seen a change at its very end. The scan has left out every value that a callback reported meanwhile.
-  const readAt = observation.graceMs === undefined ? earliest : maxTimestamp(earliest, addMilliseconds(latest, -estimateErrorMs))
+  const readAt = observation.hasPassedGracePeriod ? maxTimestamp(earliest, addMilliseconds(latest, -estimateErrorMs)) : earliest
   const time = maxTimestamp(readAt, isCreatedDuringRead ? latest : latestCreateTime)
   const limit = addMilliseconds(maxTimestamp(observation.sentAt, earliest), maxVendorClockLeadMs)
   const newest = facts.findLast((fact) => isKnownBeforeRead(observation, fact) && fact.metadata.occurredAt <= limit)
