@@ -5,6 +5,7 @@ import {
   isSharedStore,
   getSaltPrefix,
   loadCursorCipher,
+  maxInstanceSkewMs,
   readEventAt,
   readFirstOwnEvent,
   StoreUnavailableError,
@@ -47,9 +48,6 @@ interface Cursor {
 const startCursor = 'start'
 /** Resolves to the end of the feed at the time of the request. */
 export const nowCursor = 'now'
-
-/** The maximum expected clock difference between instances. */
-export const maxClockSkewMs = 60_000
 
 /** A client leaves a paused node after about 20 s, when its keepalive fails, so such a node lacks only events younger than this. */
 const recentCursorMs = 60_000
@@ -128,7 +126,7 @@ export const createCursorResolver = (store: EventStore, timeIndexStream: string 
     if (timeIndexStream === undefined) {
       return -1
     }
-    return (await bisectStream(store, timeIndexStream, (marker) => getRecordedAtMs(marker) < time - maxClockSkewMs)) - 1
+    return (await bisectStream(store, timeIndexStream, (marker) => getRecordedAtMs(marker) < time - maxInstanceSkewMs)) - 1
   }
   const getMarkerPosition = async (marker: number): Promise<bigint> => {
     if (timeIndexStream === undefined || marker < 0) {
@@ -171,7 +169,7 @@ export const createCursorResolver = (store: EventStore, timeIndexStream: string 
       if (isErased(event) && matchesEvent(cursor, event)) {
         return toLocation(event)
       }
-      if (getRecordedAtMs(event) > recordedAt + maxClockSkewMs) {
+      if (getRecordedAtMs(event) > recordedAt + maxInstanceSkewMs) {
         return undefined
       }
     }
@@ -216,7 +214,7 @@ export const createCursorResolver = (store: EventStore, timeIndexStream: string 
     const place = await locateErasedEvent(cursor)
     // If EventStoreDB has scavenged the cursor's event, resume from a slightly earlier time. Some events may be delivered twice, but none
     // are missed.
-    return !place && event === 'scavenged' ? locateTime(recordedAt - maxClockSkewMs) : place
+    return !place && event === 'scavenged' ? locateTime(recordedAt - maxInstanceSkewMs) : place
   }
 
   return {

@@ -1,4 +1,5 @@
 import { RecentSignatures, sufficientSignatureCount } from './recent-signatures.js'
+import { signatureToleranceMs } from './wire/callback-sign.js'
 
 /** The range in which the vendor's time minus ours lies, in milliseconds. It is positive if the vendor's clock is ahead. */
 export interface ClockOffset {
@@ -10,8 +11,6 @@ export interface ClockOffset {
 const precisionMs = 1_000
 /** A callback that takes longer than this looks like one from a clock that was set back. */
 const maxCallbackDelayMs = 10_000
-/** Signed callbacks are rejected beyond this offset. */
-const maxPlausibleOffsetMs = 60_000
 const maxSamples = 64
 /** Some servers renew `Date` only once a second. */
 const maxDateAgeMs = 1_000
@@ -158,13 +157,13 @@ class OffsetEstimate {
 
   /** The monotonic clock misses the time in which the machine sleeps, so the system clock then seems to jump forward. */
   #mayHaveSlept(): boolean {
-    return readMonotonicOrigin() - this.#monotonicOrigin > maxPlausibleOffsetMs
+    return readMonotonicOrigin() - this.#monotonicOrigin > signatureToleranceMs
   }
 
   add(sample: ClockOffset): void {
     const monotonicOrigin = readMonotonicOrigin()
     const hasClockJumped = Math.abs(monotonicOrigin - this.#monotonicOrigin) > precisionMs
-    const isPlausible = ({ earliestMs }: ClockOffset): boolean => Math.abs(earliestMs - monotonicOrigin) <= maxPlausibleOffsetMs
+    const isPlausible = ({ earliestMs }: ClockOffset): boolean => Math.abs(earliestMs - monotonicOrigin) <= signatureToleranceMs
     const wasFirstWrong = this.#samples.length === 1 && !isPlausible(this.#samples[0]!) && isPlausible(sample)
     if (hasClockJumped || wasFirstWrong) {
       this.#samples = []

@@ -45,7 +45,7 @@ export interface RoomTimelineEntry<T> {
   readonly afterDestroy: boolean
 }
 
-/** The maximum time by which the vendor's clock may be ahead of ours, in milliseconds. */
+/** How far the vendor's time of a fact may be ahead of ours. Unlike the tolerance for signatures, it decides how stored facts are ordered. */
 export const maxVendorClockLeadMs = 60_000
 
 /** The vendor's product did not exist before this time, so an earlier timestamp must be wrong. */

@@ -17,7 +17,7 @@ export { waitForRevision } from './wait-for-revision.js'
 export { CacheInvalidation, type OutdatedStreams } from './cache-invalidation.js'
 export { StreamCache, type CacheSource } from './stream-cache.js'
 export { bisectStream } from './bisect.js'
-export { createClock, createThrottle, pauseFor, type Clock } from './time.js'
+export { createClock, createThrottle, maxInstanceSkewMs, pauseFor, type Clock } from './time.js'
 export type * from './event.js'
 export {
   canHideEvents,

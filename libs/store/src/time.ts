@@ -1,6 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Backoff } from '#async'
 
+/** The largest expected difference between the clocks of two instances, or of two runs of one instance. */
+export const maxInstanceSkewMs = 60_000
+
 /** A clock for one process. Its readings may repeat, but never decrease. */
 export interface Clock {
   /** Unix milliseconds. */

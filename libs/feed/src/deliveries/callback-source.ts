@@ -1,6 +1,5 @@
-import { readEventAt, type EventStore, type RecordedEvent } from '#store'
+import { maxInstanceSkewMs, readEventAt, type EventStore, type RecordedEvent } from '#store'
 import { getForwardingKey, isBeforeHook, type CallbackEvidence, type CallbackRequest } from '#room'
-import { maxClockSkewMs } from '../cursor.js'
 import { readStreamsAfter, type StreamReadStart } from '../read-streams.js'
 import type { DeliveryItem, DeliverySource } from './delivery-source.js'
 import { listTargetNames, type TargetIdentity } from './forward-target.js'
@@ -84,7 +83,7 @@ export const resolveCallbackCursor = async ({ store, since }: CallbackSourceDeps
   }
   const { position } = await since(new Date(recordedAt).toISOString())
   for await (const moved of store.readAll({ after: position })) {
-    if (getRecordedAt(moved) > recordedAt + maxClockSkewMs) {
+    if (getRecordedAt(moved) > recordedAt + maxInstanceSkewMs) {
       break
     }
     if (getRecordedAt(moved) === recordedAt && moved.revision === revision) {

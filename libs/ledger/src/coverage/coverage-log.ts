@@ -1,9 +1,9 @@
 import { Mutex } from '#async'
+import { signatureToleranceMs } from '#live-engine/wire'
 import { findStartOfLoss, type CoverageCause, type GapSpan, type InstanceRun, type TimeSpan } from '#room'
 import { createNonRoomEvent, type EventLog, type EventStore, type JsonObject, type RecordedEvent } from '#store'
 import { coverageStream, heartbeatStream } from '../common/streams.js'
 import { mergeOutageRecords, type ArrivalEvidence, type Outage } from './outage.js'
-import { signatureToleranceMs } from './signatures.js'
 import type { GapStatement } from './statements.js'
 
 export type ReportedRun = InstanceRun & {

@@ -13,7 +13,7 @@ import {
   type InstanceRun,
   type TimeSpan,
 } from '#room'
-import { isSharedStore, StoreUnavailableError, type EventStore } from '#store'
+import { isSharedStore, maxInstanceSkewMs, StoreUnavailableError, type EventStore } from '#store'
 import { CoverageLog } from './coverage-log.js'
 import type { SilentInstance } from '../common/silent-instance.js'
 import {
@@ -62,8 +62,6 @@ interface DerivedCoverage {
 /** The outages, and the records that they were merged from. */
 type MergedOutages = Readonly<Record<'stored' | 'unreported' | 'all' | 'open', readonly Outage[]>>
 
-/** A time that is further in the future comes from a wrong clock. */
-export const maxClockSkewMs = 60_000
 const syncIntervalMs = 1_000
 /** Retention checks for silent instances before each batch, and asks them at most this often. */
 const freshReportMs = 10_000
@@ -197,7 +195,7 @@ export class Coverage {
   }
 
   get evidence(): ArrivalEvidence {
-    return mergeEvidence([...this.log.evidence, this.deps.tracker.arrival.state.evidence], this.deps.now() + maxClockSkewMs)
+    return mergeEvidence([...this.log.evidence, this.deps.tracker.arrival.state.evidence], this.deps.now() + maxInstanceSkewMs)
   }
 
   get proofs(): readonly string[] {

@@ -1,11 +1,10 @@
 // Tells a callback that was refused from a replayed request. A signature covers only its time, so that time identifies it.
+import { signatureToleranceMs } from '#live-engine/wire'
 import { silentAfterMs, type GapSpan, type InstanceRun, type TimeSpan } from '#room'
 
 /** A period in which a run refused requests with valid signatures that were new to it. `signedAt` is the time of the last signature. */
 export type SignedRefusal = TimeSpan & { readonly runId: string; readonly signedAt: number }
 
-/** The service accepts a signature if its time is this close. */
-export const signatureToleranceMs = 60_000
 /** Signatures have whole seconds, so this covers more than an hour. */
 const maxSignatures = 5_000
 /** A signature from before the record began may have been accepted then. Within this margin, a wrong time zone is more likely. */

@@ -1,5 +1,8 @@
 import { hash, timingSafeEqual } from 'node:crypto'
 
+/** A signature is accepted if its time is this close to ours. No callback arrives while the clocks differ by more. */
+export const signatureToleranceMs = 60_000
+
 /** The result of verifying a signature. `stale` means that the signature is too old or that the sender's clock is too far ahead. */
 export type CallbackSignatureVerdict = 'ok' | 'missing' | 'stale' | 'wrong'
 
@@ -23,7 +26,7 @@ export const verifyCallbackSignature = (
   { sign, requestTime }: { readonly sign?: string | undefined; readonly requestTime?: string | undefined },
   tokens: readonly string[],
   now: number,
-  toleranceSeconds = 60,
+  toleranceSeconds = signatureToleranceMs / 1000,
 ): CallbackSignatureVerdict => {
   if (!sign || !requestTime) {
     return 'missing'
@@ -103,8 +106,6 @@ export const createCallbackVerifier = ({ sdkAppId, callbackTokens }: CallbackVer
   }
 }
 
-const replayWindowMs = 60_000
-
 /**
  * Limits how long an intercepted signature can be replayed. A signature is valid for one minute after its RequestTime, so a sender whose
  * clock is a minute ahead would extend the window to two minutes. To prevent this, a signature also expires one minute after it is first
@@ -117,12 +118,12 @@ export const createReplayWindow = () => {
   return (requestTime: number, now: number): boolean => {
     const seenAt = firstSeen.get(requestTime)
     if (seenAt !== undefined) {
-      return now - seenAt <= replayWindowMs
+      return now - seenAt <= signatureToleranceMs
     }
     if (requestTime * 1000 > now) {
       // Drop entries whose RequestTime has expired. There is one entry per second, so the map covers at most two minutes.
       for (const time of firstSeen.keys()) {
-        if (now - time * 1000 > replayWindowMs) {
+        if (now - time * 1000 > signatureToleranceMs) {
           firstSeen.delete(time)
         }
       }

@@ -14,7 +14,7 @@
 import type { Logger } from 'pino'
 import { Mutex, PeriodicTask } from '#async'
 import { reportIntervalMs, type TimeSpan } from '#room'
-import { maxClockSkewMs } from '../coverage.js'
+import { maxInstanceSkewMs } from '#store'
 import { findLastEvidence, toOutageKey, type ArrivalProblem, type Outage, type OutageFinding } from '../outage.js'
 import { ConfigWatch, type ConfigSummary, type ConfigWatchDeps } from './config-watch.js'
 import { findCurrentOutage, type CurrentOutage } from './current-outage.js'
@@ -183,9 +183,9 @@ export class CallbackArrival {
       return Math.max(outage.to, tracker.startedAt)
     }
     const workedAt = findLastEvidence(coverage.evidence, part)
-    const wasClockAhead = detectedAt > now() + maxClockSkewMs
+    const wasClockAhead = detectedAt > now() + maxInstanceSkewMs
     const isEvidence = wasClockAhead
-      ? workedAt > now() - maxClockSkewMs
+      ? workedAt > now() - maxInstanceSkewMs
       : workedAt > detectedAt && (workedAt > trustedFrom || this.config.wasRepairedBy(outage, workedAt))
     return isEvidence ? workedAt : undefined
   }

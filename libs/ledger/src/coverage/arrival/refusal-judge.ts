@@ -1,6 +1,7 @@
+import { signatureToleranceMs } from '#live-engine/wire'
 import type { Coverage } from '../coverage.js'
 import type { RunTracker } from '../run-tracker.js'
-import { mayBeReplay, signatureToleranceMs, type SignedRefusal } from '../signatures.js'
+import { mayBeReplay, type SignedRefusal } from '../signatures.js'
 
 export interface RefusalJudgeDeps {
   readonly coverage: Coverage
