@@ -1381,7 +1381,7 @@ var readBytes = async (file, start, length) => {
 	for await (const chunk of sliceChunks(file.read(start), 0, length)) chunks.push(chunk);
 	return joinBytes(chunks);
 };
-// libs/room/src/events.ts
+// libs/room/src/events/events.ts
 /** The ID is always shown, because a name need not be unique and some issuers let people choose it. */
 var formatCredential = ({ id, name = id }) => name === id ? id : `${name} (${id})`;
 /** @param reason As in a request event: null if it was erased, and undefined if none was given. */
@@ -1393,7 +1393,7 @@ var toStatedReason = (reason) => {
 var formatReasonCell = ({ reason, reasonErased }) => reasonErased ? "[erased]" : reason;
 /** True if the callback came from an imported file instead of the vendor. It accepts stored events and their in-memory form. */
 var isImported = ({ metadata, backfilled }) => backfilled?.isImported ?? metadata.callback?.receivedFrom === "import";
-// libs/room/src/fact-types.ts
+// libs/room/src/events/fact-types.ts
 var factTraits = {
 	RoomCreated: {
 		subject: "ownership",
@@ -1436,7 +1436,7 @@ var getFactRank = (type) => traitsByType.get(type)?.rank ?? 9;
 var selectFactTypes = (...subjects) => new Set(factTypes.filter((type) => subjects.includes(factTraits[type].subject)));
 /** The facts that can name an owner. */
 var ownerFactTypes = selectFactTypes("ownership");
-// libs/room/src/field-checks.ts
+// libs/room/src/validation/field-checks.ts
 var isObject$1 = (value) => typeof value === "object" && value !== null && !Array.isArray(value);
 var isString$1 = (value) => typeof value === "string";
 var isNumber = (value) => typeof value === "number";
@@ -1456,7 +1456,7 @@ var objectWith = (checksByName) => {
 var optionalString$1 = optional$2(isString$1);
 /** Accepts a string or `null`, because erased text is stored as `null`. */
 var isText = (value) => value === null || isString$1(value);
-// libs/room/src/field-rules.ts
+// libs/room/src/validation/field-rules.ts
 /** The building blocks of `event-rules.ts`. A rule says which values a field accepts, and whether it can hold personal data. */
 var number = { check: isNumber };
 var boolean = { check: isBoolean$1 };
@@ -1492,7 +1492,7 @@ var object = (fields) => ({
 	fields,
 	check: objectWith(Object.fromEntries(listChecks(fields)))
 });
-// libs/room/src/event-rules.ts
+// libs/room/src/validation/event-rules.ts
 var roomId = string("room");
 var account = string("account");
 var impersonal = string("other");
@@ -1644,7 +1644,7 @@ var findEventRules = (type) => rulesByType.get(type);
 var accountFieldsByFactType = new Map(factTypes.map((type) => [type, Object.entries(findEventRules(type)).flatMap(([name, { kind }]) => kind === "account" ? [name] : [])]));
 /** Lists the accounts at the top level of a fact's data. The data need not be valid, and other events have no such accounts. */
 var listAccountsOfFact = ({ type, data }) => (accountFieldsByFactType.get(type) ?? []).flatMap((name) => isObject$1(data) ? data[name] : []).filter((value) => typeof value === "string");
-// libs/room/src/lost-lives.ts
+// libs/room/src/time/lost-lives.ts
 /** Two reports that a room ended count as the same event if they are at most this far apart. The tolerance allows for clock skew. */
 var sameEndToleranceMs = 6e4;
 var isMuchLater = (time, earlier) => Date.parse(time) - Date.parse(earlier) > sameEndToleranceMs;
@@ -1962,7 +1962,7 @@ var roomStreamPrefix = `room-`;
 var toRoomStreamName = (roomId) => `${roomStreamPrefix}${roomId}`;
 /** Extracts the room ID from the name of a room stream. */
 var parseRoomStreamName = (stream) => stream.slice(roomStreamPrefix.length);
-// libs/room/src/per-room-streams.ts
+// libs/room/src/on-air/per-room-streams.ts
 /** A room has up to two streams: `room-{roomId}` and `onAir-{roomId}`. */
 var perRoomStreamPrefixes = [roomStreamPrefix, onAirStreamPrefix];
 /** Returns the ID of the room that a stream belongs to, if any. */
@@ -1972,7 +1972,7 @@ var getRoomIdOfStream = (stream) => {
 };
 /** Returns the room's lifecycle state (its broadcast number and whether it was open) just before the first event in `RoomState.facts`. */
 var getInitialLifecycle = ({ snapshot, emptied }) => snapshot?.from ?? emptied ?? initialLifecycle;
-// libs/room/src/validate-event.ts
+// libs/room/src/validation/validate-event.ts
 var toChecksByType = (rulesByType) => new Map(Object.entries(rulesByType).map(([type, rules]) => [type, listChecks(rules)]));
 var roomDataChecks = toChecksByType(roomEventRules);
 var onAirDataChecks = toChecksByType(onAirEventRules);
@@ -2033,10 +2033,10 @@ var findDefect = (roomId, event, dataChecksByType) => {
 	const isRenamed = erasure !== void 0 && [roomId, String(roomIdInData)].some((id) => id.includes("erased:"));
 	return roomIdInData !== roomId && !isRenamed ? "data.roomId names another room" : void 0;
 };
-// libs/room/src/evidence.ts
+// libs/room/src/state/compare-reports.ts
 /** Compares two field values, which are scalars or short lists of integers. */
 var isSameValue = (a, b) => Array.isArray(a) && Array.isArray(b) ? a.length === b.length && a.every((value, i) => value === b[i]) : a === b;
-// libs/room/src/room.ts
+// libs/room/src/state/fold.ts
 /** Two instances of an earlier release could both store an event, under the same ID. Only the copy that was recorded first counts. */
 var keepFirstCopies = (events) => {
 	const firstCopies = /* @__PURE__ */ new Map();
@@ -2099,7 +2099,7 @@ var getFactContentKey = ({ type, data, metadata }) => JSON.stringify([
 	data,
 	metadata.actor
 ]);
-// libs/room/src/as-of.ts
+// libs/room/src/state/as-of.ts
 /** True if an event that was recorded at `recordedAt` passes the `knownAt` filter. */
 var matchesKnownAtFilter = (recordedAt, { knownAt }) => knownAt === void 0 || recordedAt <= knownAt;
 /** True if an event that occurred at `time` passes the `at` filter. */
@@ -2231,7 +2231,7 @@ var setSpanEnd = (span, end) => {
 };
 /** True if `at` is strictly between the bounds. The bounds are excluded because the room's state is known at those two times. */
 var isWithinBounds = (at, { after, by }) => (after === null || after < at) && at < by;
-// libs/room/src/owner-trail.ts
+// libs/room/src/history/owner-trail.ts
 /** Builds the owner trail, which is the chronological list of a room's owners, from the entries of the `owner-trail` projection. */
 /** Converts a stored event to the entry that the `owner-trail` projection would emit for it. */
 var toOwnerTrailEntry = (fact) => {
@@ -2392,7 +2392,7 @@ var findUncertainOwnershipPeriods = (items) => items.flatMap((item, index) => {
 	});
 	return caveats;
 });
-// libs/room/src/coverage.ts
+// libs/room/src/time/coverage.ts
 var briefRestartMs = 6e4;
 /** Returns true for a clean restart of under a minute whose callbacks may have been held. Texts for people leave these out. */
 var isBriefRestart = ({ from, to, cleanStop }) => cleanStop === true && toMs(to) - toMs(from) < briefRestartMs;

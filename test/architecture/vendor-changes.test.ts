@@ -4,8 +4,8 @@ import { promisify } from 'node:util'
 import { expect, it } from 'vitest'
 import { copyRepositoryWith } from './copy-repository.js'
 
-const eventsFile = 'libs/room/src/events.ts'
-const rulesFile = 'libs/room/src/event-rules.ts'
+const eventsFile = 'libs/room/src/events/events.ts'
+const rulesFile = 'libs/room/src/validation/event-rules.ts'
 const projects = [
   'tsconfig.check.json',
   'apps/console/tsconfig.check.json',
@@ -43,9 +43,9 @@ it('names the places that a new fact needs', async () => {
   expect(await listRejectedFiles(await insertAfter(eventsFile, 'export type Fact =', fact))).toEqual(
     expect.arrayContaining([
       rulesFile,
-      'libs/room/src/fact-types.ts',
-      'libs/room/src/room.ts',
-      'libs/room/src/history.ts',
+      'libs/room/src/events/fact-types.ts',
+      'libs/room/src/state/fold.ts',
+      'libs/room/src/history/history.ts',
       'libs/store/src/projections/room-history.js',
       'libs/store/src/projections/owner-trail.js',
       'apps/console/src/texts/events.ts',

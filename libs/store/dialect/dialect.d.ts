@@ -21,7 +21,7 @@ interface Entry {
 type ProjectionHandler = (state: object, event: ProjectionEvent) => void
 
 /** Both projections must handle every type of fact. The server silently skips an event that has no handler. */
-type FactHandlers = Record<import('../../room/src/events.js').Fact['type'], ProjectionHandler>
+type FactHandlers = Record<import('../../room/src/events/events.js').Fact['type'], ProjectionHandler>
 
 declare function fromCategory(name: string): { when(handlers: FactHandlers): void }
 declare function emit(stream: string, type: string, body: object): void

@@ -1,8 +1,8 @@
-import type { Actor, RoomEvent } from '../events.js'
-import { listAccountsOfFact } from '../event-rules.js'
-import { isFact } from '../fact-types.js'
-import { isRequest } from '../operations.js'
-import type { RoomActors } from '../room-state.js'
+import type { Actor, RoomEvent } from '../events/events.js'
+import { listAccountsOfFact } from '../validation/event-rules.js'
+import { isFact } from '../events/fact-types.js'
+import { isRequest } from '../state/operations.js'
+import type { RoomActors } from '../state/room-state.js'
 import { getAnomalyTimes, type AnomalySearchInput } from './search-input.js'
 
 /**

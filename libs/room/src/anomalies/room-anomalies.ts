@@ -1,7 +1,7 @@
-import type { RecordedFact } from '../events.js'
-import type { Review } from '../reviews.js'
-import type { RoomState } from '../room-state.js'
-import type { RoomTimelineEntry } from '../timeline.js'
+import type { RecordedFact } from '../events/events.js'
+import type { Review } from '../events/reviews.js'
+import type { RoomState } from '../state/room-state.js'
+import type { RoomTimelineEntry } from '../time/timeline.js'
 import { anomalyFinders, type AnomalyOptions } from './finders.js'
 import { toAnomalySearchInput, withEffectiveTime, type AnomalySearchInput } from './search-input.js'
 

@@ -1,7 +1,7 @@
-import { getInitialLifecycle } from '../emptied-lives.js'
-import type { RecordedFact, RoomEvent } from '../events.js'
-import type { RoomState } from '../room-state.js'
-import { maxTimestamp, buildRoomTimeline, summarizeFact, type RoomTimelineEntry } from '../timeline.js'
+import { getInitialLifecycle } from '../state/emptied-lives.js'
+import type { RecordedFact, RoomEvent } from '../events/events.js'
+import type { RoomState } from '../state/room-state.js'
+import { maxTimestamp, buildRoomTimeline, summarizeFact, type RoomTimelineEntry } from '../time/timeline.js'
 
 /** The input shared by all anomaly detectors. It is computed once from the room's state. */
 export interface AnomalySearchInput extends Pick<RoomState, 'facts' | 'operations' | 'calls' | 'firstRevision' | 'snapshot' | 'emptied'> {

@@ -1,7 +1,7 @@
 /**
  * Adds up the time that accounts spent on air. If the exact start or end of a period is unknown, the shortest possible duration is used.
  */
-import { getTotalCoveredMs, type Interval } from '../intervals.js'
+import { getTotalCoveredMs, type Interval } from '../time/intervals.js'
 import { getLatestOnAirStart, type OnAirPeriod } from './periods.js'
 
 export interface AccountOnAir {

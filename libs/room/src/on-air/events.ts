@@ -2,8 +2,8 @@
  * The seat and presence events that determine who is on air. They are stored in a separate stream, so they never change a room's revision
  * or history.
  */
-import type { RoomEventMetadata } from '../events.js'
-import { compareStrings } from '../timeline.js'
+import type { RoomEventMetadata } from '../events/events.js'
+import { compareStrings } from '../time/timeline.js'
 
 export interface Seat {
   /**

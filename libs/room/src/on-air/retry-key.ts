@@ -1,4 +1,4 @@
-import type { RoomEventMetadata } from '../events.js'
+import type { RoomEventMetadata } from '../events/events.js'
 import type { OnAirReport } from './events.js'
 
 /**

@@ -1,8 +1,8 @@
 /** Compares the seats that the ledger has recorded for a broadcast with the seats that a reconciliation check read from the vendor. */
-import { isNearRead } from '../drift.js'
-import { matchesErasedText } from '../erased-values.js'
-import { getLatestReadTime, type ReadTimes } from '../observation.js'
-import { maxTimestamp } from '../timeline.js'
+import { isNearRead } from '../decisions/drift.js'
+import { matchesErasedText } from '../events/erased-values.js'
+import { getLatestReadTime, type ReadTimes } from '../decisions/observation.js'
+import { maxTimestamp } from '../time/timeline.js'
 import type { OnAirEvent, Seat } from './events.js'
 import { getOccupiedSeats, type RoomLifeBounds } from './periods.js'
 

@@ -1,0 +1,67 @@
+/** Computes the warning flags that are shown in room lists. The room index stores them. */
+import { isAfterUnreportedChange, getOwnerPeriodsInLife, groupByRoomLife } from '../state/as-of.js'
+import { getInitialLifecycle } from '../state/emptied-lives.js'
+import type { RecordedFact } from '../events/events.js'
+import { isAnomalousOperation } from '../state/operations.js'
+import { needsReconciliation } from '../decisions/reconciliation-needs.js'
+import type { RoomState } from '../state/room-state.js'
+import { buildRoomTimeline, summarizeFact } from '../time/timeline.js'
+import { findReconciledOwnerChanges, wasOwnerChangeRequested } from './unreported-changes.js'
+
+export type RoomFlag = 'gap' | 'late' | 'uncertain' | 'anomaly'
+
+/** The drift scan records the fields that no callback has only after its grace period, which is no sign of a late callback. */
+const hasOnlyNewValues = (fact: RecordedFact): boolean =>
+  fact.type === 'RoomObserved' && fact.data.info !== undefined && fact.data.owner === undefined
+
+/**
+ * Computes the warning flags that depend only on vendor-reported events. The result also contains `foundOwners`, the owner changes that
+ * reconciliation checks discovered. Such a change is an anomaly unless it was requested through this service. The running time is
+ * proportional to the number of events.
+ */
+export const computeFlagsFromVendorEvents = ({ facts, snapshot, emptied }: Pick<RoomState, 'facts' | 'snapshot' | 'emptied'>) => {
+  const placed = buildRoomTimeline(facts, summarizeFact, getInitialLifecycle({ snapshot, emptied }))
+  const isAfterSnapshot = (at: string): boolean => !snapshot || at > snapshot.until
+  const recentFacts = placed.filter(({ at }) => isAfterSnapshot(at))
+  const lowestRevisionByLife = new Map<number, number>()
+  // Returns true if an event was recorded after a newer event of the same broadcast. Call this function for each event, from newest to
+  // oldest.
+  const trackAndCheckLate = (life: number, revision: number): boolean => {
+    const lowest = lowestRevisionByLife.get(life) ?? Infinity
+    lowestRevisionByLife.set(life, Math.min(lowest, revision))
+    return lowest < revision
+  }
+  return {
+    gap:
+      snapshot?.flags.gap === true ||
+      groupByRoomLife(placed).some((life) =>
+        getOwnerPeriodsInLife(life).some(
+          (owner, index, owners) => isAfterSnapshot(owner.reportedBy.at) && isAfterUnreportedChange(owner, owners[index - 1]),
+        ),
+      ),
+    late:
+      snapshot?.flags.late === true ||
+      recentFacts.toReversed().some(({ fact, life }) => trackAndCheckLate(life, fact.revision) && !hasOnlyNewValues(fact)) ||
+      (snapshot?.life !== undefined && trackAndCheckLate(snapshot.life.life, snapshot.lifeRevision)),
+    anomaly:
+      snapshot?.flags.anomaly === true ||
+      recentFacts.some(({ fact: { type, metadata }, beginsLife, afterDestroy, life }) => {
+        const isChangeAfterDestroy = beginsLife ? life > 1 && type === 'RoomObserved' : afterDestroy && type !== 'RoomDestroyed'
+        return isChangeAfterDestroy || metadata.claimedAt !== undefined
+      }),
+    foundOwners: findReconciledOwnerChanges(placed).filter(({ occurredAt }) => isAfterSnapshot(occurredAt)),
+  }
+}
+
+/** Returns the flags to show for a room in a room list. */
+export const computeRoomFlags = (state: RoomState): readonly RoomFlag[] => {
+  const { gap, late, anomaly, foundOwners } = computeFlagsFromVendorEvents(state)
+  const { operations } = state
+  const flags: Readonly<Record<RoomFlag, boolean>> = {
+    gap,
+    late,
+    uncertain: operations.some(({ status }) => status === 'unresolved') || needsReconciliation(state),
+    anomaly: anomaly || operations.some(isAnomalousOperation) || foundOwners.some((change) => !wasOwnerChangeRequested(operations, change)),
+  }
+  return (Object.keys(flags) as RoomFlag[]).filter((flag) => flags[flag])
+}

@@ -1,0 +1,173 @@
+/** Finds changes that were discovered by reconciliation and never reported by a callback. */
+import { getOwnerPeriodsInLife, groupByRoomLife } from '../state/as-of.js'
+import { getInitialLifecycle } from '../state/emptied-lives.js'
+import type { RecordedFact, RoomInfo } from '../events/events.js'
+import { getErasedFields, getMatchingFields } from '../state/compare-reports.js'
+import type { Operation } from '../state/operations.js'
+import type { RoomState, TimeBounds } from '../state/room-state.js'
+import {
+  getReportedInfo,
+  maxTimestamp,
+  maxVendorClockLeadMs,
+  buildRoomTimeline,
+  summarizeFact,
+  type RoomTimelineEntry,
+} from '../time/timeline.js'
+import { clockToleranceMs, wasRequestedBy } from '../time/vendor-time.js'
+
+/** An owner change that a reconciliation check discovered. The last known owner was `expected`, but the check returned `found`. */
+export interface ReconciledOwnerChange {
+  readonly life: number
+  readonly expected: string
+  readonly found: string
+  /** The period in which the owner changed, possibly more than once. */
+  readonly within: TimeBounds
+  /** The IDs of two events: the event that reported the last known owner, and the reconciliation event that found a different owner. */
+  readonly eventIds: readonly [string, string]
+  readonly occurredAt: string
+  readonly recordedAt: string
+  /** The time by which both events in `eventIds` had been recorded. */
+  readonly knownAt: string
+}
+
+/** Returns the owner changes that only reconciliation discovered. A change is no longer included once a late callback reports it. */
+export const findReconciledOwnerChanges = (placed: readonly RoomTimelineEntry<RecordedFact>[]): readonly ReconciledOwnerChange[] => {
+  if (!placed.some(({ fact }) => fact.type === 'RoomObserved' || isFromReconciliation(fact))) {
+    return []
+  }
+  return groupByRoomLife(placed).flatMap((life) =>
+    getOwnerPeriodsInLife(life).flatMap(({ value, link, sinceWithin, reportedBy: { fact, at } }, index, spans) => {
+      const previous = spans[index - 1]
+      // A change that a callback reported has an exact time, and therefore no `sinceWithin`.
+      if (!previous || link === 'inferred' || !sinceWithin) {
+        return []
+      }
+      const { recordedAt } = fact.metadata
+      const knownAt = maxTimestamp(recordedAt, previous.reportedBy.fact.metadata.recordedAt)
+      const eventIds = [previous.reportedBy.fact.id, fact.id] as const
+      const times = { occurredAt: at, recordedAt, knownAt }
+      return [{ life: life.life, expected: previous.value, found: value, within: sinceWithin, eventIds, ...times }]
+    }),
+  )
+}
+
+/**
+ * True if an owner change that a reconciliation check found was requested through this service. An operation counts only if it requested
+ * the same owner, was not rejected, and had not been confirmed before the check.
+ */
+export const wasOwnerChangeRequested = (
+  operations: readonly Operation[],
+  { found, occurredAt, recordedAt }: ReconciledOwnerChange,
+): boolean =>
+  operations.some((operation) => {
+    const { kind, status, parameters, confirmation } = operation
+    // A create command that does not specify an owner matches any owner.
+    const requestedOwner = kind === 'create-room' ? (parameters.owner ?? found) : parameters.newOwner
+    const wasConfirmedEarlier = confirmation !== null && confirmation.recordedAt < recordedAt
+    return requestedOwner === found && status !== 'rejected' && wasRequestedBy(operation, occurredAt) && !wasConfirmedEarlier
+  })
+
+/** A change that a reconciliation check found, and whose callback has not arrived. */
+export interface UnreportedChange {
+  /** The ID of the reconciliation event that recorded the change. */
+  readonly eventId: string
+  readonly recordedAt: string
+  /** Whether this is an owner change that was not requested through this service. Such a change is an anomaly. */
+  readonly isUnexplainedOwner: boolean
+}
+
+/** Returns the changes to a room whose callbacks are still missing. The running time is proportional to the number of events. */
+export const findUnreportedChanges = ({
+  facts,
+  operations,
+  snapshot,
+  emptied,
+}: Pick<RoomState, 'facts' | 'operations' | 'snapshot' | 'emptied'>): readonly UnreportedChange[] => {
+  if (!facts.some(isFromReconciliation)) {
+    return []
+  }
+  const placed = buildRoomTimeline(facts, summarizeFact, getInitialLifecycle({ snapshot, emptied }))
+  const ownerChanges = findReconciledOwnerChanges(placed).map((change) => ({
+    eventId: change.eventIds[1],
+    recordedAt: change.recordedAt,
+    isUnexplainedOwner: !wasOwnerChangeRequested(operations, change),
+  }))
+  const callbacks = placed.filter(({ fact: { metadata } }) => metadata.source === 'callback')
+  const otherChanges = placed.filter((finding) => {
+    const { fact, life, beginsLife } = finding
+    if (!isFromReconciliation(fact)) {
+      return false
+    }
+    // If a reconciliation check discovered a room's first broadcast, the room may be older than the ledger. In that case, expect a create
+    // callback only if this service created the room.
+    if (fact.type === 'RoomObserved') {
+      return beginsLife && (life > 1 || isCreatedByUs(operations, fact))
+    }
+    const isCallbackExpected =
+      fact.type === 'RoomDestroyed' || (fact.type === 'RoomUpdated' && updateCallbackFields.some((field) => field in fact.data.info))
+    return (
+      isCallbackExpected && !isReportedByOperation(operations, fact) && !callbacks.some((callback) => reportsSameChange(callback, finding))
+    )
+  })
+  return [
+    ...ownerChanges,
+    ...otherChanges.map(({ fact }) => ({ eventId: fact.id, recordedAt: fact.metadata.recordedAt, isUnexplainedOwner: false })),
+  ]
+}
+
+const isFromReconciliation = ({ metadata }: RecordedFact): boolean => metadata.source === 'reconciliation'
+
+/** The fields in the vendor's update callback (TRTC document 67938). Other fields change without a callback. */
+const updateCallbackFields: readonly (keyof RoomInfo)[] = [
+  'roomName',
+  'maxMemberCount',
+  'isMessageDisabled',
+  'coverUrl',
+  'category',
+  'activityStatus',
+  'isPublicVisible',
+  'takeSeatMode',
+  'customInfo',
+]
+
+/**
+ * True if the finding's operation has a callback, and requested all of the finding's values. That callback can omit a value, such as an
+ * empty category, and compaction may have removed it from the facts.
+ */
+const isReportedByOperation = (operations: readonly Operation[], finding: RecordedFact): boolean =>
+  operations.some(
+    ({ operationId, hasCallback, confirmation, parameters }) =>
+      operationId === finding.metadata.operationId &&
+      (hasCallback || confirmation?.source === 'callback') &&
+      Object.keys(getReportedInfo(finding)).every((field) => field in parameters),
+  )
+
+const isCreatedByUs = (operations: readonly Operation[], { metadata: { operationId } }: RecordedFact): boolean =>
+  operations.some((operation) => operation.operationId === operationId && operation.kind === 'create-room')
+
+/**
+ * True if a callback reports the same change that reconciliation found. The callback's event time must fall after the old value was last
+ * seen and before the reconciliation check, allowing for clock skew.
+ */
+const reportsSameChange = (report: RoomTimelineEntry<RecordedFact>, finding: RoomTimelineEntry<RecordedFact>): boolean => {
+  const { fact: callback, at } = report
+  const { fact: found, at: foundAt } = finding
+  if (callback.type !== found.type || Date.parse(at) - Date.parse(foundAt) > maxVendorClockLeadMs) {
+    return false
+  }
+  if (
+    callback.type === 'RoomUpdated' &&
+    found.type === 'RoomUpdated' &&
+    getMatchingFields(found.data.info, callback.data.info).length === 0 &&
+    getErasedFields(found.data.info, callback.data.info).length === 0
+  ) {
+    return false
+  }
+  const { occurredAfter } = found.metadata
+  if (occurredAfter === undefined || at >= occurredAfter) {
+    return true
+  }
+  // `occurredAfter` may be the estimated time of a check, so tolerate a slightly earlier callback.
+  const arrivedLater = report.life === finding.life && callback.revision > found.revision
+  return arrivedLater && Date.parse(occurredAfter) - Date.parse(at) <= clockToleranceMs
+}

@@ -1,0 +1,306 @@
+/** Decides what to record after a reconciliation check. */
+import { decideVendorEvent, ledgerActor, toProvisionalFact, type UncommittedRoomEvent } from './decide.js'
+import { matchesErasedValue } from '../events/erased-values.js'
+import type { Fact, RecordedFact, RoomInfo } from '../events/events.js'
+import {
+  contradicts,
+  getContradictedFields,
+  getFieldsConfirmedBy,
+  getRequestedFields,
+  getSharedFields,
+  isSameValue,
+  withoutUnknownSeatMode,
+  type ObservedRoom,
+} from '../state/compare-reports.js'
+import { computeOccurredAfter, type UnchangedRoomObservation } from './occurred-after.js'
+import { isOperationOpen, type Operation } from '../state/operations.js'
+import { needsReconciliation } from './reconciliation-needs.js'
+import { wasRecreated, type CreateTimes } from './recreated-room.js'
+import { FullHistoryRequiredError, type Life, type RoomState } from '../state/room-state.js'
+import { foldFacts } from '../state/fold.js'
+import {
+  addMilliseconds,
+  getReportedInfo,
+  getReportedOwners,
+  isPlausibleTime,
+  maxTimestamp,
+  maxVendorClockLeadMs,
+} from '../time/timeline.js'
+import { estimateErrorMs, getVendorRequestTime } from '../time/vendor-time.js'
+
+/** When the vendor was read. */
+export interface ReadTimes {
+  /** When the request was sent to the vendor, according to our clock. */
+  readonly sentAt: string
+  /** The earliest and the latest time that the vendor's clock can have shown during the read. Default: `sentAt`. */
+  readonly vendorTime?: { readonly earliest: string; readonly latest: string } | undefined
+  /** The revision of the last event that was known before the request. Without it, recording times decide, which instances can differ on. */
+  readonly knownRevision?: number | undefined
+}
+
+export const getEarliestReadTime = ({ sentAt, vendorTime }: ReadTimes): string => vendorTime?.earliest ?? sentAt
+export const getLatestReadTime = ({ sentAt, vendorTime }: ReadTimes): string => vendorTime?.latest ?? sentAt
+
+/** True if an event was recorded after the request began, so that it may be newer than the response. */
+export const isRecordedSinceRead = ({ sentAt, knownRevision }: ReadTimes, revision: number, recordedAt: string): boolean =>
+  knownRevision === undefined ? recordedAt >= sentAt : revision > knownRevision
+
+/** True if any fact was recorded after the request began. */
+export const isReadOvertaken = (read: ReadTimes, { factRevision, heardAt }: RoomState): boolean =>
+  isRecordedSinceRead(read, factRevision, heardAt)
+
+const isKnownBeforeRead = (read: ReadTimes, { revision, metadata }: RecordedFact): boolean =>
+  !isRecordedSinceRead(read, revision, metadata.recordedAt)
+
+/** The result of reading a room from the vendor in a reconciliation check. */
+export interface Observation extends ObservedRoom, CreateTimes, ReadTimes {
+  readonly roomId: string
+  readonly owner?: string
+  /**
+   * True once the drift scan has waited for callbacks, and removed the values that they may have outdated. Facts that were recorded since
+   * the read then do not overrule it.
+   */
+  readonly hasPassedGracePeriod?: boolean
+  /** How old the responses to earlier checks may have been, which widens the bounds of a finding. Default: 0. */
+  readonly maxReadLagMs?: number
+  /** The operation that this reconciliation check is meant to resolve, if any. */
+  readonly operationId?: string
+  /** The most recent reconciliation check that found no change. Any change found now must have happened after that check. */
+  readonly previousCheck?: UnchangedRoomObservation | undefined
+  /** Returns a deterministic event ID for `name`. Each event from the same reconciliation check must use a different name. */
+  readonly eventId: (name: string) => string
+}
+
+/**
+ * Decides what to store for a reconciliation check: an event for each change that no callback reported, followed by `RoomObserved`.
+ *
+ * An event may be recorded while the request to the vendor is in flight. If the check contradicts that event and would sort after it,
+ * nothing is stored. The vendor's response may be stale, so the caller should check again.
+ *
+ * Nothing is stored in the following cases either, unless an operation is waiting for the result:
+ * - The check finds nothing new, and `needsReconciliation` is false for the room.
+ * - The room was created, destroyed, or checked again while the request was in flight.
+ *
+ * @throws FullHistoryRequiredError if the state is compacted and the decision needs older events
+ */
+export const decideObservation = (state: RoomState, observation: Observation): readonly UncommittedRoomEvent[] => {
+  const lostEvents = decideLostLifeChange(state, observation)
+  const current = lostEvents.length > 0 ? withEarlierEvents(state, lostEvents) : state
+  const decided = [...lostEvents, ...decideCheckFacts(current, withoutFalseDifferences(current, observation))]
+  // Computing the earliest possible time of a change requires the full history, because compaction may have removed the last event that
+  // reported the old value.
+  if (state.snapshot && (decided.length > 0 || !state.facts.some((fact) => isKnownBeforeRead(observation, fact)))) {
+    throw new FullHistoryRequiredError()
+  }
+  return decided
+}
+
+/**
+ * Ends the open life if the vendor's room was created after it began. No `RoomCreated` is stored, because the lost callback would begin a
+ * third life if it arrived after all.
+ */
+const decideLostLifeChange = (state: RoomState, observation: Observation): readonly UncommittedRoomEvent[] => {
+  const { roomId, createdAt, hasPassedGracePeriod } = observation
+  const isOvertaken = !hasPassedGracePeriod && isReadOvertaken(observation, state)
+  if (createdAt === undefined || isOvertaken || !isNewerRoom(state, observation)) {
+    return []
+  }
+  if (state.snapshot) {
+    throw new FullHistoryRequiredError()
+  }
+  const previousCheck = moveBeforeCreateTime(observation.previousCheck, createdAt)
+  const decideAt = (occurredAt: string, fact: Fact, cause?: Operation): readonly UncommittedRoomEvent[] =>
+    decideVendorEvent(state, {
+      ...describeFinding(state, { ...observation, previousCheck }, fact, occurredAt),
+      id: observation.eventId(`lost ${fact.type}`),
+      ours: false,
+      ...(cause && { operationId: cause.operationId }),
+    })
+  const destroy = state.operations.find((operation) => isDestroyProvenBy(state, operation, observation))
+  const end = decideAt(addMilliseconds(createdAt, -1), { type: 'RoomDestroyed', data: { roomId, cause: null } }, destroy)
+
+  // The check normally begins the new life. If callbacks about that life have already arrived, it must begin before them.
+  const firstNewFact = state.facts.find(({ metadata }) => metadata.occurredAt > createdAt)
+  if (!firstNewFact || firstNewFact.type === 'RoomObserved') {
+    return end
+  }
+  return [
+    ...end,
+    ...decideAt(addMilliseconds(firstNewFact.metadata.occurredAt, -1), { type: 'RoomObserved', data: { roomId, exists: true } }),
+  ]
+}
+
+/** True for an accepted destroy if the vendor's room was created after it. That room's existence does not contradict the destroy. */
+export const isDestroyProvenBy = (state: RoomState, operation: Operation, observation: Observation): boolean => {
+  const { createdAt } = observation
+  if (operation.kind !== 'destroy-room' || operation.status !== 'accepted' || createdAt === undefined) {
+    return false
+  }
+  // `CreateTime` is rounded down to a whole second.
+  return getVendorRequestTime(operation) < addMilliseconds(createdAt, 1000) && isNewerRoom(state, observation)
+}
+
+/** True if the vendor's room has a plausible `CreateTime`, and is not the open life. */
+export const isNewerRoom = (state: RoomState, observation: Observation): boolean => {
+  const { createdAt } = observation
+  return createdAt !== undefined && isPlausibleTime(createdAt, getEarliestReadTime(observation)) && wasRecreated(state, observation)
+}
+
+/** `CreateTime` is rounded down, so a check in that second can still have seen the previous life. It counts from just before that life's end. */
+const moveBeforeCreateTime = (check: UnchangedRoomObservation | undefined, createdAt: string): UnchangedRoomObservation | undefined => {
+  const beforeEnd = addMilliseconds(createdAt, -2)
+  const isInThatSecond = check && check.observedAt > beforeEnd && check.observedAt < addMilliseconds(createdAt, 1000)
+  return isInThatSecond ? { ...check, observedAt: beforeEnd } : check
+}
+
+/** Returns the state as if the events had been recorded before the check began. */
+const withEarlierEvents = (state: RoomState, events: readonly UncommittedRoomEvent[]): RoomState => {
+  const facts = events.map(toProvisionalFact).map((fact) => ({ ...fact, metadata: { ...fact.metadata, recordedAt: state.heardAt } }))
+  return { ...state, ...foldFacts([...state.facts, ...facts], undefined, state.emptied) }
+}
+
+/**
+ * Puts the ledger's value in place of one that only seems to differ, unless a command has just set it. The vendor still has the text that
+ * an erasure changed in an active room, and no read returns the seat mode `None`.
+ */
+export const withoutFalseDifferences = ({ life, operations }: RoomState, observation: Observation): Observation => {
+  const { info } = observation
+  if (!info || life?.status !== 'active') {
+    return observation
+  }
+  const isRequested = (field: keyof RoomInfo): boolean =>
+    operations.some((operation) => isOperationOpen(operation) && operation.parameters[field] === info[field])
+  const comparableInfo = withoutUnknownSeatMode(life.info)
+  const fields = getSharedFields(info, life.info).filter(
+    (field) => (comparableInfo[field] === undefined || matchesErasedValue(life.info[field], info[field])) && !isRequested(field),
+  )
+  return { ...observation, info: { ...info, ...Object.fromEntries(fields.map((field) => [field, life.info[field]])) } }
+}
+
+/** Returns the fields that all events of a reconciliation check share. */
+const describeFinding = (state: RoomState, { previousCheck, createdAt, maxReadLagMs }: Observation, fact: Fact, occurredAt: string) => {
+  const occurredAfter = computeOccurredAfter(state, fact, occurredAt, previousCheck, maxReadLagMs)
+  return {
+    fact,
+    occurredAt,
+    timeSource: 'observed',
+    ...(occurredAfter !== undefined && { occurredAfter }),
+    ...(fact.type === 'RoomObserved' && createdAt !== undefined && { roomCreatedAt: createdAt }),
+    source: 'reconciliation',
+    actor: ledgerActor,
+  } as const
+}
+
+const decideCheckFacts = (state: RoomState, observation: Observation): readonly UncommittedRoomEvent[] => {
+  const { operationId, hasPassedGracePeriod } = observation
+  const operation = state.operations.find((candidate) => candidate.operationId === operationId)
+  const occurredAt = getCheckEventTime(state, observation)
+  const concurrentFacts = hasPassedGracePeriod ? [] : state.facts.filter((fact) => !isKnownBeforeRead(observation, fact))
+  if (concurrentFacts.some((fact) => fact.metadata.occurredAt <= occurredAt && contradicts(observation, fact))) {
+    return []
+  }
+  return deriveFacts(state, observation, concurrentFacts).flatMap((fact) => {
+    const resolvesOperation = operation && (fact.type === 'RoomObserved' || getFieldsConfirmedBy(operation, fact).length > 0)
+    return decideVendorEvent(state, {
+      ...describeFinding(state, observation, fact, occurredAt),
+      id: observation.eventId(fact.type),
+      // A change found by reconciliation may be the result of a pending operation, even if the check ran for another reason.
+      ours: operationId === undefined,
+      ...(resolvesOperation && { operationId: operation.operationId }),
+    })
+  })
+}
+
+/**
+ * Returns the `occurredAt` time for a reconciliation check. It is the earliest time that the vendor's clock can have shown, so that the
+ * check never sorts after a later change. It must still sort after the room's creation, and after the facts that were known before it.
+ * For example, if `RoomCreated` is dated 10:00:02 and the estimate is 10:00:01, the check is dated 10:00:02.001. Otherwise, it would appear
+ * to belong to an earlier broadcast.
+ */
+const getCheckEventTime = ({ facts, life }: RoomState, observation: Observation): string => {
+  const { createdAt } = observation
+  const [earliest, latest] = [getEarliestReadTime(observation), getLatestReadTime(observation)]
+  const isCreateUnknown = createdAt !== undefined && life?.status !== 'active' && isPlausibleTime(createdAt, earliest)
+  const latestCreateTime = isCreateUnknown ? addMilliseconds(createdAt, 999) : ''
+  // A room that seems to be created after the read shows that the vendor's clock is further ahead than estimated.
+  const isCreatedDuringRead = isCreateUnknown && createdAt <= latest && latest < latestCreateTime
+  // A slow read can have seen a change at its very end. The scan has left out every value that a callback reported meanwhile.
+  const readAt = observation.hasPassedGracePeriod ? maxTimestamp(earliest, addMilliseconds(latest, -estimateErrorMs)) : earliest
+  const time = maxTimestamp(readAt, isCreatedDuringRead ? latest : latestCreateTime)
+  const limit = addMilliseconds(maxTimestamp(observation.sentAt, earliest), maxVendorClockLeadMs)
+  const newest = facts.findLast((fact) => isKnownBeforeRead(observation, fact) && fact.metadata.occurredAt <= limit)
+  return newest && newest.metadata.occurredAt >= time ? addMilliseconds(newest.metadata.occurredAt, 1) : time
+}
+
+/**
+ * Returns the events to store for a reconciliation check.
+ * @param concurrentFacts The events that were recorded while the request to the vendor was in flight. They may be newer than the response,
+ * so the check never overrides them.
+ */
+const deriveFacts = (state: RoomState, observation: Observation, concurrentFacts: readonly RecordedFact[]): readonly Fact[] => {
+  const { roomId, exists, owner, info, operationId } = observation
+  const life = state.life?.status === 'active' ? state.life : undefined
+  const isSuperseded = concurrentFacts.some(({ type }) => type === 'RoomCreated' || type === 'RoomDestroyed' || type === 'RoomObserved')
+  const missedChanges = isSuperseded || !life ? [] : findMissedChanges(life, observation, concurrentFacts)
+  const hasNewInformation =
+    missedChanges.length > 0 || needsReconciliation(state) || (exists && (!life || revealsUnknownValue(life, observation)))
+  // If the reconciliation check found nothing new, store the observation only when an operation is waiting for the result.
+  if (operationId === undefined && (isSuperseded || !hasNewInformation)) {
+    return []
+  }
+  return [
+    ...missedChanges,
+    { type: 'RoomObserved', data: { roomId, exists, ...(owner !== undefined && { owner }), ...(info && { info }) } },
+  ]
+}
+
+/**
+ * True if the vendor's response includes a field that the ledger had no value for. This does not prove that the field changed, so the value
+ * is stored in `RoomObserved` without a separate change event.
+ */
+const revealsUnknownValue = (life: Life, { owner, info = {} }: Observation): boolean =>
+  (owner !== undefined && life.owner === null) || getSharedFields(info, info).some((field) => life.info[field] === undefined)
+
+/** Returns events for the differences between the ledger and the vendor's response. These are the changes that no callback reported. */
+export const findMissedChanges = (
+  life: Life,
+  { roomId, exists, owner, info = {} }: Observation,
+  concurrentFacts: readonly RecordedFact[],
+): readonly Fact[] => {
+  if (!exists) {
+    return [{ type: 'RoomDestroyed', data: { roomId, cause: null } }]
+  }
+  const isChanged = (field: keyof RoomInfo): boolean =>
+    !isSameValue(info[field], life.info[field]) && !concurrentFacts.some((fact) => getReportedInfo(fact)[field] !== undefined)
+  // Skip erased values. The old value is unknown, so there is no way to tell whether it changed.
+  const changedFields = getSharedFields(info, withoutUnknownSeatMode(life.info)).filter(
+    (field) => info[field] !== undefined && life.info[field] !== null && isChanged(field),
+  )
+  const isOwnerChanged =
+    owner !== undefined && owner !== life.owner && !concurrentFacts.some((fact) => getReportedOwners(fact).to !== undefined)
+  const facts: Fact[] = []
+  if (changedFields.length > 0) {
+    facts.push({ type: 'RoomUpdated', data: { roomId, info: Object.fromEntries(changedFields.map((field) => [field, info[field]])) } })
+  }
+  if (isOwnerChanged && life.owner !== null) {
+    facts.push({ type: 'OwnerChanged', data: { roomId, from: life.owner, to: owner } })
+  }
+  return facts
+}
+
+/**
+ * True if a reconciliation check shows that the operation took effect.
+ *
+ * The check must not contradict the request (see `getContradictedFields`). That is enough for a create or destroy command, and for a room
+ * that no longer exists. Otherwise, the check or an event since the request must also have reported at least one requested field.
+ */
+export const matchesRequestedState = (operation: Operation, observed: ObservedRoom): boolean => {
+  if (getContradictedFields(operation, observed).length > 0) {
+    return false
+  }
+  if (!observed.exists || operation.kind === 'create-room' || operation.kind === 'destroy-room') {
+    return true
+  }
+  const reported: Record<string, unknown> = { ...observed.info, newOwner: observed.owner }
+  return getRequestedFields(operation).some((field) => reported[field] !== undefined || operation.seen.includes(field))
+}
