@@ -3,12 +3,12 @@ import type { BroadcastTotals, RoomOnAirPeriod, TimeBucket, TotalsGrouping } fro
 import { createReadModelFile } from '#index/derived'
 import { foldRoom, type Broadcast, type OnAirEvent, type RoomEvent } from '#room'
 import type { EventLog, RecordedEvent } from '#store'
-import { createActivityWriter } from '../../../libs/index/src/activity-writer.js'
-import { createBroadcastsWriter, type BroadcastsWriter } from '../../../libs/index/src/broadcasts-writer.js'
-import { createBroadcastReader } from '../../../libs/index/src/broadcasts.js'
-import { createOnAirReader } from '../../../libs/index/src/on-air-reader.js'
-import { createOnAirWriter } from '../../../libs/index/src/on-air-writer.js'
-import { roomIndexSchema } from '../../../libs/index/src/schema.js'
+import { createActivityWriter } from '../../../libs/index/src/activity/activity-writer.js'
+import { createBroadcastsWriter, type BroadcastsWriter } from '../../../libs/index/src/broadcasts/broadcasts-writer.js'
+import { createBroadcastReader } from '../../../libs/index/src/broadcasts/broadcasts.js'
+import { createOnAirReader } from '../../../libs/index/src/on-air/on-air-reader.js'
+import { createOnAirWriter } from '../../../libs/index/src/indexing/on-air-writer.js'
+import { roomIndexSchema } from '../../../libs/index/src/schema/schema.js'
 import { broadcastsToCsv } from '../src/broadcasts/broadcasts-csv.js'
 
 interface IndexedBroadcasts {

@@ -4,18 +4,24 @@
  *
  * Start with `open-room-index.ts`. `indexer.ts` writes the index, `queries.ts` reads it, and `schema.ts` defines its tables.
  */
-export type * from './activity.js'
-export type * from './owner-changes.js'
-export type * from './anomalies.js'
-export type * from './broadcasts.js'
-export type { BroadcastTotals } from './totals/broadcast-totals.js'
-export type { SeriesItem } from './totals/series.js'
-export { totalsSortFields, type TotalsSort } from './totals/totals-order.js'
-export { isGroupedByDay, isGroupedByOwner, type GapOptions, type TimeBucket, type TotalsGrouping } from './totals/totals-query.js'
-export type * from './on-air-reader.js'
-export type * from './query-types.js'
-export type { MatchCount, PageResult, Page, PageRequest } from './paging.js'
+export type * from './activity/activity.js'
+export type * from './owners/owner-changes.js'
+export type * from './anomalies/anomalies.js'
+export type * from './broadcasts/broadcasts.js'
+export type { BroadcastTotals } from './broadcasts/totals/broadcast-totals.js'
+export type { SeriesItem } from './broadcasts/totals/series.js'
+export { totalsSortFields, type TotalsSort } from './broadcasts/totals/totals-order.js'
+export {
+  isGroupedByDay,
+  isGroupedByOwner,
+  type GapOptions,
+  type TimeBucket,
+  type TotalsGrouping,
+} from './broadcasts/totals/totals-query.js'
+export type * from './on-air/on-air-reader.js'
+export type * from './common/query-types.js'
+export type { MatchCount, PageResult, Page, PageRequest } from './common/paging.js'
 export { openIndexWriter, openRoomIndex, openIndexReader, type RoomIndex } from './open-room-index.js'
-export { describeStreamProblem, streamProblemKinds, type StreamProblem, type StreamProblemKind } from './stream-problems.js'
-export type { IndexedOnAirEvent, OnAirHistoryQuery } from './on-air-history.js'
-export type { Participant } from './participants.js'
+export { describeStreamProblem, streamProblemKinds, type StreamProblem, type StreamProblemKind } from './indexing/stream-problems.js'
+export type { IndexedOnAirEvent, OnAirHistoryQuery } from './on-air/on-air-history.js'
+export type { Participant } from './on-air/participants.js'

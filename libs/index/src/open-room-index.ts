@@ -1,12 +1,12 @@
 import { yieldIfBusy } from '#async'
 import { openProjector, openReadModelReader, type ReadModelFileOptions, type Projector, type ProjectorOptions } from '#index/derived'
 import { toRoomStreamName } from '#room'
-import type { RoomStateBuilderOptions } from './room-state-builder.js'
-import { createIndexer, indexedStreamPrefixes } from './indexer.js'
-import type { OnAirHistoryReader } from './on-air-history.js'
+import type { RoomStateBuilderOptions } from './indexing/room-state-builder.js'
+import { createIndexer, indexedStreamPrefixes } from './indexing/indexer.js'
+import type { OnAirHistoryReader } from './on-air/on-air-history.js'
 import { createIndexQueries, type IndexQueries } from './queries.js'
-import { shouldSnapshotEveryRoom } from './room-snapshots.js'
-import { roomIndexSchema } from './schema.js'
+import { shouldSnapshotEveryRoom } from './indexing/room-snapshots.js'
+import { roomIndexSchema } from './schema/schema.js'
 import { markErrorAsSensitive } from '#store'
 
 export type RoomIndexOptions = ProjectorOptions & RoomStateBuilderOptions

@@ -1,8 +1,8 @@
 import type { DatabaseSync } from 'node:sqlite'
 import type { Operation, RoomView } from '#room'
-import type { SearchResults } from './query-types.js'
-import { textSearchCondition, normalizeForSearch } from './filters.js'
-import { parseViewColumn } from './paging.js'
+import type { SearchResults } from './common/query-types.js'
+import { textSearchCondition, normalizeForSearch } from './common/filters.js'
+import { parseViewColumn } from './common/paging.js'
 
 const [containsTextSql] = textSearchCondition('')
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { createReadModelFile } from '#index/derived'
 import { join } from 'node:path'
 import { activeRoomsSql, roomIdsSql } from '../src/queries.js'
-import { roomIndexSchema } from '../src/schema.js'
+import { roomIndexSchema } from '../src/schema/schema.js'
 import { waitUntilCaughtUp, createTempDirectory, startTestIndex, openTempStore } from './support/open.js'
 import { created, creationRequested, destroyed, record, roomEvent } from './support/room-events.js'
 

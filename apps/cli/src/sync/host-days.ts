@@ -1,5 +1,5 @@
 /**
- * Creates `host_days`, which follows the rules of the summary `by=owner-day` in libs/index/src/totals. After a change, add a migration
+ * Creates `host_days`, which follows the rules of the summary `by=owner-day` in libs/index/src/broadcasts/totals. After a change, add a migration
  * that runs it again. It reads only `broadcasts` and `on_air`, with the caller's privileges.
  */
 export const createHostDays = String.raw`

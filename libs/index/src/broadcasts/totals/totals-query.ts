@@ -1,6 +1,6 @@
 import { idleTimeoutCause, mergeIntervals, type Interval } from '#room'
 import type { BroadcastColumns, AccountPeriod } from '../broadcast-columns.js'
-import type { AnyOf } from '../paging.js'
+import type { AnyOf } from '../../common/paging.js'
 
 export type TotalsGrouping = 'owner' | 'room' | 'day' | 'owner-day'
 

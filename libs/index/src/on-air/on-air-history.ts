@@ -1,7 +1,7 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { packTime } from '#index/derived'
 import type { OnAirEvent, RoomEventMetadata } from '#room'
-import { parseViewColumn } from './paging.js'
+import { parseViewColumn } from '../common/paging.js'
 
 /** `timeSource` and `claimedAt` are present only if the event is dated by its time of receipt. */
 export type IndexedOnAirEvent = OnAirEvent & { readonly metadata: Partial<Pick<RoomEventMetadata, 'timeSource' | 'claimedAt'>> }

@@ -1,9 +1,9 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { packTime } from '#index/derived'
 import type { AccountOwnership, OnAirPeriod, Ownership } from '#room'
-import { ownerChangeView, toOwnerChange, type IndexedOwnerChange } from './owner-changes.js'
-import { parseViewColumn } from './paging.js'
-import { broadcastViewColumns, parseBroadcast } from './settled-periods.js'
+import { ownerChangeView, toOwnerChange, type IndexedOwnerChange } from '../owners/owner-changes.js'
+import { parseViewColumn } from '../common/paging.js'
+import { broadcastViewColumns, parseBroadcast } from '../on-air/settled-periods.js'
 
 /** The items of other lists that belong to one broadcast. */
 export interface BroadcastDetails {

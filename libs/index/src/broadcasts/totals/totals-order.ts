@@ -1,7 +1,7 @@
 /** Sorts the rows of a summary and selects a page. */
 import { compareStrings } from '#room'
 import type { BroadcastColumns } from '../broadcast-columns.js'
-import { createTopKSelector } from '../top-k.js'
+import { createTopKSelector } from '../../common/top-k.js'
 import { isGroupedByDay, itemsPerStep, type TotalsGrouping } from './totals-query.js'
 import { totalsFieldOffsets, type TotalsTable } from './totals-table.js'
 

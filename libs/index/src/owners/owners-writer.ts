@@ -2,7 +2,7 @@ import type { DatabaseSync } from 'node:sqlite'
 import { packId, packJson, packTime } from '#index/derived'
 import { getOwnerTrailItems, getReportedOwners, toAccountOwnership, ownerFactTypes, type OwnerTrailItem, type RoomState } from '#room'
 import { createOwnerChangesWriter, isSameOwnership } from './owner-changes-writer.js'
-import type { TableWriter } from './room-change.js'
+import type { TableWriter } from '../common/room-change.js'
 
 /**
  * An account that at least one event mentions as a room's owner. Such an account may be missing from the current owner trail. It can still

@@ -1,6 +1,6 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { getLatestOnAirStart, wasOwnerAt, type OnAirPeriod } from '#room'
-import { decodePageCursor, encodePageCursor, type PageRequest, type PageResult } from './paging.js'
+import { decodePageCursor, encodePageCursor, type PageRequest, type PageResult } from '../common/paging.js'
 import { broadcastViewColumns, parseBroadcast } from './settled-periods.js'
 
 /** @schemaName OnAirPeriod */

@@ -2,8 +2,8 @@ import type { DatabaseSync } from 'node:sqlite'
 import { unpackJson } from '#index/derived'
 import { getKnownOnAirInterval, type KnownOwnerPeriod } from '#room'
 import { BroadcastCalendar } from './broadcast-calendar.js'
-import type { AnyOf } from './paging.js'
-import { parseSettledPeriods, selectSettledPeriodsOf } from './settled-periods.js'
+import type { AnyOf } from '../common/paging.js'
+import { parseSettledPeriods, selectSettledPeriodsOf } from '../on-air/settled-periods.js'
 
 /** A period in which an account owned a room or was on air. `account` is the ID of an interned string. `to` is NaN until the period ends. */
 export interface AccountPeriod {

@@ -2,8 +2,8 @@ import type { DatabaseSync } from 'node:sqlite'
 import { isOnAirEventType, onAirStreamPrefix, parseOnAirStreamName, toRoomEvent } from '#room'
 import type { EventLog, RecordedEvent } from '#store'
 import { inTransaction } from '#store/sqlite-file'
-import type { BroadcastsWriter } from './broadcasts-writer.js'
-import { RoomIndexingError } from './room-change.js'
+import type { BroadcastsWriter } from '../broadcasts/broadcasts-writer.js'
+import { RoomIndexingError } from '../common/room-change.js'
 import { isDatabaseFailure } from './row-writer.js'
 
 export const isOnAirStream = (stream: string): boolean => stream.startsWith(onAirStreamPrefix)

@@ -1,6 +1,6 @@
 import { packTime, unpackColumn } from '#index/derived'
 import type { Fact, Operation, OperationStatus, Request, Requester, StatedReason } from '#room'
-import { parseViewColumn, periodConditions, type PagedQuery, type PageRequest, type Row } from './paging.js'
+import { parseViewColumn, periodConditions, type PagedQuery, type PageRequest, type Row } from '../common/paging.js'
 
 export interface ActivityFilter {
   /** A vendor account, a credential ID, a signed-in person's name, or an `On-Behalf-Of` value. */

@@ -4,7 +4,7 @@
  */
 import type { DatabaseSync } from 'node:sqlite'
 import { compareOnAirPeriods, type OnAirPeriod, type StoredBroadcast } from '#room'
-import { parseViewColumn } from './paging.js'
+import { parseViewColumn } from '../common/paging.js'
 
 /** Selects the settled periods of each row of `table`. As a subquery, it sees the same state of the index as that row. */
 export const selectSettledPeriodsOf = (table: 'broadcasts' | 'broadcast_figures'): string =>

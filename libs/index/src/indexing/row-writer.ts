@@ -1,14 +1,14 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { packTime } from '#index/derived'
 import { computeRoomFlags, isOperationOpen, needsReconciliation, maxTimestamp, findUnreportedChanges, toRoomView } from '#room'
-import { createActivityWriter } from './activity-writer.js'
-import { createAnomaliesWriter } from './anomalies-writer.js'
-import type { BroadcastsWriter } from './broadcasts-writer.js'
-import { normalizeForSearch } from './filters.js'
-import { createOwnersWriter } from './owners-writer.js'
-import { RoomIndexingError, type RoomChange, type TableWriter } from './room-change.js'
+import { createActivityWriter } from '../activity/activity-writer.js'
+import { createAnomaliesWriter } from '../anomalies/anomalies-writer.js'
+import type { BroadcastsWriter } from '../broadcasts/broadcasts-writer.js'
+import { normalizeForSearch } from '../common/filters.js'
+import { createOwnersWriter } from '../owners/owners-writer.js'
+import { RoomIndexingError, type RoomChange, type TableWriter } from '../common/room-change.js'
 import type { VersionedRoomChange } from './room-state-builder.js'
-import { perRoomTables } from './schema.js'
+import { perRoomTables } from '../schema/schema.js'
 
 /** Writes and removes all rows of a room. Call its methods inside a transaction. */
 export const createRowWriter = (db: DatabaseSync, broadcasts: BroadcastsWriter) => {

@@ -11,7 +11,7 @@ import {
   type RoomState,
 } from '#room'
 import type { ActivityItem, StoredAction } from './activity.js'
-import type { RoomChange, TableWriter } from './room-change.js'
+import type { RoomChange, TableWriter } from '../common/room-change.js'
 
 /** Maintains the `actions` and `people` tables. Call it after the room's operations are written. */
 export const createActivityWriter = (db: DatabaseSync): TableWriter => {

@@ -10,7 +10,7 @@ import {
 } from '#room'
 import type { OnAirEventTable } from './on-air-events.js'
 import { createActionLookup, CachedActionLookup } from './room-actions.js'
-import type { RoomChange } from './room-change.js'
+import type { RoomChange } from '../common/room-change.js'
 import { createSettledPeriodsTable } from './settled-periods.js'
 
 /** A checkpoint stays at least this many events behind the newest, so that a callback that is slightly late needs no full replay. */

@@ -1,8 +1,8 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { packJson, packTime } from '#index/derived'
 import { selectOwnerChanges, type Operation, type OwnerChange, type OwnerTrailItem } from '#room'
-import { parseViewColumn } from './paging.js'
-import type { RoomChange } from './room-change.js'
+import { parseViewColumn } from '../common/paging.js'
+import type { RoomChange } from '../common/room-change.js'
 
 /** A room's owner trail before and after a batch of events. */
 interface TrailChange {

@@ -13,7 +13,7 @@ import {
   type RoomState,
   type VendorAnswer,
 } from '#room'
-import { RoomIndexingError, type RoomChange } from './room-change.js'
+import { RoomIndexingError, type RoomChange } from '../common/room-change.js'
 
 export interface VersionedRoomChange extends RoomChange, VersionedState<RoomState> {
   readonly stream: string

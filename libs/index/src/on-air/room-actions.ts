@@ -1,9 +1,9 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { packTime } from '#index/derived'
 import type { ActionLookup } from '#room'
-import type { StoredAction } from './activity.js'
+import type { StoredAction } from '../activity/activity.js'
 import { endOfTime } from './on-air-events.js'
-import { parseViewColumn } from './paging.js'
+import { parseViewColumn } from '../common/paging.js'
 
 /** Looks up who changed a room in the `actions` table, because a room's snapshot has dropped the facts that say so. */
 export const createActionLookup = (db: DatabaseSync): ((roomId: string) => ActionLookup) => {

@@ -1,8 +1,8 @@
 import type { DatabaseSync } from 'node:sqlite'
 import type { ReadModelSchema } from '#index/derived'
 import { accessLogStream, isLostHeartbeat, type OnAirEvent } from '#room'
-import { createBroadcastsWriter } from './broadcasts-writer.js'
-import { parseViewColumn } from './paging.js'
+import { createBroadcastsWriter } from '../broadcasts/broadcasts-writer.js'
+import { parseViewColumn } from '../common/paging.js'
 
 const operations = `*, view ->> '$.requestedBy.name'`
 

@@ -5,9 +5,9 @@ import type { TotalsOrder } from './totals/totals-order.js'
 import type { GapOptions, TimeBucket, TotalsFilter, TotalsGrouping } from './totals/totals-query.js'
 import { createTotalsCalculator, type TotalsCalculation } from './totals/broadcast-totals.js'
 import { calculateSeries } from './totals/series.js'
-import { broadcastViewColumns, parseBroadcast } from './settled-periods.js'
-import { createTopKSelector } from './top-k.js'
-import { encodePageCursor, decodePageCursor, type AnyOf, type PageResult, type PageRequest } from './paging.js'
+import { broadcastViewColumns, parseBroadcast } from '../on-air/settled-periods.js'
+import { createTopKSelector } from '../common/top-k.js'
+import { encodePageCursor, decodePageCursor, type AnyOf, type PageResult, type PageRequest } from '../common/paging.js'
 
 export type BroadcastSort = 'startedAt' | 'seconds' | 'viewers' | 'coins' | '-startedAt' | '-seconds' | '-viewers' | '-coins'
 

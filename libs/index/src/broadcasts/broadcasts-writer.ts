@@ -12,10 +12,10 @@ import {
   type RoomState,
   type StoredBroadcast,
 } from '#room'
-import { createOnAirEventTable } from './on-air-events.js'
-import { createOnAirReplayer } from './on-air-replayer.js'
-import { parseViewColumn } from './paging.js'
-import type { RoomChange } from './room-change.js'
+import { createOnAirEventTable } from '../on-air/on-air-events.js'
+import { createOnAirReplayer } from '../on-air/on-air-replayer.js'
+import { parseViewColumn } from '../common/paging.js'
+import type { RoomChange } from '../common/room-change.js'
 
 /**
  * Writes the broadcast tables. A room has one broadcast for each time it was created. Every change inserts a new row into

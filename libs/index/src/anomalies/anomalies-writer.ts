@@ -1,7 +1,7 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { packId, packJson, packTime, unpackColumn } from '#index/derived'
 import { findNewAnomalies, findRoomAnomalies, defaultLateCallbackMs, type Anomaly } from '#room'
-import type { RoomChange, TableWriter } from './room-change.js'
+import type { RoomChange, TableWriter } from '../common/room-change.js'
 
 const options = { lateMs: defaultLateCallbackMs }
 

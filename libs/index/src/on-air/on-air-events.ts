@@ -3,7 +3,7 @@ import { packId, packJson, packTime } from '#index/derived'
 import { getOnAirRetryKey, getTimeRangeOfLife, parseOnAirStreamName, type RoomLifeBounds, type OnAirEvent } from '#room'
 import type { RecordedEvent } from '#store'
 import type { IndexedOnAirEvent } from './on-air-history.js'
-import { parseViewColumn } from './paging.js'
+import { parseViewColumn } from '../common/paging.js'
 
 /** Sorts after every RFC 3339 timestamp. */
 export const endOfTime = '~'

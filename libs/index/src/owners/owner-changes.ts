@@ -1,6 +1,6 @@
 import { packTime } from '#index/derived'
 import type { OwnerChange, StatedReason } from '#room'
-import { requesterColumns } from './filters.js'
+import { requesterColumns } from '../common/filters.js'
 import {
   matchAnyColumn,
   optionalCondition,
@@ -10,7 +10,7 @@ import {
   type PageRequest,
   type Row,
   type SqlCondition,
-} from './paging.js'
+} from '../common/paging.js'
 
 export interface OwnerChangeFilter {
   /** Matches changes with `from` ≤ `at` < `to` (RFC 3339, UTC, with milliseconds). */

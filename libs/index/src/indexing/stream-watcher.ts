@@ -1,7 +1,7 @@
 import type { DatabaseSync } from 'node:sqlite'
 import type { Logger } from 'pino'
 import { isForeignEvent, StreamAccessDeniedError, type RawEventLog, type RecordedEvent, type StreamInspection } from '#store'
-import { RoomIndexingError } from './room-change.js'
+import { RoomIndexingError } from '../common/room-change.js'
 import { describeStreamProblem, type StreamProblemKind } from './stream-problems.js'
 
 export interface StreamWatcherDeps {

@@ -1,7 +1,7 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { packId, packTime } from '#index/derived'
 import type { Anomaly, AnomalyKind } from '#room'
-import { readPage, optionalCondition, type SqlCondition, type Page, type PageRequest, type PageResult } from './paging.js'
+import { readPage, optionalCondition, type SqlCondition, type Page, type PageRequest, type PageResult } from '../common/paging.js'
 
 export interface AnomalyFilter {
   /** Matches anomalies of any of these kinds. */
