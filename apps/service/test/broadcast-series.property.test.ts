@@ -6,7 +6,7 @@ import { BroadcastCalendar } from '../../../libs/index/src/broadcasts/broadcast-
 import { createBroadcastsWriter } from '../../../libs/index/src/broadcasts/broadcasts-writer.js'
 import { createBroadcastReader } from '../../../libs/index/src/broadcasts/broadcasts.js'
 import { roomIndexSchema } from '../../../libs/index/src/schema/schema.js'
-import { arbitraryLedgers } from '../../../libs/room/test/ledgers.js'
+import { arbitraryLedgers } from '../../../libs/room/test/support/ledgers.js'
 import { referenceBroadcasts } from '../../../libs/room/test/reference/broadcasts.js'
 import { scaleCaseCount } from '../../../test/support/random-cases.js'
 import { splitIntoSteps } from '../src/broadcasts/steps.js'

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { foldRoom } from '#room'
-import { created, destroyed } from '../../../libs/room/test/fixtures.js'
+import { created, destroyed } from '../../../libs/room/test/support/fixtures.js'
 import { roomEtag } from '../src/common/etags.js'
 import { presentRoom } from '../src/common/room.presenter.js'
 

@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from 'vitest'
-import { simulatedAccounts, simulateRoom, simulationEnd, type AccountInterval } from '../../../libs/room/test/on-air-vendor.js'
+import { simulatedAccounts, simulateRoom, simulationEnd, type AccountInterval } from '../../../libs/room/test/on-air/on-air-vendor.js'
 import { referenceBroadcasts } from '../../../libs/room/test/reference/broadcasts.js'
 import {
   countSeconds,

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
-import { at } from '../../../libs/room/test/fixtures.js'
-import { arbitraryLedgers } from '../../../libs/room/test/ledgers.js'
+import { at } from '../../../libs/room/test/support/fixtures.js'
+import { arbitraryLedgers } from '../../../libs/room/test/support/ledgers.js'
 import { isFact, getOperationId, type Outcome, type RecordedFact, type Request, type RoomEvent, type PointInTimeFilter } from '#room'
 
 /** The number of ledgers that share the same accounts. */

@@ -11,7 +11,7 @@ import {
   recorded,
   requested,
   roomId as fixtureRoomId,
-} from '../../room/test/fixtures.js'
+} from '../../room/test/support/fixtures.js'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createApiClientEventMetadata } from '../src/common/envelope.js'
 import { planRoomExpiry, readExpiredCallbacks } from '../src/retention/expired-data.js'

@@ -30,15 +30,15 @@ import { indexBroadcasts } from '../../../apps/service/test/indexed-broadcasts.j
 import { generateRandomLedgers } from '../../../apps/service/test/random-ledgers.js'
 import { splitIntoDays } from '../../../apps/service/src/broadcasts/days.js'
 import { toCloudEvent } from '../../../libs/feed/src/cloud-event.js'
-import { withStatistics } from '../../../libs/room/test/ledgers.js'
-import { arbitraryOnAirEvents } from '../../../libs/room/test/on-air-events.js'
-import { reopenedRooms } from '../../../libs/room/test/reopened-rooms.js'
+import { withStatistics } from '../../../libs/room/test/support/ledgers.js'
+import { arbitraryOnAirEvents } from '../../../libs/room/test/on-air/on-air-events.js'
+import { reopenedRooms } from '../../../libs/room/test/support/reopened-rooms.js'
 import {
   hasEvidenceOfOwner,
   getTimesAroundOwnerChanges,
   getTrueOwnerAt,
   arbitraryVendorHistories,
-} from '../../../libs/room/test/vendor-history.js'
+} from '../../../libs/room/test/support/vendor-history.js'
 import { eventually } from '../../support/eventually.js'
 import { readCodeBlock, startExternalProgram } from '../../support/documented-programs.js'
 import { withRequiredPrograms } from '../../support/required-programs.js'

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { isFact, type RoomEvent } from '#room'
-import { withStatistics } from '../../../room/test/ledgers.js'
-import { arbitraryLongRooms } from '../../../room/test/recorded-rooms.js'
+import { withStatistics } from '../../../room/test/support/ledgers.js'
+import { arbitraryLongRooms } from '../../../room/test/support/recorded-rooms.js'
 
 interface Disturbance {
   readonly kind: 'late' | 'duplicate'

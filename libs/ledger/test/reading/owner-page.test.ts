@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { RoomEvent } from '#room'
 import { encodeListCursor } from '#store'
-import { created, destroyed, ownerChanged } from '../../../room/test/fixtures.js'
+import { created, destroyed, ownerChanged } from '../../../room/test/support/fixtures.js'
 import { readOwnerPage, type OwnersPage } from '../../src/rooms/owner-page.js'
 import { createTimelineFixture, projections, roomId } from './timeline-fixture.js'
 

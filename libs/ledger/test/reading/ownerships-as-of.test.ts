@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest'
-import { at, created } from '../../../room/test/fixtures.js'
+import { at, created } from '../../../room/test/support/fixtures.js'
 import { readOwnershipsAsOf } from '../../src/rooms/ownerships-as-of.js'
 import { createTimelineFixture, roomId } from './timeline-fixture.js'
 

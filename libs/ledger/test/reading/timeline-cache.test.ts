@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { RoomEvent } from '#room'
-import { at, created, metadataSet, ownerChanged } from '../../../room/test/fixtures.js'
+import { at, created, metadataSet, ownerChanged } from '../../../room/test/support/fixtures.js'
 import { readOwnerPage } from '../../src/rooms/owner-page.js'
 import { readOwnerAt } from '../../src/rooms/ownerships.js'
 import { readRoomAsOf } from '../../src/rooms/room-as-of.js'

@@ -18,8 +18,8 @@ import {
   type RoomState,
 } from '#room'
 import { scaleCaseCount } from '../../../../test/support/random-cases.js'
-import { toHistoryEntry } from '../../../room/test/fixtures.js'
-import { getQueryTimes } from '../../../room/test/ledgers.js'
+import { toHistoryEntry } from '../../../room/test/support/fixtures.js'
+import { getQueryTimes } from '../../../room/test/support/ledgers.js'
 import { readRoomLifeEnds } from '../../src/rooms/life-ends.js'
 import { readOwnerPage } from '../../src/rooms/owner-page.js'
 import { readOwnerAt } from '../../src/rooms/ownerships.js'

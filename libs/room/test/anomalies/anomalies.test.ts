@@ -1,5 +1,17 @@
 import { describe, expect, it } from 'vitest'
-import { accepted, adminsChanged, at, created, destroyed, fact, observed, ownerChanged, recorded, requested, updated } from '../fixtures.js'
+import {
+  accepted,
+  adminsChanged,
+  at,
+  created,
+  destroyed,
+  fact,
+  observed,
+  ownerChanged,
+  recorded,
+  requested,
+  updated,
+} from '../support/fixtures.js'
 import { findRoomAnomalies, foldRoom, type RoomEvent } from '../../src/index.js'
 import { account, apiClient, findAnomaliesOfKind, addMilliseconds, system } from './fixtures.js'
 

@@ -9,7 +9,7 @@ import {
   type RoomEvent,
   type RoomEventMetadata,
 } from '../../src/index.js'
-import { arbitraryFacts } from '../arbitraries.js'
+import { arbitraryFacts } from '../support/arbitraries.js'
 
 export const account = (id: string): Actor => ({ kind: 'account', id })
 export const apiClient = (id: string): Actor => ({ kind: 'apiClient', id })

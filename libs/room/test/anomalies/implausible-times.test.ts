@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { at, created, fact, ownerChanged, updated } from '../fixtures.js'
+import { at, created, fact, ownerChanged, updated } from '../support/fixtures.js'
 import { findAnomaliesOfKind, addMilliseconds } from './fixtures.js'
 
 const updateDatedAt = (claimedAt: string, overrides: object = {}) =>

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { RoomEvent } from '../../src/index.js'
-import { accepted, at, created, fact, observed, ownerChanged, recorded, requested } from '../fixtures.js'
+import { accepted, at, created, fact, observed, ownerChanged, recorded, requested } from '../support/fixtures.js'
 import { findAnomaliesOfKind } from './fixtures.js'
 
 describe('the accepted-but-not-done anomaly', () => {

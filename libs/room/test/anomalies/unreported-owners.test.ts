@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { decideObservation, computeRoomFlags, foldRoom, type RoomEvent } from '../../src/index.js'
-import { accepted, append, at, created, destroyed, buildObservation, observed, ownerChanged, requested } from '../fixtures.js'
+import { accepted, append, at, created, destroyed, buildObservation, observed, ownerChanged, requested } from '../support/fixtures.js'
 import { findAnomaliesOfKind } from './fixtures.js'
 
 const second = 1000

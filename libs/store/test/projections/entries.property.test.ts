@@ -2,8 +2,8 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { projectionDefinitions } from '#store/projections'
 import { factTypes, getReportedValues, toOwnerTrailEntry, type RecordedFact } from '#room'
-import { toHistoryEntry, metadataSet } from '../../../room/test/fixtures.js'
-import { arbitraryLedgers } from '../../../room/test/ledgers.js'
+import { toHistoryEntry, metadataSet } from '../../../room/test/support/fixtures.js'
+import { arbitraryLedgers } from '../../../room/test/support/ledgers.js'
 import { createHistoryFact } from './history.js'
 import { createProjectionRunner, type ProjectionInputEvent } from './projection-runner.js'
 import { scaleCaseCount } from '../../../../test/support/random-cases.js'
@@ -64,7 +64,7 @@ it('emits room history entries whose values match getReportedValues for each fac
   )
 })
 
-it('generates every type of fact in libs/room/test/ledgers.ts, so that the tests above cover a new one', () => {
+it('generates every type of fact in libs/room/test/support/ledgers.ts, so that the tests above cover a new one', () => {
   const facts = fc.sample(arbitraryLedgers, { seed: 1, numRuns: 200 }).flat()
   expect(new Set(facts.map(({ type }) => type))).toEqual(new Set(factTypes))
 })

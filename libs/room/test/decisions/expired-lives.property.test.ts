@@ -1,0 +1,98 @@
+import fc from 'fast-check'
+import { describe, expect, it } from 'vitest'
+import {
+  buildBroadcasts,
+  buildRoomTimeline,
+  emptiedEventType,
+  evolveRoom,
+  findExpiredRoomLives,
+  findRoomAnomalies,
+  foldRoom,
+  getInitialLifecycle,
+  getOpenOperations,
+  getRoomStateAsOf,
+  initialRoomState,
+  type RoomEvent,
+  type RoomState,
+} from '../../src/index.js'
+import { accepted, at, created, destroyed, observed, recorded, requested, summarizeFact, updated } from '../support/fixtures.js'
+import { arbitraryLongRooms } from '../support/recorded-rooms.js'
+import { scaleCaseCount } from '../../../../test/support/random-cases.js'
+
+/** Empties the events of the broadcasts that ended before `cutoff`, as retention does. */
+const emptyLives = (events: readonly RoomEvent[], cutoff: string): readonly RoomEvent[] => {
+  const expired = findExpiredRoomLives(events, cutoff)
+  const data = { lives: expired?.lives, until: expired?.until }
+  return events.map((event) => (expired?.eventIds.has(event.id) ? ({ ...event, type: emptiedEventType, data } as never) : event))
+}
+
+const getLifeNumbers = (room: RoomState): ReadonlyMap<string, number> =>
+  new Map(buildRoomTimeline(room.facts, summarizeFact, getInitialLifecycle(room)).map(({ fact, life }) => [fact.id, life]))
+
+describe('removing the expired broadcasts of a room', () => {
+  it('removes only broadcasts that ended before the cutoff, and does not renumber the remaining broadcasts', () => {
+    fc.assert(
+      fc.property(arbitraryLongRooms, fc.array(fc.nat(), { minLength: 1, maxLength: 2 }), (events, picks) => {
+        const cutoffs = picks.map((pick) => events[pick % events.length]?.metadata.occurredAt ?? at(0)).toSorted()
+        const emptiedEvents = cutoffs.reduce(emptyLives, events)
+        const [before, after] = [foldRoom(events), foldRoom(emptiedEvents)]
+        const emptiedLives = after.emptied?.life ?? 0
+
+        const remainingNumbers = [...getLifeNumbers(before)].filter(([, life]) => emptiedLives === 0 || life > emptiedLives)
+        expect(getLifeNumbers(after)).toEqual(new Map(remainingNumbers))
+        const isRemaining = ({ life, endedAt, endedWithin }: ReturnType<typeof buildBroadcasts>[number]): boolean =>
+          life === before.life?.life || (endedAt ?? endedWithin!.by) >= cutoffs.at(-1)!
+        const remainingLives = buildBroadcasts('r', before).filter(isRemaining)
+        expect(buildBroadcasts('r', after).map(({ life }) => life)).toEqual(remainingLives.map(({ life }) => life))
+        expect([after.life?.owner, after.life?.status]).toEqual([before.life?.owner, before.life?.status])
+        expect(getOpenOperations(after).map(({ operationId }) => operationId)).toEqual(
+          getOpenOperations(before).map(({ operationId }) => operationId),
+        )
+        expect(emptiedEvents.reduce((state, event) => evolveRoom(state, [event]), initialRoomState).life).toEqual(after.life)
+      }),
+      { numRuns: scaleCaseCount(1_000) },
+    )
+  })
+
+  it.each([
+    ['removes an operation that counts as confirmed only because its broadcast ended', 'carla', []],
+    ['keeps an operation whose result a check saw in a remaining broadcast', 'ben', ['confirmed']],
+  ])('%s', (_title, owner, statuses) => {
+    const check = { source: 'reconciliation', timeSource: 'observed', occurredAt: at(40_000), operationId: 'op' } as const
+    const events = [
+      created('anna').at(0),
+      requested('OwnerChangeRequested', 'op', { newOwner: 'ben' }, 5_000),
+      accepted('op', 5_100),
+      destroyed().at(10_000),
+      // The create callback of the next broadcast was lost.
+      recorded(observed(true, owner), check),
+    ]
+    const listStatuses = (stream) => foldRoom(stream).operations.map(({ status }) => status)
+
+    expect(listStatuses(events)).toEqual(['confirmed'])
+    expect(listStatuses(emptyLives(events, at(20_000)))).toEqual(statuses)
+  })
+
+  it('removes an operation that only a check in a removed broadcast rejected, even if its request is newer than the cutoff', () => {
+    const check = { source: 'reconciliation', timeSource: 'observed', occurredAt: at(26_000), operationId: 'op' } as const
+    const events = [
+      created('anna').at(0),
+      destroyed().at(10_000),
+      requested('OwnerChangeRequested', 'op', { newOwner: 'ben' }, 25_000),
+      accepted('op', 25_100),
+      recorded(observed(false), check),
+      created('carla').at(30_000),
+    ]
+
+    expect(foldRoom(events).operations).toMatchObject([{ status: 'rejected' }])
+    expect(foldRoom(emptyLives(events, at(20_000))).operations).toEqual([])
+  })
+
+  it('does not start a new broadcast for a late change that is dated between a removed broadcast and the next one', () => {
+    const events = emptyLives([created('anna').at(0), destroyed().at(10_000), created('ben').at(30_000)], at(20_000))
+    const room = foldRoom([...events, updated({ roomName: 'Late' }).at(15_000)])
+    expect(buildBroadcasts('r', room)).toMatchObject([{ life: 2 }])
+    expect(getRoomStateAsOf(room, { at: at(20_000) }).state.life).toBeUndefined()
+    expect(() => findRoomAnomalies('r', room, { lateMs: 0 })).not.toThrow()
+  })
+})
