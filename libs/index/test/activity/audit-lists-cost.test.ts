@@ -1,10 +1,10 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { describe, expect, it } from 'vitest'
 import { createReadModelFile, packJson } from '#index/derived'
-import { buildActivityQuery } from '../src/activity/activity.js'
-import { buildOwnerChangesQuery } from '../src/owners/owner-changes.js'
-import { readPage, type PagedQuery } from '../src/common/paging.js'
-import { roomIndexSchema } from '../src/schema/schema.js'
+import { buildActivityQuery } from '../../src/activity/activity.js'
+import { buildOwnerChangesQuery } from '../../src/owners/owner-changes.js'
+import { readPage, type PagedQuery } from '../../src/common/paging.js'
+import { roomIndexSchema } from '../../src/schema/schema.js'
 
 /** Creates an index in which every filter below matches some rows. The `rare` person has 30 of them at any size. */
 const createIndex = (rowCount: number): DatabaseSync => {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import type { EventStore } from '#store'
-import { createMemoryStore } from '../../store/test/memory-store.js'
-import type { RoomIndex } from '../src/index.js'
-import { getPageItems, startTestIndex, waitUntilCaughtUp } from './support/open.js'
-import { at, created, destroyed, createDeterministicId, record, roomEvent } from './support/room-events.js'
+import { createMemoryStore } from '../../../store/test/memory-store.js'
+import type { RoomIndex } from '../../src/index.js'
+import { getPageItems, startTestIndex, waitUntilCaughtUp } from '../support/open.js'
+import { at, created, destroyed, createDeterministicId, record, roomEvent } from '../support/room-events.js'
 
 /** The clock of the instance that records the change is 5 seconds behind the newest event in the log. */
 const skewedTime = { recordedAt: at(95) }

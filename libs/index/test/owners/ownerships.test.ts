@@ -1,7 +1,17 @@
 import { describe, expect, it } from 'vitest'
 import type { EventToAppend } from '#store'
-import { waitUntilCaughtUp, readAllPages, startTestIndex, getPageItems, openTempStore } from './support/open.js'
-import { at, created, destroyed, createDeterministicId, observed, ownerChanged, record, roomEvent, updated } from './support/room-events.js'
+import { waitUntilCaughtUp, readAllPages, startTestIndex, getPageItems, openTempStore } from '../support/open.js'
+import {
+  at,
+  created,
+  destroyed,
+  createDeterministicId,
+  observed,
+  ownerChanged,
+  record,
+  roomEvent,
+  updated,
+} from '../support/room-events.js'
 
 const setUp = async (rooms: Record<string, EventToAppend[]>) => {
   const store = await openTempStore()

@@ -3,11 +3,11 @@ import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { describe, expect, it, vi } from 'vitest'
 import type { EventStore } from '#store'
-import { createMemoryStore } from '../../store/test/memory-store.js'
-import { openRoomIndex, type RoomIndex } from '../src/index.js'
-import { waitUntilCaughtUp, createTempDirectory, startTestIndex, getPageItems, openTempStore } from './support/open.js'
-import { created, record, roomEvent, updated } from './support/room-events.js'
-import { collectMessages } from '../../../test/support/test-logger.js'
+import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { openRoomIndex, type RoomIndex } from '../../src/index.js'
+import { waitUntilCaughtUp, createTempDirectory, startTestIndex, getPageItems, openTempStore } from '../support/open.js'
+import { created, record, roomEvent, updated } from '../support/room-events.js'
+import { collectMessages } from '../../../../test/support/test-logger.js'
 
 const listRoomIds = (roomIndex: RoomIndex): string[] =>
   getPageItems(roomIndex.listRooms({ limit: 500, sort: 'roomId' })).map(({ roomId }) => roomId)

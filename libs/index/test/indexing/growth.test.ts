@@ -2,11 +2,11 @@ import { randomUUID } from 'node:crypto'
 import { StatementSync } from 'node:sqlite'
 import { describe, expect, it, vi } from 'vitest'
 import { createReadModelFile } from '#index/derived'
-import { createMemoryStore } from '../../store/test/memory-store.js'
-import { createIndexer } from '../src/indexing/indexer.js'
-import { perRoomTables, roomIndexSchema } from '../src/schema/schema.js'
-import { getPageItems, startTestIndex, waitUntilCaughtUp } from './support/open.js'
-import { created, record, roomEvent } from './support/room-events.js'
+import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createIndexer } from '../../src/indexing/indexer.js'
+import { perRoomTables, roomIndexSchema } from '../../src/schema/schema.js'
+import { getPageItems, startTestIndex, waitUntilCaughtUp } from '../support/open.js'
+import { created, record, roomEvent } from '../support/room-events.js'
 
 /** Creates a store with one room that is reused for many broadcasts, each with one seat. */
 const createReusedRoom = async (broadcasts: number) => {

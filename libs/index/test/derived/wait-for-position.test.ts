@@ -3,10 +3,10 @@ import { MessageChannel } from 'node:worker_threads'
 import { expect, it, onTestFinished } from 'vitest'
 import { serveProjectors, startProjectorThread } from '#index/derived'
 import { createLogGrowthSignal, followLog, type EventLog } from '#store'
-import { openIndexWriter } from '../src/index.js'
-import { createTempDirectory, openTempStore } from './support/open.js'
-import { created, record, roomEvent } from './support/room-events.js'
-import { silentLogger } from '../../../test/support/test-logger.js'
+import { openIndexWriter } from '../../src/index.js'
+import { createTempDirectory, openTempStore } from '../support/open.js'
+import { created, record, roomEvent } from '../support/room-events.js'
+import { silentLogger } from '../../../../test/support/test-logger.js'
 
 /** Wraps a log so that its subscribers see new events only after they are woken. */
 const withManualWakeUp = (store: EventLog): EventLog => {

@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import { StreamAccessDeniedError, type EventStore, type JsonObject } from '#store'
-import { createMemoryStore } from '../../store/test/memory-store.js'
-import { eventually } from '../../../test/support/eventually.js'
-import { getPageItems, startTestIndex, waitUntilCaughtUp } from './support/open.js'
-import { created, record, roomEvent } from './support/room-events.js'
+import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { eventually } from '../../../../test/support/eventually.js'
+import { getPageItems, startTestIndex, waitUntilCaughtUp } from '../support/open.js'
+import { created, record, roomEvent } from '../support/room-events.js'
 
 const recordSeats = (store: EventStore, roomId: string, data: JsonObject, schema = 1) => {
   const { metadata } = roomEvent(created(roomId, 'anna'), 1)

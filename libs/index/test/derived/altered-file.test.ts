@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { waitUntilCaughtUp, createTempDirectory, startTestIndex, getPageItems, openTempStore } from './support/open.js'
-import { created, record, roomEvent } from './support/room-events.js'
+import { waitUntilCaughtUp, createTempDirectory, startTestIndex, getPageItems, openTempStore } from '../support/open.js'
+import { created, record, roomEvent } from '../support/room-events.js'
 
 const roomIds = ['r1', 'r2', 'r3']
 

@@ -2,8 +2,8 @@ import { mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { describe, expect, it, vi } from 'vitest'
-import { openRoomIndex } from '../src/index.js'
-import { createTempDirectory, startTestIndex, openTempStore } from './support/open.js'
+import { openRoomIndex } from '../../src/index.js'
+import { createTempDirectory, startTestIndex, openTempStore } from '../support/open.js'
 
 const oneHourMs = 3_600_000
 

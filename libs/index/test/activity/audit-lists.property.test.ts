@@ -2,10 +2,10 @@ import { join } from 'node:path'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { buildRoomTimeline, foldRoom, getOwnerTrailItems, summarizeFact, toRoomEvent, type Fact, type RoomState } from '#room'
-import { scaleCaseCount } from '../../../test/support/random-cases.js'
-import { createMemoryStore } from '../../store/test/memory-store.js'
-import { createTempDirectory, readAllPages, startTestIndex, waitUntilCaughtUp } from './support/open.js'
-import * as fixtures from './support/room-events.js'
+import { scaleCaseCount } from '../../../../test/support/random-cases.js'
+import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createTempDirectory, readAllPages, startTestIndex, waitUntilCaughtUp } from '../support/open.js'
+import * as fixtures from '../support/room-events.js'
 
 const accounts = ['anna', 'ben', 'carla']
 const account = fc.constantFrom(...accounts)

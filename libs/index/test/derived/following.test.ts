@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import type { EventStore } from '#store'
-import { createMemoryStore } from '../../store/test/memory-store.js'
-import { openRoomIndex } from '../src/index.js'
-import { eventually } from '../../../test/support/eventually.js'
-import { waitUntilCaughtUp, createTempDirectory, startTestIndex, getPageItems, openTempStore } from './support/open.js'
-import { created, record, roomEvent, updated } from './support/room-events.js'
+import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { openRoomIndex } from '../../src/index.js'
+import { eventually } from '../../../../test/support/eventually.js'
+import { waitUntilCaughtUp, createTempDirectory, startTestIndex, getPageItems, openTempStore } from '../support/open.js'
+import { created, record, roomEvent, updated } from '../support/room-events.js'
 
 const recordRoom = (store: EventStore, id: string): Promise<void> => record(store, id, roomEvent(created(id, 'anna'), 0))
 

@@ -4,17 +4,17 @@ import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { packJson, unpackJson } from '#index/derived'
-import { openRoomIndex } from '../src/index.js'
-import { recordMigrationEvents } from './support/migration-events.js'
-import { createTempDirectory, getPageItems, openTempStore, startTestIndex, waitUntilCaughtUp } from './support/open.js'
-import { created, destroyed, ownerChanged, ownerChangeRequested, record, roomEvent } from './support/room-events.js'
+import { openRoomIndex } from '../../src/index.js'
+import { recordMigrationEvents } from '../support/migration-events.js'
+import { createTempDirectory, getPageItems, openTempStore, startTestIndex, waitUntilCaughtUp } from '../support/open.js'
+import { created, destroyed, ownerChanged, ownerChangeRequested, record, roomEvent } from '../support/room-events.js'
 
 const createOldIndex = async (damageSql = '') => {
   const store = await openTempStore()
   await recordMigrationEvents(store)
   const file = join(createTempDirectory(), 'directory.db')
   using db = new DatabaseSync(file)
-  db.exec(readFileSync(new URL('./support/index-0.3.0.sql', import.meta.url), 'utf8') + damageSql)
+  db.exec(readFileSync(new URL('../support/index-0.3.0.sql', import.meta.url), 'utf8') + damageSql)
   return { store, file }
 }
 
