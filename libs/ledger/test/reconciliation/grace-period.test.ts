@@ -1,0 +1,26 @@
+import { expect, it, onTestFinished } from 'vitest'
+import { createNonRoomEvent } from '#store'
+import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { GracePeriod } from '../../src/reconciliation/grace-period.js'
+import { erasureJournalStream } from '../../src/rewrite/erasure-journal.js'
+
+const beginErasure = (store) =>
+  store.append(erasureJournalStream, [createNonRoomEvent('ErasureBegun', {}, new Date().toISOString())], 'any')
+
+it.each([
+  ['is outdated by an erasure that has not touched its room', beginErasure, true],
+  ['is outdated by a restore', (store) => store.invalidation.invalidate('all'), true],
+  ['is not outdated by an erasure from before its read', () => undefined, false],
+])('a finding %s', async (_, actDuringGracePeriod, expected) => {
+  const store = createMemoryStore()
+  const { promise, resolve, reject } = Promise.withResolvers()
+  const gracePeriod = new GracePeriod({ store, graceMs: 0, onError: reject })
+  onTestFinished(() => gracePeriod.stop())
+  await beginErasure(store)
+  await gracePeriod.add('hall', 'key', async (isOutdated) => resolve(await isOutdated()))
+
+  await actDuringGracePeriod(store)
+  gracePeriod.start()
+
+  expect(await promise).toBe(expected)
+})
