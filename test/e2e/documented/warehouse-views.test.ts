@@ -26,8 +26,8 @@ import {
   type RoomEvent,
   type TimeBounds,
 } from '#room'
-import { indexBroadcasts } from '../../../apps/service/test/indexed-broadcasts.js'
-import { generateRandomLedgers } from '../../../apps/service/test/random-ledgers.js'
+import { indexBroadcasts } from '../../../apps/service/test/support/indexed-broadcasts.js'
+import { generateRandomLedgers } from '../../../apps/service/test/support/random-ledgers.js'
 import { splitIntoDays } from '../../../apps/service/src/broadcasts/days.js'
 import { toCloudEvent } from '../../../libs/feed/src/cloud-event.js'
 import { withStatistics } from '../../../libs/room/test/support/ledgers.js'
