@@ -1,7 +1,7 @@
 import { relative } from 'node:path'
 import { defineConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
-import { isFullTestRun } from './test/support/random-cases.js'
+import { isFullTestRun } from './test/support/runner/random-cases.js'
 
 /** Tests run the TypeScript source: package imports such as `#room` do not resolve to the build. */
 export const conditions = ['source', 'node']
@@ -86,8 +86,8 @@ export default defineConfig({
   ssr: { resolve: { conditions } },
   test: {
     projects,
-    globalSetup: './test/support/neutral-environment.ts',
-    setupFiles: './test/support/each-file.ts',
+    globalSetup: './test/support/runner/neutral-environment.ts',
+    setupFiles: './test/support/runner/each-file.ts',
     // Most tests spend their time waiting for a disk, a process, or a timeout. With all random cases, they are CPU-bound instead.
     maxWorkers: isFullTestRun ? 4 : 5,
     sequence: { sequencer: LongestFirst },
@@ -97,7 +97,7 @@ export default defineConfig({
     hookTimeout: 300_000,
     // The timeout is generous, so that tests do not fail on a busy machine.
     expect: { poll: { timeout: 120_000 } },
-    reporters: ['minimal', './test/support/summary-reporter.ts'],
+    reporters: ['minimal', './test/support/runner/summary-reporter.ts'],
     coverage: {
       provider: 'v8',
       include: ['libs/*/src/**/*.ts'],

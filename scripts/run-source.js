@@ -6,7 +6,7 @@ const args = [
   '--disable-warning=ExperimentalWarning',
   '--experimental-transform-types',
   '--conditions=source',
-  `--import=${import.meta.resolve('../test/support/run-typescript.mjs')}`,
+  `--import=${import.meta.resolve('../test/support/programs/run-typescript.mjs')}`,
   ...process.argv.slice(2),
 ]
 

@@ -1,4 +1,4 @@
-import { readCpuTimeMs } from '../support/process-stats.js'
+import { readCpuTimeMs } from '../support/programs/process-stats.js'
 import type { Bench } from './bench.js'
 import type { Measurement, Target } from './measurement.js'
 import type { LoadResult, CallbackSeries } from './generator/index.js'

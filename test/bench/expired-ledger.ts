@@ -9,7 +9,7 @@ import { eventsPerPage } from '../../libs/ledger/src/stored-events/stream-pages.
 import { expiredRoomStreamPrefix } from '../../libs/ledger/src/common/streams.js'
 import { overlayStream } from '../../libs/store/src/eventstoredb/rewriting/overlay-loader.js'
 import { splitRewriteIntoChunks } from '../../libs/store/src/eventstoredb/rewriting/overlay.js'
-import { sdkAppId } from '../support/test-settings.js'
+import { sdkAppId } from '../support/service/test-settings.js'
 
 /** The size of retention's batches. */
 const roomsPerBatch = 200

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { readCpuTimeMs } from '../support/process-stats.js'
+import { readCpuTimeMs } from '../support/programs/process-stats.js'
 
 /** Watches a process for half a second, and returns true if it was nearly idle. */
 export const isIdle = async (pid: number): Promise<boolean> => {

@@ -1,8 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import { readResidentMb } from '../support/process-stats.js'
-import { runProgram, waitForUrl } from '../support/program.js'
-import { buildTestSettings, writeKey } from '../support/test-settings.js'
+import { readResidentMb } from '../support/programs/process-stats.js'
+import { runProgram, waitForUrl } from '../support/programs/program.js'
+import { buildTestSettings, writeKey } from '../support/service/test-settings.js'
 import { waitUntilIdle } from './idle.js'
 
 /** The directory that contains the `dist` that users run. Tests use a bundle instead, which starts faster and uses less memory. */

@@ -1,7 +1,7 @@
 import { getHost } from '../support/activity/generate-activity.js'
-import { buildCreateCallback, buildSeatsCallback } from '../support/on-air-steps.js'
-import { readPeakResidentMb } from '../support/process-stats.js'
-import { createCallbackClient } from '../support/vendor-load.js'
+import { buildCreateCallback, buildSeatsCallback } from '../support/steps/on-air-steps.js'
+import { readPeakResidentMb } from '../support/programs/process-stats.js'
+import { createCallbackClient } from '../support/vendors/vendor-load.js'
 import { createCallback } from './generator/callback.js'
 import type { Measurement } from './measurement.js'
 

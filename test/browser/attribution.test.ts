@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises'
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { buildCreateCallback, sendCallbacks } from '../support/on-air-steps.js'
-import { withRequiredPrograms } from '../support/required-programs.js'
-import { createRoomSteps } from '../support/room-steps.js'
+import { buildCreateCallback, sendCallbacks } from '../support/steps/on-air-steps.js'
+import { withRequiredPrograms } from '../support/runner/required-programs.js'
+import { createRoomSteps } from '../support/steps/room-steps.js'
 import { expectAccessible, getSubmitButton, scopesByRole, setUpBrowserAndService, type Role } from './console.js'
 import { startIdentityProvider } from './identity-provider.js'
 

@@ -2,9 +2,9 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { withRequiredPrograms } from '../support/required-programs.js'
-import { eventually } from '../support/eventually.js'
-import { createRoomSteps } from '../support/room-steps.js'
+import { withRequiredPrograms } from '../support/runner/required-programs.js'
+import { eventually } from '../support/runner/eventually.js'
+import { createRoomSteps } from '../support/steps/room-steps.js'
 import { expectAccessible, openConsoleAs, setUpBrowserAndService } from './console.js'
 
 interface Interval {

@@ -5,8 +5,8 @@ import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { createDemoCallbacks } from '../../apps/cli/src/serve/demo-broadcasts.js'
-import { readCodeBlock, startExternalProgram } from '../support/documented-programs.js'
-import { withRequiredPrograms } from '../support/required-programs.js'
+import { readCodeBlock, startExternalProgram } from '../support/programs/documented-programs.js'
+import { withRequiredPrograms } from '../support/runner/required-programs.js'
 import { openConsoleAs, setUpBrowserAndService } from './console.js'
 
 type CsvRow = Readonly<Record<string, string>>

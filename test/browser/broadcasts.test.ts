@@ -2,8 +2,8 @@ import { readFile } from 'node:fs/promises'
 import type { Locator, Page } from 'playwright-core'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { createDemoCallbacks } from '../../apps/cli/src/serve/demo-broadcasts.js'
-import { withRequiredPrograms } from '../support/required-programs.js'
-import { eventually } from '../support/eventually.js'
+import { withRequiredPrograms } from '../support/runner/required-programs.js'
+import { eventually } from '../support/runner/eventually.js'
 import { expectAccessible, openConsoleAs, setUpBrowserAndService } from './console.js'
 
 const hourMs = 3_600_000

@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { chromium, type Page } from 'playwright-core'
-import { watchPage } from '../support/page-reports.js'
+import { watchPage } from '../support/runner/page-reports.js'
 
 export interface TestBrowser {
   /** Opens a blank page at `origin`. */

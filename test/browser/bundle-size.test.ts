@@ -2,7 +2,7 @@ import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Request } from 'playwright-core'
 import { describe, expect, it } from 'vitest'
-import { withRequiredPrograms } from '../support/required-programs.js'
+import { withRequiredPrograms } from '../support/runner/required-programs.js'
 import { openConsole, setUpBrowserAndService } from './console.js'
 
 const toKilobytes = (bytes: number): number => bytes / 1000

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { withRequiredPrograms } from '../support/required-programs.js'
-import { buildLoadCallback, createCallbackClient } from '../support/vendor-load.js'
+import { withRequiredPrograms } from '../support/runner/required-programs.js'
+import { buildLoadCallback, createCallbackClient } from '../support/vendors/vendor-load.js'
 import { openConsoleAs, setUpBrowserAndService } from './console.js'
 
 const eventCount = 300

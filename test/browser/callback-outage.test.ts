@@ -1,5 +1,5 @@
 import { it } from 'vitest'
-import { withRequiredPrograms } from '../support/required-programs.js'
+import { withRequiredPrograms } from '../support/runner/required-programs.js'
 import { expectAccessible, openConsole, setUpBrowserAndService } from './console.js'
 
 withRequiredPrograms(['chromium'], 'an outage of callbacks in the console', () => {

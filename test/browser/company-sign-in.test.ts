@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
-import { allScopes } from '../support/keys-file.js'
-import { withRequiredPrograms } from '../support/required-programs.js'
-import { createRoomSteps } from '../support/room-steps.js'
+import { allScopes } from '../support/service/keys-file.js'
+import { withRequiredPrograms } from '../support/runner/required-programs.js'
+import { createRoomSteps } from '../support/steps/room-steps.js'
 import { expectAccessible, getSubmitButton, setUpBrowserAndService } from './console.js'
 import { startIdentityProvider, tokenSeconds, type Employee } from './identity-provider.js'
 

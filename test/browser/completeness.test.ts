@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { createNonRoomEvent } from '#store'
 import { openSqliteEventStore } from '#store/sqlite'
-import { buildCreateCallback, sendCallbacks } from '../support/on-air-steps.js'
-import { withRequiredPrograms } from '../support/required-programs.js'
+import { buildCreateCallback, sendCallbacks } from '../support/steps/on-air-steps.js'
+import { withRequiredPrograms } from '../support/runner/required-programs.js'
 import { expectAccessible, openConsole, openConsoleAs, setUpBrowserAndService } from './console.js'
 
 const hoursAgo = (hours: number): number => Date.now() - hours * 3_600_000

@@ -1,8 +1,8 @@
 import type { Locator, Page } from 'playwright-core'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { withRequiredPrograms } from '../support/required-programs.js'
-import { eventually } from '../support/eventually.js'
-import { createRoomSteps } from '../support/room-steps.js'
+import { withRequiredPrograms } from '../support/runner/required-programs.js'
+import { eventually } from '../support/runner/eventually.js'
+import { createRoomSteps } from '../support/steps/room-steps.js'
 import { expectAccessible, getSubmitButton, openConsoleAs, setUpBrowserAndService } from './console.js'
 
 withRequiredPrograms(['chromium'], 'console dialogs', () => {

@@ -1,14 +1,14 @@
 import { beforeAll, describe, expect, it } from 'vitest'
-import { createAuditSteps } from '../support/audit-steps.js'
+import { createAuditSteps } from '../support/steps/audit-steps.js'
 import {
   buildCreateCallback,
   buildDestroyCallback,
   buildMemberCallback,
   buildSeatsCallback,
   sendCallbacks,
-} from '../support/on-air-steps.js'
-import { withRequiredPrograms } from '../support/required-programs.js'
-import { createRoomSteps } from '../support/room-steps.js'
+} from '../support/steps/on-air-steps.js'
+import { withRequiredPrograms } from '../support/runner/required-programs.js'
+import { createRoomSteps } from '../support/steps/room-steps.js'
 import { expectAccessible, openConsoleAs, setUpBrowserAndService } from './console.js'
 
 const title = '<img src=x onerror=alert(1)> Free coins'

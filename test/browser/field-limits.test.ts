@@ -1,8 +1,8 @@
 import type { Locator } from 'playwright-core'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { buildCreateCallback, sendCallbacks } from '../support/on-air-steps.js'
-import { withRequiredPrograms } from '../support/required-programs.js'
-import { createRoomSteps } from '../support/room-steps.js'
+import { buildCreateCallback, sendCallbacks } from '../support/steps/on-air-steps.js'
+import { withRequiredPrograms } from '../support/runner/required-programs.js'
+import { createRoomSteps } from '../support/steps/room-steps.js'
 import { expectAccessible, getSubmitButton, openConsoleAs, setUpBrowserAndService, switchToChinese } from './console.js'
 
 /** Playwright inserts the text as a paste does, so `maxlength` would cut it. */

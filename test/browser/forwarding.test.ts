@@ -1,8 +1,8 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { expectBlockedRooms, reportTransfer, skipMinutes } from '../support/forwarding-steps.js'
-import { startReceiver } from '../support/receiver.js'
-import { findProgramPath, withRequiredPrograms } from '../support/required-programs.js'
-import { createWorld } from '../support/world.js'
+import { expectBlockedRooms, reportTransfer, skipMinutes } from '../support/steps/forwarding-steps.js'
+import { startReceiver } from '../support/servers/receiver.js'
+import { findProgramPath, withRequiredPrograms } from '../support/runner/required-programs.js'
+import { createWorld } from '../support/service/world.js'
 import { startBrowser } from './browser.js'
 import { openConsole } from './console.js'
 

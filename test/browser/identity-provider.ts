@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net'
 import { exportJWK, generateKeyPair } from 'jose'
 import { Provider } from 'oidc-provider'
 import { oidcClientEnv } from '../../libs/platform/test/support/issuer.js'
-import { allScopes } from '../support/keys-file.js'
+import { allScopes } from '../support/service/keys-file.js'
 
 export interface Employee {
   readonly sub: string

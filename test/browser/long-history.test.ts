@@ -1,7 +1,7 @@
 import type { Page } from 'playwright-core'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { withRequiredPrograms } from '../support/required-programs.js'
-import { buildLoadCallback, createCallbackClient } from '../support/vendor-load.js'
+import { withRequiredPrograms } from '../support/runner/required-programs.js'
+import { buildLoadCallback, createCallbackClient } from '../support/vendors/vendor-load.js'
 import { openConsoleAs, setUpBrowserAndService } from './console.js'
 
 /** More entries than fit in one API page. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { withRequiredPrograms } from '../support/required-programs.js'
-import { createRoomSteps } from '../support/room-steps.js'
-import { eventually } from '../support/world.js'
+import { withRequiredPrograms } from '../support/runner/required-programs.js'
+import { createRoomSteps } from '../support/steps/room-steps.js'
+import { eventually } from '../support/service/world.js'
 import { expectAccessible, openConsoleAs, setUpBrowserAndService } from './console.js'
 
 withRequiredPrograms(['chromium'], 'missing rooms on the Health page', () => {

@@ -1,14 +1,14 @@
 import { readFile } from 'node:fs/promises'
 import type { Locator, Page } from 'playwright-core'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { withRequiredPrograms } from '../support/required-programs.js'
+import { withRequiredPrograms } from '../support/runner/required-programs.js'
 import {
   buildCreateCallback,
   buildDestroyCallback,
   buildMemberCallback,
   buildSeatsCallback,
   sendCallbacks,
-} from '../support/on-air-steps.js'
+} from '../support/steps/on-air-steps.js'
 import { expectAccessible, openConsoleAs, setUpBrowserAndService } from './console.js'
 
 const today = Date.now() - (Date.now() % 86_400_000)

@@ -1,9 +1,9 @@
 import type { Page } from 'playwright-core'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { eventually } from '../support/eventually.js'
-import { withRequiredPrograms } from '../support/required-programs.js'
-import { createRoomSteps } from '../support/room-steps.js'
-import { createThrottleSteps } from '../support/throttle-steps.js'
+import { eventually } from '../support/runner/eventually.js'
+import { withRequiredPrograms } from '../support/runner/required-programs.js'
+import { createRoomSteps } from '../support/steps/room-steps.js'
+import { createThrottleSteps } from '../support/steps/throttle-steps.js'
 import { openConsole, openConsoleAs, setUpBrowserAndService } from './console.js'
 
 withRequiredPrograms(['chromium'], 'the overview, feed, and event pages', () => {

@@ -1,8 +1,8 @@
 import type { Page } from 'playwright-core'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../support/on-air-steps.js'
-import { withRequiredPrograms } from '../support/required-programs.js'
-import { createThrottleSteps } from '../support/throttle-steps.js'
+import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../support/steps/on-air-steps.js'
+import { withRequiredPrograms } from '../support/runner/required-programs.js'
+import { createThrottleSteps } from '../support/steps/throttle-steps.js'
 import { expectAccessible, openConsoleAs, setUpBrowserAndService } from './console.js'
 
 const region = (page: Page, name: string) => page.getByRole('region', { name, exact: true })

@@ -1,9 +1,9 @@
 import { execFileSync } from 'node:child_process'
 import type { Page } from 'playwright-core'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { buildCreateCallback, buildDestroyCallback, buildSeatsCallback, sendCallbacks } from '../support/on-air-steps.js'
-import { withRequiredPrograms } from '../support/required-programs.js'
-import { createRoomSteps } from '../support/room-steps.js'
+import { buildCreateCallback, buildDestroyCallback, buildSeatsCallback, sendCallbacks } from '../support/steps/on-air-steps.js'
+import { withRequiredPrograms } from '../support/runner/required-programs.js'
+import { createRoomSteps } from '../support/steps/room-steps.js'
 import { openConsole, setUpBrowserAndService } from './console.js'
 
 const [firstOwner, secondOwner, unseenOwner] = ['1873456789012345601', '1873456789012345602', '1873456789012345603']

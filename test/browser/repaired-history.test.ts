@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { sendCallbacks } from '../support/on-air-steps.js'
-import { withRequiredPrograms } from '../support/required-programs.js'
-import { createRoomSteps } from '../support/room-steps.js'
-import { interceptCallbacks } from '../support/unreliable-callbacks.js'
+import { sendCallbacks } from '../support/steps/on-air-steps.js'
+import { withRequiredPrograms } from '../support/runner/required-programs.js'
+import { createRoomSteps } from '../support/steps/room-steps.js'
+import { interceptCallbacks } from '../support/vendors/unreliable-callbacks.js'
 import { openConsoleAs, setUpBrowserAndService } from './console.js'
 
 const create = ['create', { roomName: 'First' }]

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import type { AxeResults } from 'axe-core'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { withRequiredPrograms } from '../support/required-programs.js'
+import { withRequiredPrograms } from '../support/runner/required-programs.js'
 import { setUpBrowserAndService } from './console.js'
 
 withRequiredPrograms(['chromium'], 'the printable audit report', () => {

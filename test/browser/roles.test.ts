@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { withRequiredPrograms } from '../support/required-programs.js'
-import { createRoomSteps } from '../support/room-steps.js'
+import { withRequiredPrograms } from '../support/runner/required-programs.js'
+import { createRoomSteps } from '../support/steps/room-steps.js'
 import { getSubmitButton, openConsoleAs, scopesByRole, setUpBrowserAndService, type Role } from './console.js'
 
 withRequiredPrograms(['chromium'], 'console roles', () => {

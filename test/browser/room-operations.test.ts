@@ -1,8 +1,8 @@
 import type { Page } from 'playwright-core'
 import { describe, expect, it } from 'vitest'
-import { withRequiredPrograms } from '../support/required-programs.js'
-import { isFullTestRun } from '../support/random-cases.js'
-import { createRoomSteps } from '../support/room-steps.js'
+import { withRequiredPrograms } from '../support/runner/required-programs.js'
+import { isFullTestRun } from '../support/runner/random-cases.js'
+import { createRoomSteps } from '../support/steps/room-steps.js'
 import { openConsole, openConsoleAs, setUpBrowserAndService } from './console.js'
 import { createKeyboardDriver, mouseDriver, type InputDriver } from './input-drivers.js'
 

@@ -1,8 +1,8 @@
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { oidcClientEnv, startIssuer } from '../../libs/platform/test/support/issuer.js'
-import { withRequiredPrograms, findProgramPath } from '../support/required-programs.js'
-import { createWorld, type World } from '../support/world.js'
+import { withRequiredPrograms, findProgramPath } from '../support/runner/required-programs.js'
+import { createWorld, type World } from '../support/service/world.js'
 import { startBrowser, type TestBrowser } from './browser.js'
 
 withRequiredPrograms(['chromium'], 'browser sessions', () => {

@@ -1,5 +1,5 @@
 import { describe, it } from 'vitest'
-import { withRequiredPrograms } from '../support/required-programs.js'
+import { withRequiredPrograms } from '../support/runner/required-programs.js'
 import { openConsole, setUpBrowserAndService } from './console.js'
 
 withRequiredPrograms(['chromium'], 'signing in to the console', () => {

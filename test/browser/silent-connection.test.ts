@@ -2,8 +2,8 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { Page } from 'playwright-core'
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { withRequiredPrograms } from '../support/required-programs.js'
-import { createRoomSteps } from '../support/room-steps.js'
+import { withRequiredPrograms } from '../support/runner/required-programs.js'
+import { createRoomSteps } from '../support/steps/room-steps.js'
 import { getSubmitButton, openConsoleAs, setUpBrowserAndService } from './console.js'
 
 withRequiredPrograms(['chromium'], 'the console on a silent connection', () => {

@@ -2,9 +2,9 @@ import { once } from 'node:events'
 import { createServer, request as sendRequest } from 'node:http'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { startIssuer } from '../../libs/platform/test/support/issuer.js'
-import { readCodeBlock } from '../support/documented-programs.js'
-import { withRequiredPrograms } from '../support/required-programs.js'
-import { createRoomSteps } from '../support/room-steps.js'
+import { readCodeBlock } from '../support/programs/documented-programs.js'
+import { withRequiredPrograms } from '../support/runner/required-programs.js'
+import { createRoomSteps } from '../support/steps/room-steps.js'
 import { setUpBrowserAndService } from './console.js'
 
 const roomIds = Array.from({ length: 12 }, (_, index) => `stage-${index}`)

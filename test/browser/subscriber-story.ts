@@ -1,7 +1,7 @@
 import { createSeededRandom } from '../double/seeded-random.js'
-import { sendCallbacks } from '../support/on-air-steps.js'
-import type { startRestorableWorld } from '../support/restore-steps.js'
-import { interceptCallbacks } from '../support/unreliable-callbacks.js'
+import { sendCallbacks } from '../support/steps/on-air-steps.js'
+import type { startRestorableWorld } from '../support/steps/restore-steps.js'
+import { interceptCallbacks } from '../support/vendors/unreliable-callbacks.js'
 
 export const storyRoomIds = ['cooking-class', 'hall', 'stage']
 const erasedAccount = 'annabelle'

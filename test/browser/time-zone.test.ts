@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises'
 import type { Page } from 'playwright-core'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { withRequiredPrograms } from '../support/required-programs.js'
-import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../support/on-air-steps.js'
+import { withRequiredPrograms } from '../support/runner/required-programs.js'
+import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../support/steps/on-air-steps.js'
 import { expectAccessible, openConsoleAs, setUpBrowserAndService } from './console.js'
 
 withRequiredPrograms(['chromium'], "the console's time zone", () => {

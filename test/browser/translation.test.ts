@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { buildCreateCallback, sendCallbacks } from '../support/on-air-steps.js'
-import { withRequiredPrograms } from '../support/required-programs.js'
+import { buildCreateCallback, sendCallbacks } from '../support/steps/on-air-steps.js'
+import { withRequiredPrograms } from '../support/runner/required-programs.js'
 import { openConsoleAs, setUpBrowserAndService } from './console.js'
 
 withRequiredPrograms(['chromium'], 'page translation', () => {

@@ -1,7 +1,7 @@
 import type { Page } from 'playwright-core'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { withRequiredPrograms } from '../support/required-programs.js'
-import { isFullTestRun } from '../support/random-cases.js'
+import { withRequiredPrograms } from '../support/runner/required-programs.js'
+import { isFullTestRun } from '../support/runner/random-cases.js'
 import { openConsole, setUpBrowserAndService } from './console.js'
 
 /** Room IDs that the vendor could send. `.` and `..` are left out, because browsers cannot request a path that ends in them. */

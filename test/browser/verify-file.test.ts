@@ -18,7 +18,7 @@ import {
 } from '../../libs/audit/test/export/support/export-fixture.js'
 import { createZip } from '../../libs/audit/test/export/support/zip.js'
 import { formatVerifierMessage, writeNdjson } from '#audit/export'
-import { withRequiredPrograms, findProgramPath } from '../support/required-programs.js'
+import { withRequiredPrograms, findProgramPath } from '../support/runner/required-programs.js'
 import { startBrowser, type TestBrowser } from './browser.js'
 
 const root = 'apps/console/test/verifying-page'

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { withRequiredPrograms, findProgramPath } from '../support/required-programs.js'
-import { startReceiver } from '../support/receiver.js'
-import { createRoomSteps } from '../support/room-steps.js'
-import { createWorld, eventually, type World } from '../support/world.js'
+import { withRequiredPrograms, findProgramPath } from '../support/runner/required-programs.js'
+import { startReceiver } from '../support/servers/receiver.js'
+import { createRoomSteps } from '../support/steps/room-steps.js'
+import { createWorld, eventually, type World } from '../support/service/world.js'
 import { startBrowser, type TestBrowser } from './browser.js'
 import { expectAccessible, getSubmitButton, openConsole } from './console.js'
 

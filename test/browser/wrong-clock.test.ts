@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import { signCallback } from '#live-engine/wire'
-import { withRequiredPrograms } from '../support/required-programs.js'
-import { createRoomSteps } from '../support/room-steps.js'
-import { token } from '../support/test-settings.js'
+import { withRequiredPrograms } from '../support/runner/required-programs.js'
+import { createRoomSteps } from '../support/steps/room-steps.js'
+import { token } from '../support/service/test-settings.js'
 import { expectAccessible, openConsole, setUpBrowserAndService } from './console.js'
 
 withRequiredPrograms(['chromium'], 'a wrong clock in the console', () => {

@@ -10,9 +10,9 @@ import type { EventStore } from '#store'
 import { openEsdbStoreWithoutProjections } from '#store/eventstoredb'
 import { openSqliteEventStore } from '#store/sqlite'
 import { startDouble } from '../double/index.js'
-import { fillLedger, readLogWithoutPositions, runMigration } from '../support/migration.js'
+import { fillLedger, readLogWithoutPositions, runMigration } from '../support/fixtures/migration.js'
 
-import { engineUnderTest, realServerUrl } from '../support/test-store.js'
+import { engineUnderTest, realServerUrl } from '../support/service/test-store.js'
 
 /** For a full-size run, use `MIGRATE_EVENTS=100000 TEST_EVENTSTORE_URL=esdb://… npx vitest run test/chaos/migrate`. */
 const eventCount = Number(process.env['MIGRATE_EVENTS'] ?? 3_000)

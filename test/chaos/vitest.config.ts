@@ -8,7 +8,7 @@ export default mergeConfig(
   defineConfig({
     root: join(import.meta.dirname, '../..'),
     test: {
-      globalSetup: 'test/support/neutral-environment.ts',
+      globalSetup: 'test/support/runner/neutral-environment.ts',
       include: ['test/chaos/**/*.{test,chaos}.ts'],
       env: { TEST_ENGINE: 'eventstoredb', CHAOS_SIZE: 'full' },
       testTimeout: 900_000,
@@ -16,7 +16,7 @@ export default mergeConfig(
       expect: { poll: { timeout: 120_000 } },
       maxWorkers: 1,
       disableConsoleIntercept: true,
-      reporters: ['default', './test/support/summary-reporter.ts'],
+      reporters: ['default', './test/support/runner/summary-reporter.ts'],
     },
   }),
 )

@@ -4,8 +4,8 @@ import { appendFileSync, chmodSync, existsSync, mkdirSync, mkdtempSync, readdirS
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFailed, onTestFinished } from 'vitest'
-import { readCodeBlock, startExternalProgram } from '../support/documented-programs.js'
-import { findFreePort } from '../support/free-port.js'
+import { readCodeBlock, startExternalProgram } from '../support/programs/documented-programs.js'
+import { findFreePort } from '../support/runner/free-port.js'
 
 const root = process.cwd()
 

@@ -8,7 +8,7 @@ export default defineConfig({
   resolve: { conditions },
   ssr: { resolve: { conditions } },
   test: {
-    globalSetup: 'test/support/neutral-environment.ts',
+    globalSetup: 'test/support/runner/neutral-environment.ts',
     include: ['test/containers/*.test.ts'],
     // The first test builds the image.
     testTimeout: 1_200_000,

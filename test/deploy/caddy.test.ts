@@ -1,9 +1,9 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { startCaddy } from '../support/caddy.js'
-import { findFreePort } from '../support/free-port.js'
-import { withRequiredPrograms } from '../support/required-programs.js'
+import { startCaddy } from '../support/servers/caddy.js'
+import { findFreePort } from '../support/runner/free-port.js'
+import { withRequiredPrograms } from '../support/runner/required-programs.js'
 
 const ownerChangePath = '/callbacks/live/the-path-secret?CallbackCommand=Live.CallbackAfterChangeOwner&Sign=the-signature'
 const giftHookPath = '/callbacks/live/the-path-secret?callbackcommand=Live.CallbackBeforeSendGift&Sign=the-signature'

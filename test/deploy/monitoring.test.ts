@@ -4,9 +4,9 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { metricsRegistry } from '../../libs/platform/src/observability/instruments.js'
-import { withRequiredPrograms } from '../support/required-programs.js'
-import { createRoomSteps } from '../support/room-steps.js'
-import { createWorld, eventually, type World } from '../support/world.js'
+import { withRequiredPrograms } from '../support/runner/required-programs.js'
+import { createRoomSteps } from '../support/steps/room-steps.js'
+import { createWorld, eventually, type World } from '../support/service/world.js'
 import { root } from './support/compose-model.js'
 
 const read = (file: string): string => readFileSync(join(root, file), 'utf8')

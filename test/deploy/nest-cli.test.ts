@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
-import { findFreePort } from '../support/free-port.js'
-import { startExternalProgram, type ExternalProgram } from '../support/documented-programs.js'
+import { findFreePort } from '../support/runner/free-port.js'
+import { startExternalProgram, type ExternalProgram } from '../support/programs/documented-programs.js'
 import { root } from './support/compose-model.js'
 
 const waitOptions = { timeout: 240_000, interval: 100 }

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { serviceNodeFlags } from '../../apps/cli/src/node-flags.js'
-import { startExternalProgram } from '../support/documented-programs.js'
+import { startExternalProgram } from '../support/programs/documented-programs.js'
 import { root } from './support/compose-model.js'
 
 const read = (file: string): string => readFileSync(join(root, file), 'utf8')

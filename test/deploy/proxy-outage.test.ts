@@ -1,10 +1,10 @@
 import { getCACertificates, setDefaultCACertificates } from 'node:tls'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { createCertificate } from '../double/certificate.js'
-import { findFreePort } from '../support/free-port.js'
-import { startNginx } from '../support/nginx.js'
-import { withRequiredPrograms } from '../support/required-programs.js'
-import { createWorld, token } from '../support/world.js'
+import { findFreePort } from '../support/runner/free-port.js'
+import { startNginx } from '../support/servers/nginx.js'
+import { withRequiredPrograms } from '../support/runner/required-programs.js'
+import { createWorld, token } from '../support/service/world.js'
 
 const outageMs = 180_000
 const maxExcessMs = 180_000

@@ -4,23 +4,23 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { setImmediate as nextIteration } from 'node:timers/promises'
 import { expect, it, onTestFinished } from 'vitest'
-import { startCaddy } from '../support/caddy.js'
-import { startExternalProgram } from '../support/documented-programs.js'
-import { findFreePort } from '../support/free-port.js'
-import { startNginx } from '../support/nginx.js'
-import { programBuildDirectory } from '../support/program.js'
-import type { TlsProxy } from '../support/proxy-client.js'
-import { startReceiver } from '../support/receiver.js'
-import { withRequiredPrograms } from '../support/required-programs.js'
-import { buildSignedQuery } from '../support/signed-query.js'
-import { buildTestSettings, createApiCaller, writeKey } from '../support/test-settings.js'
-import { buildLoadCallback, runAtRate } from '../support/vendor-load.js'
+import { startCaddy } from '../support/servers/caddy.js'
+import { startExternalProgram } from '../support/programs/documented-programs.js'
+import { findFreePort } from '../support/runner/free-port.js'
+import { startNginx } from '../support/servers/nginx.js'
+import { programBuildDirectory } from '../support/programs/program.js'
+import type { TlsProxy } from '../support/clients/proxy-client.js'
+import { startReceiver } from '../support/servers/receiver.js'
+import { withRequiredPrograms } from '../support/runner/required-programs.js'
+import { buildSignedQuery } from '../support/vendors/signed-query.js'
+import { buildTestSettings, createApiCaller, writeKey } from '../support/service/test-settings.js'
+import { buildLoadCallback, runAtRate } from '../support/vendors/vendor-load.js'
 
 const pathSecret = randomUUID()
 const polling = { interval: 200 }
 const serveCommand = [
   process.execPath,
-  `--import=${programBuildDirectory}/dist/test/support/network-guard.js`,
+  `--import=${programBuildDirectory}/dist/test/support/runner/network-guard.js`,
   `${programBuildDirectory}/dist/apps/cli/src/main.js`,
   'serve',
 ]
@@ -43,7 +43,10 @@ const deploy = async (startProxy: (port: number) => Promise<TlsProxy>, settings 
     LIVE_CALLBACK_FORWARD_URL: backend.url,
     ...settings,
   }
-  const holder = startExternalProgram('python3', [resolve('test/support/hold-socket.py'), ...serveCommand], { cwd: directory, env })
+  const holder = startExternalProgram('python3', [resolve('test/support/programs/hold-socket.py'), ...serveCommand], {
+    cwd: directory,
+    env,
+  })
   onTestFinished(holder.kill)
   await expect.poll(holder.output, polling).toContain('has port')
   const [, holderPid, port] = /holder (\d+) has port (\d+)/.exec(holder.output())!.map(Number)

@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { createServer, type Socket } from 'node:net'
-import { findFreePort } from '../support/free-port.js'
+import { findFreePort } from '../support/runner/free-port.js'
 
 /** The double's TCP listener. It can drop connections, and it can close and reopen on the same port. */
 export interface Listener {

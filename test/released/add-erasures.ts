@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { brotliCompressSync } from 'node:zlib'
 import { createSandbox } from '../../apps/sandbox/src/index.js'
-import { playErasureStory, storySettings } from '../support/erasure-story.js'
-import { eventually } from '../support/eventually.js'
-import { adminAccount, buildTestSettings, sdkAppId, secretKey, writeKey } from '../support/test-settings.js'
+import { playErasureStory, storySettings } from '../support/steps/erasure-story.js'
+import { eventually } from '../support/runner/eventually.js'
+import { adminAccount, buildTestSettings, sdkAppId, secretKey, writeKey } from '../support/service/test-settings.js'
 
 /**
  * Adds a fixture for `erasures.test.ts`: a release's exports from before and after its erasures and its retention. Add one for each release

@@ -1,6 +1,6 @@
-import { eventually } from '../support/eventually.js'
-import { buildMemberCallback, buildSeatsCallback } from '../support/on-air-steps.js'
-import { buildSignedQuery } from '../support/signed-query.js'
+import { eventually } from '../support/runner/eventually.js'
+import { buildMemberCallback, buildSeatsCallback } from '../support/steps/on-air-steps.js'
+import { buildSignedQuery } from '../support/vendors/signed-query.js'
 
 /** A running release, with an API key that has every scope. */
 export interface ReleaseApi {

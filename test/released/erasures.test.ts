@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { brotliDecompressSync } from 'node:zlib'
 import { it } from 'vitest'
-import { expectStoryComparesCleanly } from '../support/export-verification.js'
+import { expectStoryComparesCleanly } from '../support/checks/export-verification.js'
 
 /** `add-erasures.ts` writes these fixtures. */
 const directory = join(import.meta.dirname, 'erasures')

@@ -16,8 +16,8 @@ import { compareTexts } from '../../libs/audit/test/export/support/whole-export.
 import { routes } from '../../libs/client/src/generated/routes.js'
 import * as client from '../../libs/client/src/index.js'
 import * as liveEngine from '../../libs/live-engine/src/sdk/index.js'
-import { eventually } from '../support/eventually.js'
-import { findFilesContaining } from '../support/file-search.js'
+import { eventually } from '../support/runner/eventually.js'
+import { findFilesContaining } from '../support/checks/file-search.js'
 import type { RecordedResponse } from './scenario.js'
 import {
   findResponseBreaks,

@@ -3,7 +3,7 @@ import { openStore } from '#ledger/open'
 import { loadSettings } from '#platform/settings'
 import { createNonRoomEvent } from '#store'
 import { startDouble } from '../double/index.js'
-import { buildTestSettings } from '../support/test-settings.js'
+import { buildTestSettings } from '../support/service/test-settings.js'
 
 // The release fixtures are SQLite ledgers, and only a restore on EventStoreDB writes this mark.
 it('refuses a ledger that release ca70b80 marked as replaced, and names the new setting', async () => {

@@ -2,7 +2,7 @@ import { createPublicKey } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { createTrustedKeyLookup, type TrustedKeyLookup } from '#audit/export/verify'
 import { compareTexts } from '../../libs/audit/test/export/support/whole-export.js'
-import { ensureTestSigningKey } from '../support/audit-key.js'
+import { ensureTestSigningKey } from '../support/service/audit-key.js'
 import { ensure } from './model/invariants.js'
 
 interface KeptExport {

@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
-import { findFilesContaining } from '../support/file-search.js'
+import { findFilesContaining } from '../support/checks/file-search.js'
 import type { LoggedEvent } from './model/callback.js'
 import { checkExtends } from './model/checkpoints.js'
 import { checkCoverage } from './model/coverage.js'

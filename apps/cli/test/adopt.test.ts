@@ -3,12 +3,19 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import { startDouble } from '../../../test/double/index.js'
-import { ensureTestSigningKey } from '../../../test/support/audit-key.js'
-import { callProgram } from '../../../test/support/call-program.js'
-import { createSandbox, type Sandbox } from '../../../test/support/sandbox.js'
-import { adminAccount, createApiCaller, sdkAppId, secretKey, buildTestSettings, writeKey } from '../../../test/support/test-settings.js'
-import { serve, type Program } from '../../../test/support/program.js'
-import { closedAddress } from '../../../test/support/unreachable.js'
+import { ensureTestSigningKey } from '../../../test/support/service/audit-key.js'
+import { callProgram } from '../../../test/support/programs/call-program.js'
+import { createSandbox, type Sandbox } from '../../../test/support/vendors/sandbox.js'
+import {
+  adminAccount,
+  createApiCaller,
+  sdkAppId,
+  secretKey,
+  buildTestSettings,
+  writeKey,
+} from '../../../test/support/service/test-settings.js'
+import { serve, type Program } from '../../../test/support/programs/program.js'
+import { closedAddress } from '../../../test/support/faults/unreachable.js'
 
 let directory: string
 let sandbox: Sandbox

@@ -3,7 +3,7 @@ import { syncBuiltinESMExports } from 'node:module'
 import { basename, join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { writeLastBackupTime } from '#ledger/checklist'
-import { startRestorableWorld } from '../../../test/support/restore-steps.js'
+import { startRestorableWorld } from '../../../test/support/steps/restore-steps.js'
 
 const start = async () => {
   const steps = await startRestorableWorld()

@@ -15,12 +15,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { openSqliteEventStore } from '#store/sqlite'
-import { callProgram } from '../../../test/support/call-program.js'
-import { readFilesIn } from '../../../test/support/file-search.js'
-import { startService } from '../../../test/support/sandbox.js'
-import { buildTestSettings, writeKey } from '../../../test/support/test-settings.js'
-import { buildLoadCallback, createCallbackClient } from '../../../test/support/vendor-load.js'
-import { closedAddress } from '../../../test/support/unreachable.js'
+import { callProgram } from '../../../test/support/programs/call-program.js'
+import { readFilesIn } from '../../../test/support/checks/file-search.js'
+import { startService } from '../../../test/support/vendors/sandbox.js'
+import { buildTestSettings, writeKey } from '../../../test/support/service/test-settings.js'
+import { buildLoadCallback, createCallbackClient } from '../../../test/support/vendors/vendor-load.js'
+import { closedAddress } from '../../../test/support/faults/unreachable.js'
 
 describe('the CLI, when backing up or restoring a ledger', () => {
   let directory: string

@@ -7,9 +7,9 @@ import { getCACertificates, setDefaultCACertificates } from 'node:tls'
 import { expect, it, onTestFinished } from 'vitest'
 import { findUnknownAuthority } from '#outbound'
 import { createCertificate } from '../../../test/double/certificate.js'
-import { callProgram } from '../../../test/support/call-program.js'
-import { startHttpProxy } from '../../../test/support/http-proxy.js'
-import { buildTestSettings } from '../../../test/support/test-settings.js'
+import { callProgram } from '../../../test/support/programs/call-program.js'
+import { startHttpProxy } from '../../../test/support/servers/http-proxy.js'
+import { buildTestSettings } from '../../../test/support/service/test-settings.js'
 
 const startServer = async (expiresAt?: Date) => {
   const { cert, key, remove } = await createCertificate(expiresAt)

@@ -2,7 +2,7 @@ import { tmpdir } from 'node:os'
 import { expect, it, onTestFinished } from 'vitest'
 import { buildProductionChecklist, loadSettings } from '#platform/settings'
 import { oidcClientEnv, startIssuer } from '../../../libs/platform/test/support/issuer.js'
-import { buildTestSettings } from '../../../test/support/test-settings.js'
+import { buildTestSettings } from '../../../test/support/service/test-settings.js'
 import { checkIssuer } from '../src/doctor/check-issuer.js'
 
 const load = (env: Record<string, string>) =>

@@ -8,8 +8,8 @@ import { registerSigningKey, formatCheckpoint, emptyRoot, createKeyFile, openChe
 import { createNonRoomEvent, type EventStore } from '#store'
 import { openSqliteEventStore } from '#store/sqlite'
 import { checkSigning } from '../src/doctor/check-signing.js'
-import { closedAddress } from '../../../test/support/unreachable.js'
-import { withRawView } from '../../../test/support/raw-view.js'
+import { closedAddress } from '../../../test/support/faults/unreachable.js'
+import { withRawView } from '../../../test/support/fixtures/raw-view.js'
 
 const origin = 'ledger.test/1'
 const now = () => '2026-01-01T00:00:00.000Z'

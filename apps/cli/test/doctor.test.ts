@@ -2,10 +2,10 @@ import { chmodSync, existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { createSandbox, type Sandbox } from '../../../test/support/sandbox.js'
-import { callProgram } from '../../../test/support/call-program.js'
-import { adminAccount, sdkAppId, secretKey, writeKey } from '../../../test/support/test-settings.js'
-import { closedAddress } from '../../../test/support/unreachable.js'
+import { createSandbox, type Sandbox } from '../../../test/support/vendors/sandbox.js'
+import { callProgram } from '../../../test/support/programs/call-program.js'
+import { adminAccount, sdkAppId, secretKey, writeKey } from '../../../test/support/service/test-settings.js'
+import { closedAddress } from '../../../test/support/faults/unreachable.js'
 
 const secrets = [secretKey, 'a-secret-callback-token', 'a-secret-callback-path', 'a-password']
 let directory: string

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { readSettings, withEnvFile } from '#platform/settings'
-import { readCodeBlock } from '../../../test/support/documented-programs.js'
+import { readCodeBlock } from '../../../test/support/programs/documented-programs.js'
 
 /** Loads the settings from the examples on these pages as one `.env` file, with the placeholders filled in. */
 const loadDocumentedSettings = async (...pages: readonly (readonly [page: string, text: string])[]) => {

@@ -5,11 +5,11 @@ import { expect, it, onTestFinished } from 'vitest'
 import { Inbox } from '#ledger/inbox'
 import { openSqliteEventStore } from '#store/sqlite'
 import { ErasureJournal } from '../../../libs/ledger/src/rewrite/erasure-journal.js'
-import { callProgram } from '../../../test/support/call-program.js'
-import { buildCreateCallback, buildDestroyCallback } from '../../../test/support/on-air-steps.js'
-import { silentLogger } from '../../../test/support/test-logger.js'
+import { callProgram } from '../../../test/support/programs/call-program.js'
+import { buildCreateCallback, buildDestroyCallback } from '../../../test/support/steps/on-air-steps.js'
+import { silentLogger } from '../../../test/support/service/test-logger.js'
 import { readAccounts } from '../src/read-accounts.js'
-import { withRawView } from '../../../test/support/raw-view.js'
+import { withRawView } from '../../../test/support/fixtures/raw-view.js'
 
 const buildOwnerChange = (roomId: string, owner: string, EventTime: number) =>
   JSON.stringify({

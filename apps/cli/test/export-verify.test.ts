@@ -5,11 +5,11 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { callProgram } from '../../../test/support/call-program.js'
-import { runProgram, serve, waitForUrl, type Program } from '../../../test/support/program.js'
-import { adminAccount, sdkAppId, secretKey, buildTestSettings, token, writeKey } from '../../../test/support/test-settings.js'
-import { createSandbox, type Sandbox } from '../../../test/support/sandbox.js'
-import { closedAddress } from '../../../test/support/unreachable.js'
+import { callProgram } from '../../../test/support/programs/call-program.js'
+import { runProgram, serve, waitForUrl, type Program } from '../../../test/support/programs/program.js'
+import { adminAccount, sdkAppId, secretKey, buildTestSettings, token, writeKey } from '../../../test/support/service/test-settings.js'
+import { createSandbox, type Sandbox } from '../../../test/support/vendors/sandbox.js'
+import { closedAddress } from '../../../test/support/faults/unreachable.js'
 
 describe('the CLI, when exporting or verifying a ledger', () => {
   let directory: string

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { createKeyFile } from '#audit'
-import { callProgram } from '../../../test/support/call-program.js'
+import { callProgram } from '../../../test/support/programs/call-program.js'
 
 const serviceUser = { uid: 1234, gid: 4321 }
 const callback = {

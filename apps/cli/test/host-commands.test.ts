@@ -2,7 +2,7 @@ import { appendFileSync, existsSync, mkdtempSync, readFileSync, realpathSync, rm
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { callProgram } from '../../../test/support/call-program.js'
+import { callProgram } from '../../../test/support/programs/call-program.js'
 
 const flags = ['--url', 'https://ledger.test', '--vendor', 'Singapore', '--app-id', '1600012345', '--admin-account', 'ledger']
 const compose = 'docker compose -f docker-compose.production.yml'

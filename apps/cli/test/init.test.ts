@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 import { PassThrough } from 'node:stream'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { buildProductionChecklist, listEnvWarnings, loadSettings, withEnvFile } from '#platform/settings'
-import { callProgram } from '../../../test/support/call-program.js'
+import { callProgram } from '../../../test/support/programs/call-program.js'
 import { createProgram } from '../src/program.js'
 
 const secretKey = 'a vendor key with # and $'

@@ -2,10 +2,10 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
-import { callProgram } from '../../../test/support/call-program.js'
-import { startReceiver } from '../../../test/support/receiver.js'
-import { buildTestSettings } from '../../../test/support/test-settings.js'
-import { createWorld, type World } from '../../../test/support/world.js'
+import { callProgram } from '../../../test/support/programs/call-program.js'
+import { startReceiver } from '../../../test/support/servers/receiver.js'
+import { buildTestSettings } from '../../../test/support/service/test-settings.js'
+import { createWorld, type World } from '../../../test/support/service/world.js'
 import { lockBackup } from '../src/backup/partial-backup.js'
 
 let world: World

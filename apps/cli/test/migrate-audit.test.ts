@@ -12,8 +12,8 @@ import { openAuditLog } from '../../../libs/audit/test/support/open-audit-log.js
 import { startDouble, type Double } from '../../../test/double/index.js'
 import { migrateLog } from '../src/migrate/migrate-log.js'
 import { createTestEvent, withoutProgress } from './migrate-fixture.js'
-import { silentLogger } from '../../../test/support/test-logger.js'
-import { withRawView } from '../../../test/support/raw-view.js'
+import { silentLogger } from '../../../test/support/service/test-logger.js'
+import { withRawView } from '../../../test/support/fixtures/raw-view.js'
 
 const origin = 'ledger.test/1'
 const now = () => new Date().toISOString()

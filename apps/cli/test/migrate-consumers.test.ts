@@ -10,7 +10,7 @@ import { buildEvent, appendEvents } from '../../../libs/feed/test/fixtures.js'
 import { startDouble } from '../../../test/double/index.js'
 import { migrateLog } from '../src/migrate/migrate-log.js'
 import { withoutProgress } from './migrate-fixture.js'
-import { withRawView } from '../../../test/support/raw-view.js'
+import { withRawView } from '../../../test/support/fixtures/raw-view.js'
 
 const openFeed = (store: EventStore) => {
   const feed = createFeed({ store })

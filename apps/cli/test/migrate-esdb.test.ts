@@ -9,7 +9,7 @@ import { startDouble, type Double } from '../../../test/double/index.js'
 import { feedStart, createFeed } from '#feed'
 import { migrateLog } from '../src/migrate/migrate-log.js'
 import { createTestEvent, readLogContent, withoutProgress, appendToStreams } from './migrate-fixture.js'
-import { withRawView } from '../../../test/support/raw-view.js'
+import { withRawView } from '../../../test/support/fixtures/raw-view.js'
 
 let directory: string
 let double: Double

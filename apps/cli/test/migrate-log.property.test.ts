@@ -4,7 +4,7 @@ import { StoreUnavailableError, type EventStore } from '#store'
 import { createMemoryStore } from '../../../libs/store/test/memory-store.js'
 import { migrateLog } from '../src/migrate/migrate-log.js'
 import { readLogContent, withoutProgress } from './migrate-fixture.js'
-import { scaleCaseCount } from '../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../test/support/runner/random-cases.js'
 
 /** Generates logs with appends of one or more events, interleaved across several kinds of streams. */
 const logs = fc.array(

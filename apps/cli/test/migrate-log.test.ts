@@ -4,7 +4,7 @@ import type { EventStore, RecordedEvent } from '#store'
 import { createMemoryStore } from '../../../libs/store/test/memory-store.js'
 import { batchByStream, migrateLog } from '../src/migrate/migrate-log.js'
 import { createTestEvent, readLogContent, withoutProgress, appendToStreams } from './migrate-fixture.js'
-import { withRawView } from '../../../test/support/raw-view.js'
+import { withRawView } from '../../../test/support/fixtures/raw-view.js'
 
 const interleavedStreams = ['room-a', 'room-b', 'room-a', 'erasures', 'room-a', 'room-a', 'room-b']
 

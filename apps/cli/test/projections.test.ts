@@ -8,8 +8,8 @@ import { openEventStoreDb } from '#store/eventstoredb'
 import { openSqliteEventStore } from '#store/sqlite'
 import { validateProjection, projectionDefinitions, type ProjectionDefinition } from '#store/projections'
 import { startDouble, type Double } from '../../../test/double/index.js'
-import { callProgram } from '../../../test/support/call-program.js'
-import { closedAddress } from '../../../test/support/unreachable.js'
+import { callProgram } from '../../../test/support/programs/call-program.js'
+import { closedAddress } from '../../../test/support/faults/unreachable.js'
 
 let directory: string
 beforeEach(() => void (directory = mkdtempSync(join(tmpdir(), 'room-ledger-projections-'))))

@@ -6,7 +6,7 @@ import * as fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { readRecords } from '../src/import/read-records.js'
 import { fingerprintFile } from '../src/import/read-text.js'
-import { scaleCaseCount } from '../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../test/support/runner/random-cases.js'
 
 let directory: string
 let file: string

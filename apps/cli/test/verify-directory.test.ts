@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { beforeEach, expect, it, onTestFinished } from 'vitest'
 import { listZipFiles } from '../../../libs/audit/src/export/verify/zip.js'
-import { callProgram } from '../../../test/support/call-program.js'
+import { callProgram } from '../../../test/support/programs/call-program.js'
 
 const zip = execFileSync('tar', ['-xzOf', 'test/released/1297896.tgz', './evidence.zip'])
 let directory: string

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import packageJson from '../../../package.json' with { type: 'json' }
-import { runProgram } from '../../../test/support/program.js'
-import { closedAddress } from '../../../test/support/unreachable.js'
+import { runProgram } from '../../../test/support/programs/program.js'
+import { closedAddress } from '../../../test/support/faults/unreachable.js'
 
 // These cases start the real program. The other tests call the commands as functions.
 it.each([

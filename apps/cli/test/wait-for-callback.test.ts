@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { startReceiver } from '../../../test/support/receiver.js'
+import { startReceiver } from '../../../test/support/servers/receiver.js'
 import { waitForVendorCallback } from '../src/connect/wait-for-callback.js'
 
 const at = (seconds: string): string => `2026-03-26T17:30:${seconds}Z`

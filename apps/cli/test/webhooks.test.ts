@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Webhook } from 'standardwebhooks'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { callProgram } from '../../../test/support/call-program.js'
-import { serve, waitForUrl, type Program } from '../../../test/support/program.js'
-import { startReceiver } from '../../../test/support/receiver.js'
-import { buildTestSettings, writeKey } from '../../../test/support/test-settings.js'
+import { callProgram } from '../../../test/support/programs/call-program.js'
+import { serve, waitForUrl, type Program } from '../../../test/support/programs/program.js'
+import { startReceiver } from '../../../test/support/servers/receiver.js'
+import { buildTestSettings, writeKey } from '../../../test/support/service/test-settings.js'
 
 describe('room-ledger webhooks', () => {
   let directory: string

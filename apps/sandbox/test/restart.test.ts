@@ -98,7 +98,7 @@ describe('the sandbox process', () => {
   const start = (env: Record<string, string>) => {
     const child = fork(resolvePath('../src/main.ts'), {
       env: { SANDBOX_PORT: '0', SANDBOX_STATE_FILE: stateFile, ...env },
-      execArgv: ['--conditions=source', '--import', resolvePath('../../../test/support/run-typescript.mjs')],
+      execArgv: ['--conditions=source', '--import', resolvePath('../../../test/support/programs/run-typescript.mjs')],
       silent: true,
     })
     children.push(child)

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { toCanonicalJson } from '../src/index.js'
 import { toCanonicalJsonIteratively } from '../src/canonical-json.js'
-import { scaleCaseCount } from '../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../test/support/runner/random-cases.js'
 
 /** A naive implementation of RFC 8785 §3.2: no whitespace between tokens, and keys sorted by UTF-16 code units. */
 const referenceCanonicalJson = (value: unknown): string => {

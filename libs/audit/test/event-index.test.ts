@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest'
 import { LedgerAlteredError, writeCsv } from '../src/export/index.js'
 import { createMemoryEventIndex } from './support/memory-event-index.js'
 import { createTestDirectory, expectCaughtUp, openTestStore, startAuditLog, streams } from './support/ledger.js'
-import { scaleCaseCount } from '../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../test/support/runner/random-cases.js'
 
 const toTime = (minute: number) => new Date(Date.UTC(2026, 0, 1, 0, minute)).toISOString()
 const listIds = (events) => Array.fromAsync(events, ({ id }) => id)

@@ -18,7 +18,7 @@ import {
 } from './support/ledger.js'
 import { verifyConsistencyProof } from '../src/merkle/proofs.js'
 import { verifyInclusion } from './support/verify-proofs.js'
-import { scaleCaseCount } from '../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../test/support/runner/random-cases.js'
 
 const auditedStreams = ['room-a', 'room-b', 'callbackQuarantine-x', 'callbackKept-y', 'auditAccess', 'erasures']
 const unauditedStreams = ['roomHistory-a', 'ownerTrail-a', 'consumers-1', 'auditCheckpoints', 'auditKeys', 'auditAccessToo', 'erasures-1']

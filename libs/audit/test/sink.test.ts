@@ -6,13 +6,13 @@ import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { getCACertificates, setDefaultCACertificates } from 'node:tls'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
-import { startHttpsTestSink } from '../../../test/support/checkpoint-sinks.js'
+import { startHttpsTestSink } from '../../../test/support/servers/checkpoint-sinks.js'
 import { createCertificate, type Certificate } from '../../../test/double/certificate.js'
 import { getBucketUrl, openCheckpointSink, type CheckpointSink } from '../src/index.js'
 import { createDirectoryStorage } from '../src/checkpoints/sinks/directory-storage.js'
 import { createListingSink } from '../src/checkpoints/sinks/listing-sink.js'
 import { createTestDirectory } from './support/ledger.js'
-import { closedAddress } from '../../../test/support/unreachable.js'
+import { closedAddress } from '../../../test/support/faults/unreachable.js'
 
 const buildNote = (size: number, restore = 0): string => `ledger\n${size}\n${Buffer.alloc(32, restore).toString('base64')}\n\n— signature\n`
 

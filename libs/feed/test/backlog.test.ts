@@ -4,7 +4,7 @@ import { roomEventTypes } from '#room'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createFeed } from '../src/index.js'
 import { locateOrThrow, buildEvent, appendEvents } from './fixtures.js'
-import { withRawView } from '../../../test/support/raw-view.js'
+import { withRawView } from '../../../test/support/fixtures/raw-view.js'
 
 const types = ['OwnerChanged', 'RoomUpdated', 'RoomCreated']
 const getRecordingTime = (n: number): string => new Date(1_774_546_156_000 + n).toISOString()

@@ -4,8 +4,8 @@ import type { EventStore } from '#store'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createConsumerStore, createFeed, type ConsumerStore, type Feed } from '../src/index.js'
 import { locateOrThrow, buildEvent, appendEvents, type ReceivedSseEvent } from './fixtures.js'
-import { scaleCaseCount } from '../../../test/support/random-cases.js'
-import { withRawView } from '../../../test/support/raw-view.js'
+import { scaleCaseCount } from '../../../test/support/runner/random-cases.js'
+import { withRawView } from '../../../test/support/fixtures/raw-view.js'
 
 const name = 'reader-of-all'
 const types = ['OwnerChanged', 'RoomUpdated']

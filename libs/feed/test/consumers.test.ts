@@ -3,7 +3,7 @@ import { ConcurrencyExhaustedError, type EventStore } from '#store'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createConsumerStore, createFeed, maxConsumers, maxConsumersPerOwner, type ConsumerStore, type Feed } from '../src/index.js'
 import { locateOrThrow, buildEvent, appendEvents } from './fixtures.js'
-import { withRawView } from '../../../test/support/raw-view.js'
+import { withRawView } from '../../../test/support/fixtures/raw-view.js'
 
 const name = 'one'
 const request = { name, from: 'start', cursor: 'start', types: undefined, createdBy: { kind: 'apiKey', id: 'me' } }

@@ -13,7 +13,7 @@ import {
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createFeed, decodeFeedCursor } from '../src/index.js'
 import { locateOrThrow, buildEvent, appendEvents } from './fixtures.js'
-import { withRawView } from '../../../test/support/raw-view.js'
+import { withRawView } from '../../../test/support/fixtures/raw-view.js'
 
 const timeAtMinute = (count: number): string => new Date(Date.UTC(2026, 2, 26) + count * 60_000).toISOString()
 /** @param rooms For each event, its room ID and the minute at which it is recorded. */

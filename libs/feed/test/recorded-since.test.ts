@@ -4,7 +4,7 @@ import type { EventStore } from '#store'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createFeed } from '../src/index.js'
 import { readPages, buildEvent } from './fixtures.js'
-import { withRawView } from '../../../test/support/raw-view.js'
+import { withRawView } from '../../../test/support/fixtures/raw-view.js'
 
 const timeAtMinute = (count: number): string => new Date(Date.UTC(2026, 2, 26) + count * 60_000).toISOString()
 const appendEventAt = async (store: EventStore, stream: string, recordedAt: string) => {

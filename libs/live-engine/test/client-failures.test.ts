@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { createLiveEngine } from '#live-engine'
-import { findFreePort } from '../../../test/support/free-port.js'
+import { findFreePort } from '../../../test/support/runner/free-port.js'
 import { startClient, clientSettings } from './support/client.js'
 import { fail, ok, type VendorBehavior } from './support/vendor-server.js'
 

@@ -5,7 +5,7 @@ import { getCACertificates, setDefaultCACertificates } from 'node:tls'
 import { expect, it, onTestFinished } from 'vitest'
 import { createLiveEngine } from '#live-engine'
 import { createCertificate } from '../../../test/double/certificate.js'
-import { startTcpProxy } from '../../../test/support/tcp-proxy.js'
+import { startTcpProxy } from '../../../test/support/faults/tcp-proxy.js'
 import { clientSettings } from './support/client.js'
 import { ok } from './support/vendor-server.js'
 

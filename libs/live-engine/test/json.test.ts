@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { parseVendorJson } from '#live-engine/wire'
-import { scaleCaseCount } from '../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../test/support/runner/random-cases.js'
 
 const parseOrThrow = (text: string | Uint8Array) => {
   const parsed = parseVendorJson(text)

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { otherCallbackCommands, parseVendorJson } from '#live-engine'
 import { translateToFact, translate } from './support/callback.js'
 import * as samples from './support/samples.js'
-import { scaleCaseCount } from '../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../test/support/runner/random-cases.js'
 
 const { withFields, withInfoFields } = samples
 

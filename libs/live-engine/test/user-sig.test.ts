@@ -2,7 +2,7 @@ import { deflateSync, inflateSync } from 'node:zlib'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { readUserSig, signUserSig, verifyUserSig } from '#live-engine/wire'
-import { scaleCaseCount } from '../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../test/support/runner/random-cases.js'
 
 const secretKey = '00112233445566778899aabbccddeeff00112233445566778899aabbccddeeff'
 const claims = { sdkAppId: 1400000000, identifier: 'administrator', time: 1700000000, expire: 86400 }

@@ -4,7 +4,7 @@ import { maxBodyBytes } from '../src/index.js'
 import { findJsonViolation } from '../src/http/json-violations.js'
 import { isPrototypeKey } from '../src/http/prototype-keys.js'
 import { startApp, type RunningApp } from './support/app.js'
-import { scaleCaseCount } from '../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../test/support/runner/random-cases.js'
 
 describe('request body parsing', () => {
   let testApp: RunningApp

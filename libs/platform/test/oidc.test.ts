@@ -1,6 +1,6 @@
 import { decodeJwt, exportJWK, generateKeyPair, SignJWT, UnsecuredJWT } from 'jose'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { eventually } from '../../../test/support/eventually.js'
+import { eventually } from '../../../test/support/runner/eventually.js'
 import { createOidcVerifier } from '../src/auth/oidc.js'
 import { startIssuer } from './support/issuer.js'
 

@@ -3,7 +3,7 @@ import type { Server } from 'node:http'
 import { connect, type Socket } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { describe, expect, it } from 'vitest'
-import { eventually } from '../../../test/support/eventually.js'
+import { eventually } from '../../../test/support/runner/eventually.js'
 import { startApp } from './support/app.js'
 
 describe('a request that arrives during shutdown', () => {

@@ -18,7 +18,7 @@ import {
 } from '../src/index.js'
 import { created, fact, ownerChanged, requested, updated } from './support/fixtures.js'
 import { arbitraryLongRooms } from './support/recorded-rooms.js'
-import { scaleCaseCount } from '../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../test/support/runner/random-cases.js'
 
 const limits = { min: 1, max: 2 }
 

@@ -5,8 +5,8 @@ import { AggregateStore, type EventStore } from '../src/index.js'
 import { addOne, createSumStore, withoutDuplicateReports, withReadLog } from './aggregate-fixture.js'
 import { createMemoryStore } from './memory-store.js'
 import { appendOk, collect, numberedEvent, numberedEvents } from './store-fixture.js'
-import { scaleCaseCount } from '../../../test/support/random-cases.js'
-import { withRawView } from '../../../test/support/raw-view.js'
+import { scaleCaseCount } from '../../../test/support/runner/random-cases.js'
+import { withRawView } from '../../../test/support/fixtures/raw-view.js'
 
 describe('the aggregate cache', () => {
   it('reads only the events that other writers have added to a cached stream', async () => {

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { AggregateStore, type EventStore, type EventToAppend, type RecordedEvent } from '../src/index.js'
 import { numberedEvent } from './store-fixture.js'
-import { withRawView } from '../../../test/support/raw-view.js'
+import { withRawView } from '../../../test/support/fixtures/raw-view.js'
 
 /** A minimal aggregate that adds up the numbers in its events. */
 export interface Sum {

@@ -5,8 +5,8 @@ import { AggregateStore, type VersionedState } from '../src/index.js'
 import { addOne, createSumStore, evolve, withoutDuplicateReports, withReadLog, type Sum } from './aggregate-fixture.js'
 import { createMemoryStore } from './memory-store.js'
 import { appendOk, collect, numberedEvent, numberedEvents } from './store-fixture.js'
-import { scaleCaseCount } from '../../../test/support/random-cases.js'
-import { withRawView } from '../../../test/support/raw-view.js'
+import { scaleCaseCount } from '../../../test/support/runner/random-cases.js'
+import { withRawView } from '../../../test/support/fixtures/raw-view.js'
 
 describe('the isNew hint', () => {
   it('creates the stream without reading it', async () => {

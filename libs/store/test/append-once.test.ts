@@ -3,7 +3,7 @@ import { createDeduplicatingAppender, type EventStore, type EventToAppend, type 
 import { openEsdbStoreWithoutProjections } from '#store/eventstoredb'
 import { startDouble, type Double } from '../../../test/double/index.js'
 import { createMemoryStore } from './memory-store.js'
-import { withRawView } from '../../../test/support/raw-view.js'
+import { withRawView } from '../../../test/support/fixtures/raw-view.js'
 
 const createEvent = (n: number): EventToAppend => ({
   id: `0f2c6f0e-6a51-4c0b-9a44-${String(n).padStart(12, '0')}`,

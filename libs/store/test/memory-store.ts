@@ -12,7 +12,7 @@ import {
   type ReadStreamOptions,
   type RecordedEvent,
 } from '../src/index.js'
-import { withRawView } from '../../../test/support/raw-view.js'
+import { withRawView } from '../../../test/support/fixtures/raw-view.js'
 
 /**
  * A minimal event store for testing code that uses the port. It also shows that the conformance suite requires only the port.

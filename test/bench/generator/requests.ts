@@ -1,6 +1,6 @@
 import { signCallback } from '#live-engine/wire'
-import { buildMemberCallback } from '../../support/on-air-steps.js'
-import { sdkAppId, token } from '../../support/test-settings.js'
+import { buildMemberCallback } from '../../support/steps/on-air-steps.js'
+import { sdkAppId, token } from '../../support/service/test-settings.js'
 import { callbackAt, type CallbackSeries } from './series.js'
 
 export type Workload =

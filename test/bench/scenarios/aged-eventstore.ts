@@ -1,6 +1,6 @@
 import { openStore } from '#ledger/open'
-import { activitySettings } from '../../support/activity.js'
-import { readCpuTimeMs, readPeakResidentMb } from '../../support/process-stats.js'
+import { activitySettings } from '../../support/activity/activity.js'
+import { readCpuTimeMs, readPeakResidentMb } from '../../support/programs/process-stats.js'
 import { generateAgedLines } from '../aged-ledger.js'
 import type { Bench } from '../bench.js'
 import { createCallbackSender } from '../callback-load.js'

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { readChartMemoryLimitMb } from '../../deploy/support/chart.js'
-import { readPeakResidentMb } from '../../support/process-stats.js'
+import { readPeakResidentMb } from '../../support/programs/process-stats.js'
 import type { Bench } from '../bench.js'
 import { createCallbackSender, compareCallbacks } from '../callback-load.js'
 import type { Measurement } from '../measurement.js'

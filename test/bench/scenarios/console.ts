@@ -1,7 +1,7 @@
 import type { Page } from 'playwright-core'
 import { startBrowser } from '../../browser/browser.js'
 import { openConsole } from '../../browser/console.js'
-import { findProgramPath } from '../../support/required-programs.js'
+import { findProgramPath } from '../../support/runner/required-programs.js'
 import type { Bench } from '../bench.js'
 import type { Measurement } from '../measurement.js'
 import { waitUntilIdle } from '../idle.js'

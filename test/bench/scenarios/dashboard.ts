@@ -1,5 +1,5 @@
-import { activitySettings, importActivity } from '../../support/activity.js'
-import { readCpuTimeMs } from '../../support/process-stats.js'
+import { activitySettings, importActivity } from '../../support/activity/activity.js'
+import { readCpuTimeMs } from '../../support/programs/process-stats.js'
 import type { Bench } from '../bench.js'
 import { waitUntilIdle } from '../idle.js'
 import type { Measurement } from '../measurement.js'

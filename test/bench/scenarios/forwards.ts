@@ -1,4 +1,4 @@
-import { startReceiver } from '../../support/receiver.js'
+import { startReceiver } from '../../support/servers/receiver.js'
 import type { Bench } from '../bench.js'
 import { createCallbackSender } from '../callback-load.js'
 import type { Measurement } from '../measurement.js'

@@ -1,7 +1,7 @@
 import { buildAccount } from '../../support/activity/names.js'
 import { generateActivity, toImportLine } from '../../support/activity/generate-activity.js'
 import { giftCallbackType } from '../../support/activity/broadcast.js'
-import { activitySettings } from '../../support/activity.js'
+import { activitySettings } from '../../support/activity/activity.js'
 import { activityEnd, buildDerivedFiles } from '../aged-ledger.js'
 import type { Bench } from '../bench.js'
 import { erase } from '../erase.js'

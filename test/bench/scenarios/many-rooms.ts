@@ -1,6 +1,6 @@
 import { cp } from 'node:fs/promises'
 import { basename } from 'node:path'
-import { readCpuTimeMs } from '../../support/process-stats.js'
+import { readCpuTimeMs } from '../../support/programs/process-stats.js'
 import { activityEnd, buildDerivedFiles } from '../aged-ledger.js'
 import type { Bench } from '../bench.js'
 import { compareBuilds, noRegression } from '../compare-builds.js'

@@ -1,4 +1,4 @@
-import { activitySettings } from '../../support/activity.js'
+import { activitySettings } from '../../support/activity/activity.js'
 import { getAgedLedger } from '../aged-ledger.js'
 import type { Bench } from '../bench.js'
 import { compareBuilds } from '../compare-builds.js'

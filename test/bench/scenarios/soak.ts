@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { createSandbox } from '../../support/sandbox.js'
-import { adminAccount, sdkAppId, secretKey, token } from '../../support/test-settings.js'
+import { createSandbox } from '../../support/vendors/sandbox.js'
+import { adminAccount, sdkAppId, secretKey, token } from '../../support/service/test-settings.js'
 import type { Bench } from '../bench.js'
 import type { Measurement } from '../measurement.js'
 import type { LoadResult, CallbackSeries } from '../generator/index.js'

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { runInstanceKillScenario, runSharedKeyScenario } from '../../support/chaos/two-instances.js'
-import { realServerUrl } from '../../support/test-store.js'
+import { realServerUrl } from '../../support/service/test-store.js'
 import { startDouble, type Double } from '../../double/index.js'
 import { seed } from '../../support/chaos/size.js'
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { startCluster, type Cluster } from '../../double/index.js'
-import { createWorld, type World } from '../../support/world.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 const pollOptions = { interval: 50 }
 

@@ -8,8 +8,8 @@ import { createKillableCluster } from '../../support/chaos/killable-cluster.js'
 import { createKillableServer } from '../../support/chaos/killable-server.js'
 import { expectNoMissedCallback } from '../../support/chaos/missed-callbacks.js'
 import { numberFromEnv, sized } from '../../support/chaos/size.js'
-import { findFreePort } from '../../support/free-port.js'
-import { withRequiredPrograms } from '../../support/required-programs.js'
+import { findFreePort } from '../../support/runner/free-port.js'
+import { withRequiredPrograms } from '../../support/runner/required-programs.js'
 
 const { outageMs, freezeMs, longOutageMs } = sized({
   sample: { outageMs: 3_000, freezeMs: 3_000, longOutageMs: 6_000 },

@@ -3,9 +3,9 @@ import { startDouble } from '../../double/index.js'
 import { createChaosClients } from '../../support/chaos/clients.js'
 import { createChaosEnvironment, type ChaosEnvironment } from '../../support/chaos/environment.js'
 import { spawnInstance, type ServiceInstance } from '../../support/chaos/service-instance.js'
-import { eventually } from '../../support/eventually.js'
-import { startReceiver } from '../../support/receiver.js'
-import { realServerUrl } from '../../support/test-store.js'
+import { eventually } from '../../support/runner/eventually.js'
+import { startReceiver } from '../../support/servers/receiver.js'
+import { realServerUrl } from '../../support/service/test-store.js'
 
 let environment: ChaosEnvironment
 let receiver: Awaited<ReturnType<typeof startReceiver>>

@@ -2,10 +2,10 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { buildLoadCallback, createCallbackClient } from '../../support/vendor-load.js'
-import { eventually } from '../../support/eventually.js'
-import { createApiCaller, buildTestSettings, writeKey } from '../../support/test-settings.js'
-import { serve, waitForUrl, type Program } from '../../support/program.js'
+import { buildLoadCallback, createCallbackClient } from '../../support/vendors/vendor-load.js'
+import { eventually } from '../../support/runner/eventually.js'
+import { createApiCaller, buildTestSettings, writeKey } from '../../support/service/test-settings.js'
+import { serve, waitForUrl, type Program } from '../../support/programs/program.js'
 
 describe('a service that starts with damaged files', () => {
   let directory: string

@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { describe, expect, it } from 'vitest'
 import { expectNoMissedCallback } from '../../support/chaos/missed-callbacks.js'
 import { sized } from '../../support/chaos/size.js'
-import { withRequiredPrograms } from '../../support/required-programs.js'
+import { withRequiredPrograms } from '../../support/runner/required-programs.js'
 
 const restarts = sized({ sample: 1, full: 5 })
 /** A checkout of the last release in which `npm ci` has run. */

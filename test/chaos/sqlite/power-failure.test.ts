@@ -2,11 +2,11 @@ import { createPublicKey } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { createMachine, findSimulationObstacle, type Machine } from '../../support/chaos/power-failure.js'
-import { eventually } from '../../support/eventually.js'
-import { waitForUrl } from '../../support/program.js'
-import { buildSignedQuery } from '../../support/signed-query.js'
-import { buildTestSettings, createApiCaller, writeKey } from '../../support/test-settings.js'
-import { buildLoadCallback } from '../../support/vendor-load.js'
+import { eventually } from '../../support/runner/eventually.js'
+import { waitForUrl } from '../../support/programs/program.js'
+import { buildSignedQuery } from '../../support/vendors/signed-query.js'
+import { buildTestSettings, createApiCaller, writeKey } from '../../support/service/test-settings.js'
+import { buildLoadCallback } from '../../support/vendors/vendor-load.js'
 
 const obstacle = await findSimulationObstacle()
 

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { buildLoadCallback, createCallbackClient } from '../../support/vendor-load.js'
-import { eventually } from '../../support/eventually.js'
-import { serve, waitForUrl, type Program } from '../../support/program.js'
-import { createApiCaller, buildTestSettings, writeKey } from '../../support/test-settings.js'
+import { buildLoadCallback, createCallbackClient } from '../../support/vendors/vendor-load.js'
+import { eventually } from '../../support/runner/eventually.js'
+import { serve, waitForUrl, type Program } from '../../support/programs/program.js'
+import { createApiCaller, buildTestSettings, writeKey } from '../../support/service/test-settings.js'
 
 /** Preloaded in every thread. It crashes the read-model worker thread with an uncaught error whenever a file named `crash` exists. */
 const crashInjector = `

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { dirname, join, resolve as resolvePath } from 'node:path'
 import { parse } from 'yaml'
-import { withRequiredPrograms } from '../../support/required-programs.js'
+import { withRequiredPrograms } from '../../support/runner/required-programs.js'
 import { root, toModel, type ComposeModel, type RawCompose } from './compose-model.js'
 
 /** A minimal environment, so that the developer's variables and `.env` have no effect. It is just enough to find Compose and its plugins. */

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { startReceiver } from '../../support/receiver.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import { startReceiver } from '../../support/servers/receiver.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 describe('the running service after an erasure', () => {
   let world: World

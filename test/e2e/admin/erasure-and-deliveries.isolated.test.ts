@@ -4,9 +4,9 @@ import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { RewriteJob } from '../../../libs/ledger/src/rewrite/rewrite-job.js'
-import { findFilesContaining } from '../../support/file-search.js'
-import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/on-air-steps.js'
-import { createWorld, eventually } from '../../support/world.js'
+import { findFilesContaining } from '../../support/checks/file-search.js'
+import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
+import { createWorld, eventually } from '../../support/service/world.js'
 
 it('delivers other rooms while an erasure renames a room, and neither loses nor repeats anything', async () => {
   const accepted: Record<string, string[]> = { '/forward': [], '/hook': [] }

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { downloadAndVerifyExport } from '../../support/export-verification.js'
-import { buildCreateCallback, buildDestroyCallback, buildSeatsCallback, sendCallbacks } from '../../support/on-air-steps.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import { downloadAndVerifyExport } from '../../support/checks/export-verification.js'
+import { buildCreateCallback, buildDestroyCallback, buildSeatsCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 const giftCommand = 'Live.CallbackAfterSendGift'
 const atHour = (hour: number): number => Date.UTC(2024, 0, 1, hour)

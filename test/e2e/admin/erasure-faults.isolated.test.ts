@@ -10,10 +10,10 @@ import {
   pollOptions,
   serializeEvents,
   type ErasureFixture,
-} from '../../support/erasure-fixture.js'
-import { withWriteFault } from '../../support/faulty-store.js'
-import { findFilesContaining } from '../../support/file-search.js'
-import { createErasuresAlone } from '../../support/rewrite-fixture.js'
+} from '../../support/fixtures/erasure-fixture.js'
+import { withWriteFault } from '../../support/faults/faulty-store.js'
+import { findFilesContaining } from '../../support/checks/file-search.js'
+import { createErasuresAlone } from '../../support/fixtures/rewrite-fixture.js'
 
 const noRetries = { initialMs: 3_600_000 }
 

@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { scaleCaseCount } from '../../support/random-cases.js'
-import { downloadAndVerifyExport } from '../../support/export-verification.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import { scaleCaseCount } from '../../support/runner/random-cases.js'
+import { downloadAndVerifyExport } from '../../support/checks/export-verification.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 const giftCommand = 'Live.CallbackAfterSendGift'
 

@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { toCanonicalJson, hashLeaf } from '#audit'
 import { verifyInclusion } from '../../../libs/audit/test/support/verify-proofs.js'
-import { eventually } from '../../support/eventually.js'
-import { findFilesContaining, readFilesIn } from '../../support/file-search.js'
-import { downloadAndVerifyExport } from '../../support/export-verification.js'
-import { createWorld, type World } from '../../support/world.js'
+import { eventually } from '../../support/runner/eventually.js'
+import { findFilesContaining, readFilesIn } from '../../support/checks/file-search.js'
+import { downloadAndVerifyExport } from '../../support/checks/export-verification.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 /** This account name appears nowhere else in a ledger, not even as part of a word. */
 const ann = 'xyzzy'

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import type { EventStore } from '#store'
-import { openErasureFixture, pollOptions } from '../../support/erasure-fixture.js'
-import { withWriteFault } from '../../support/faulty-store.js'
-import { beforeAppendTo, createInstance, request } from '../../support/rewrite-fixture.js'
+import { openErasureFixture, pollOptions } from '../../support/fixtures/erasure-fixture.js'
+import { withWriteFault } from '../../support/faults/faulty-store.js'
+import { beforeAppendTo, createInstance, request } from '../../support/fixtures/rewrite-fixture.js'
 
 describe('a legal hold that is placed on a second instance', () => {
   const setUp = async () => {

@@ -1,7 +1,7 @@
 import { fstatSync, closeSync, openSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { createWorld, eventually } from '../../support/world.js'
+import { createWorld, eventually } from '../../support/service/world.js'
 
 const longAgo = Date.now() - 100 * 86_400_000
 

@@ -1,8 +1,8 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { startReceiver } from '../../support/receiver.js'
-import { createPrefix, expectErased, startRestorableWorld } from '../../support/restore-steps.js'
-import { engineUnderTest } from '../../support/test-store.js'
-import { eventually } from '../../support/world.js'
+import { startReceiver } from '../../support/servers/receiver.js'
+import { createPrefix, expectErased, startRestorableWorld } from '../../support/steps/restore-steps.js'
+import { engineUnderTest } from '../../support/service/test-store.js'
+import { eventually } from '../../support/service/world.js'
 
 const ann = 'annabelle'
 const retention = { RETENTION_DAYS: '30' }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { startRestorableWorld } from '../../support/restore-steps.js'
+import { startRestorableWorld } from '../../support/steps/restore-steps.js'
 
 const daysAgo = (days: number): string => new Date(Date.now() - days * 86_400_000).toISOString()
 

@@ -12,11 +12,11 @@ import {
   pollOptions,
   serializeEvents,
   type ErasureFixture,
-} from '../../support/erasure-fixture.js'
-import { withWriteFault } from '../../support/faulty-store.js'
-import { expectNoFileContains } from '../../support/file-search.js'
-import { createInstance } from '../../support/rewrite-fixture.js'
-import { withRawView } from '../../support/raw-view.js'
+} from '../../support/fixtures/erasure-fixture.js'
+import { withWriteFault } from '../../support/faults/faulty-store.js'
+import { expectNoFileContains } from '../../support/checks/file-search.js'
+import { createInstance } from '../../support/fixtures/rewrite-fixture.js'
+import { withRawView } from '../../support/fixtures/raw-view.js'
 
 describe('the retention job', () => {
   /** @param roomIds the destroyed rooms that the index lists, oldest first */

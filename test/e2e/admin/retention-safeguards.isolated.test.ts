@@ -3,10 +3,10 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest'
 import { CallbackIntake } from '#ledger/inbox'
-import { downloadAndVerifyExport } from '../../support/export-verification.js'
-import { findFilesContaining } from '../../support/file-search.js'
-import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/on-air-steps.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import { downloadAndVerifyExport } from '../../support/checks/export-verification.js'
+import { findFilesContaining } from '../../support/checks/file-search.js'
+import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 const hourMs = 3_600_000
 const dayMs = 24 * hourMs

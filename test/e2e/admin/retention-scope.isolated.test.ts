@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { checkRetention } from '../../../apps/cli/src/doctor/check-retention.js'
-import { expectNoFileContains } from '../../support/file-search.js'
-import { downloadAndVerifyExport } from '../../support/export-verification.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import { expectNoFileContains } from '../../support/checks/file-search.js'
+import { downloadAndVerifyExport } from '../../support/checks/export-verification.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 const dayMs = 24 * 3_600_000
 const startedAt = Date.now()

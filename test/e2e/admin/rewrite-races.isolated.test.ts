@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { StoreUnavailableError, type EventStore } from '#store'
-import { expectErasuresRecorded, openErasureFixture, pollOptions, serializeEvents } from '../../support/erasure-fixture.js'
-import { withWriteFault } from '../../support/faulty-store.js'
-import { appendDrafts, beforeAppendTo, createInstance, recordLongLife, request } from '../../support/rewrite-fixture.js'
+import { expectErasuresRecorded, openErasureFixture, pollOptions, serializeEvents } from '../../support/fixtures/erasure-fixture.js'
+import { withWriteFault } from '../../support/faults/faulty-store.js'
+import { appendDrafts, beforeAppendTo, createInstance, recordLongLife, request } from '../../support/fixtures/rewrite-fixture.js'
 
 describe('an erasure', () => {
   it('is rejected if the account goes live while the erasure is planned', async () => {

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { verifyCheckpoint, parseCheckpoint, parseNoteVerifier, type NoteVerifier } from '#audit'
 import { verifyConsistencyProof } from '#audit/proofs'
 import { verifyInclusion } from '../../../libs/audit/test/support/verify-proofs.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 const decodeBase64 = (text: string): Buffer => Buffer.from(text, 'base64')
 const parseTreeSize = (note: string): number => parseCheckpoint(note.slice(0, note.indexOf('\n\n') + 1))!.size

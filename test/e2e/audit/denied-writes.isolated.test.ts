@@ -2,12 +2,12 @@ import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { updateKeyEntries } from '../../../apps/cli/src/keys/keys-file.js'
-import { createAuditSteps } from '../../support/audit-steps.js'
-import { findFilesContaining } from '../../support/file-search.js'
-import { buildKeyEntry } from '../../support/keys-file.js'
-import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/on-air-steps.js'
-import { engineUnderTest } from '../../support/test-store.js'
-import { createWorld, type World } from '../../support/world.js'
+import { createAuditSteps } from '../../support/steps/audit-steps.js'
+import { findFilesContaining } from '../../support/checks/file-search.js'
+import { buildKeyEntry } from '../../support/service/keys-file.js'
+import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
+import { engineUnderTest } from '../../support/service/test-store.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 const { paths } = JSON.parse(await readFile('docs/openapi.json', 'utf8'))
 const writingRoutes = Object.entries(paths).flatMap(([route, operations]) =>

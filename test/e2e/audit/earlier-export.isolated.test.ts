@@ -3,11 +3,11 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { append, hashContent } from '../../../libs/audit/test/export/support/changed-past.js'
 import { listReportLines, redactEvent } from '../../../libs/audit/test/export/support/export-fixture.js'
 import { compareEvents, toEvents } from '../../../libs/audit/test/export/support/whole-export.js'
-import { createAuditSteps } from '../../support/audit-steps.js'
-import { playErasureStory, storySettings } from '../../support/erasure-story.js'
-import { expectStoryComparesCleanly } from '../../support/export-verification.js'
-import { scaleCaseCount, testSeed } from '../../support/random-cases.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import { createAuditSteps } from '../../support/steps/audit-steps.js'
+import { playErasureStory, storySettings } from '../../support/steps/erasure-story.js'
+import { expectStoryComparesCleanly } from '../../support/checks/export-verification.js'
+import { scaleCaseCount, testSeed } from '../../support/runner/random-cases.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 let world: World
 let exports: string[]

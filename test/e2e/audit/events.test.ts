@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { createWorld, type World } from '../../support/world.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 const path = '/v1/audit/events'
 

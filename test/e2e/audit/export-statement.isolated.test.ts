@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { createAuditSteps } from '../../support/audit-steps.js'
-import { buildCreateCallback } from '../../support/on-air-steps.js'
-import { createRoomSteps } from '../../support/room-steps.js'
-import { createWorld, token, type World } from '../../support/world.js'
+import { createAuditSteps } from '../../support/steps/audit-steps.js'
+import { buildCreateCallback } from '../../support/steps/on-air-steps.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
+import { createWorld, token, type World } from '../../support/service/world.js'
 
 let world: World
 const downloadLines = async (query: string) => (await createAuditSteps(world).download(`/v1/audit/export?${query}`)).text.split('\n')

@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { buildKeyEntry } from '../../support/keys-file.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import { buildKeyEntry } from '../../support/service/keys-file.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 let world: World
 beforeAll(async () => {

@@ -2,9 +2,9 @@ import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
 import { DownloadSender } from '../../../apps/service/src/common/streaming/download-sender.js'
 import { startService } from '../../../apps/service/src/startup/start.js'
-import { createAuditSteps } from '../../support/audit-steps.js'
-import { buildTestSettings } from '../../support/test-settings.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import { createAuditSteps } from '../../support/steps/audit-steps.js'
+import { buildTestSettings } from '../../support/service/test-settings.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 let world: World
 const download = (path: string) => createAuditSteps(world).download(`/v1/audit/${path}`)

@@ -2,11 +2,11 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { startIssuer } from '../../../libs/platform/test/support/issuer.js'
-import { createAuditSteps } from '../../support/audit-steps.js'
-import { findFilesContaining } from '../../support/file-search.js'
-import { allScopes } from '../../support/keys-file.js'
-import { createRoomSteps } from '../../support/room-steps.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import { createAuditSteps } from '../../support/steps/audit-steps.js'
+import { findFilesContaining } from '../../support/checks/file-search.js'
+import { allScopes } from '../../support/service/keys-file.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 describe('the name of a person who signed in with OIDC', () => {
   let world: World

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 const anomaliesPath = '/v1/audit/anomalies'
 

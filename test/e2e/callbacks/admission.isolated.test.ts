@@ -7,10 +7,10 @@ import {
   buildMemberCallback,
   buildSeatsCallback,
   sendCallbacks,
-} from '../../support/on-air-steps.js'
-import { createRoomSteps } from '../../support/room-steps.js'
-import { createApiCaller } from '../../support/test-settings.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+} from '../../support/steps/on-air-steps.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
+import { createApiCaller } from '../../support/service/test-settings.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 const hourMs = 3_600_000
 const recent = Date.now() - 10 * hourMs

@@ -3,9 +3,9 @@ import { request as httpRequest } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { gzipSync } from 'node:zlib'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
-import { startReceiver } from '../../support/receiver.js'
-import type { StoredEvent } from '../../support/test-store.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import { startReceiver } from '../../support/servers/receiver.js'
+import type { StoredEvent } from '../../support/service/test-store.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 type Backend = Awaited<ReturnType<typeof startReceiver>>
 type Respond = NonNullable<Parameters<typeof startReceiver>[0]>

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import type { StoredEvent } from '../../support/test-store.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import type { StoredEvent } from '../../support/service/test-store.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 const hour = 3_600_000
 let world: World

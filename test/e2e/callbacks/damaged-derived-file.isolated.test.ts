@@ -1,8 +1,8 @@
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { expect, it } from 'vitest'
-import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/on-air-steps.js'
-import { startRestorableWorld } from '../../support/restore-steps.js'
+import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
+import { startRestorableWorld } from '../../support/steps/restore-steps.js'
 
 const startedAt = Date.now() - 3_600_000
 const erasedCreate = buildCreateCallback('live_annabelle', 'annabelle', startedAt)

@@ -1,7 +1,7 @@
 import { request as rawRequest } from 'node:http'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { buildSignedQuery } from '../../support/signed-query.js'
-import { createWorld, type World } from '../../support/world.js'
+import { buildSignedQuery } from '../../support/vendors/signed-query.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 const buildUpdateCallback = (RoomId: string, EventTime: number) => ({
   CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo',

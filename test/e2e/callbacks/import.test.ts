@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 const longId = '144115216631667826'
 const createBody = (roomId: string, owner: string, at: number): string =>

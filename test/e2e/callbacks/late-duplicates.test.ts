@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { createRoomSteps } from '../../support/room-steps.js'
-import { engineUnderTest } from '../../support/test-store.js'
-import { createWorld, type World } from '../../support/world.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
+import { engineUnderTest } from '../../support/service/test-store.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 describe('a repeated callback', () => {
   let world: World

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
-import { createRoomSteps } from '../../support/room-steps.js'
-import { createWorld, type World } from '../../support/world.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 /** Different ways to serialize the same content. */
 const serializers: readonly (readonly [how: string, write: (text: string) => string])[] = [

@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
-import { createRoomSteps } from '../../support/room-steps.js'
-import { adminAccount, createWorld, type World } from '../../support/world.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
+import { adminAccount, createWorld, type World } from '../../support/service/world.js'
 
 describe('the handling of room creation options', () => {
   let world: World

@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { createRelay, type Relay } from '../../support/chaos/relay.js'
-import { commandKinds, createRoomSteps, vendorApiByCommand } from '../../support/room-steps.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import { commandKinds, createRoomSteps, vendorApiByCommand } from '../../support/steps/room-steps.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 const requestTypes = {
   'create-room': 'RoomCreationRequested',

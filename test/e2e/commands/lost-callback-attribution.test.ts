@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { createRoomSteps, type CommandKind } from '../../support/room-steps.js'
-import { createWorld, type World } from '../../support/world.js'
+import { createRoomSteps, type CommandKind } from '../../support/steps/room-steps.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 const cases: readonly [CommandKind, string][] = [
   ['change-owner', 'OwnerChanged'],

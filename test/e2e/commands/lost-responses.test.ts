@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
-import { notFoundProblem, roomAfterSuccess, unchangedRoom, writeApis } from '../../support/command-outcomes.js'
-import { commandKinds, createRoomSteps } from '../../support/room-steps.js'
-import { createWorld, type World } from '../../support/world.js'
+import { notFoundProblem, roomAfterSuccess, unchangedRoom, writeApis } from '../../support/checks/command-outcomes.js'
+import { commandKinds, createRoomSteps } from '../../support/steps/room-steps.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 describe("the service, when the vendor's response is lost or ambiguous", () => {
   let world: World

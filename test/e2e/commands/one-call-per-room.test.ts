@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { createSlowVendor } from '../../support/slow-vendor.js'
-import { createRoomSteps } from '../../support/room-steps.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import { createSlowVendor } from '../../support/vendors/slow-vendor.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 describe('the per-room lock on vendor calls', () => {
   let vendor: Awaited<ReturnType<typeof createSlowVendor>>

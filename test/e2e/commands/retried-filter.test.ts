@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { createThrottleSteps } from '../../support/throttle-steps.js'
-import { createWorld } from '../../support/world.js'
+import { createThrottleSteps } from '../../support/steps/throttle-steps.js'
+import { createWorld } from '../../support/service/world.js'
 
 it('counts an attempt as retried only if it was throttled, and its requester then succeeded with the same command', async () => {
   const world = await createWorld()

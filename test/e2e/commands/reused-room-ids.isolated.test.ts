@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { startRestorableWorld } from '../../support/restore-steps.js'
-import { closedAddress } from '../../support/unreachable.js'
+import { startRestorableWorld } from '../../support/steps/restore-steps.js'
+import { closedAddress } from '../../support/faults/unreachable.js'
 
 const confirmed = { Prefer: 'wait=10' }
 

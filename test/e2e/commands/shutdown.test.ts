@@ -1,8 +1,8 @@
 import { request } from 'node:http'
 import { expect, it, onTestFinished } from 'vitest'
-import { createRoomSteps } from '../../support/room-steps.js'
-import { createSlowVendor } from '../../support/slow-vendor.js'
-import { createWorld, eventually } from '../../support/world.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
+import { createSlowVendor } from '../../support/vendors/slow-vendor.js'
+import { createWorld, eventually } from '../../support/service/world.js'
 
 it("the service responds to a waiting client with the operation's current status when it shuts down", async () => {
   const world = await createWorld({ CONFIRMATION_TIMEOUT_MS: '60000' })

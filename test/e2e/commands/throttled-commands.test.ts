@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { commandKinds } from '../../support/room-steps.js'
-import { createThrottleSteps, outdated, throttleAtOnce } from '../../support/throttle-steps.js'
-import { createWorld, type World } from '../../support/world.js'
+import { commandKinds } from '../../support/steps/room-steps.js'
+import { createThrottleSteps, outdated, throttleAtOnce } from '../../support/steps/throttle-steps.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 describe('a command that the vendor throttled', () => {
   let world: World

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { createRoomSteps } from '../../support/room-steps.js'
-import { createWorld } from '../../support/world.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
+import { createWorld } from '../../support/service/world.js'
 
 it('rejects a destroy with an unclear outcome if the room was never seen or had already ended', async () => {
   const world = await createWorld()

@@ -2,12 +2,12 @@ import { randomBytes } from 'node:crypto'
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { callbackCommands, createLiveEngine } from '#live-engine'
 import { signCallback } from '#live-engine/wire'
-import { callProgram } from '../../support/call-program.js'
-import { buildCreateCallback } from '../../support/on-air-steps.js'
-import { createRoomSteps } from '../../support/room-steps.js'
-import { startTcpProxy } from '../../support/tcp-proxy.js'
-import { buildTestSettings } from '../../support/test-settings.js'
-import { adminAccount, createWorld, sdkAppId, secretKey, token, type CallbackOptions, type World } from '../../support/world.js'
+import { callProgram } from '../../support/programs/call-program.js'
+import { buildCreateCallback } from '../../support/steps/on-air-steps.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
+import { startTcpProxy } from '../../support/faults/tcp-proxy.js'
+import { buildTestSettings } from '../../support/service/test-settings.js'
+import { adminAccount, createWorld, sdkAppId, secretKey, token, type CallbackOptions, type World } from '../../support/service/world.js'
 
 let world: World
 afterEach(async () => {

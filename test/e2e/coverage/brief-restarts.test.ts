@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { imitateReboot } from '../../support/machine-uptime.js'
-import { buildCreateCallback, sendCallbacks } from '../../support/on-air-steps.js'
-import { createWorld } from '../../support/world.js'
+import { imitateReboot } from '../../support/faults/machine-uptime.js'
+import { buildCreateCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
+import { createWorld } from '../../support/service/world.js'
 
 const pod = { KUBERNETES_SERVICE_HOST: 'kubernetes.test' }
 const pass20Seconds = () => vi.setSystemTime(Date.now() + 20_000)

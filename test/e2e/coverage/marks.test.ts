@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/on-air-steps.js'
-import { createWorld, type World } from '../../support/world.js'
+import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 let world: World
 const times = { beforeOutage: 0, inOutage: 0, inRestart: 0 }

@@ -4,11 +4,11 @@ import { DatabaseSync } from 'node:sqlite'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { CallbackIntake, Inbox, InboxUnavailableError } from '#ledger/inbox'
 import { startService } from '../../../apps/service/src/startup/start.js'
-import { buildCreateCallback, sendCallbacks } from '../../support/on-air-steps.js'
-import { createRoomSteps } from '../../support/room-steps.js'
-import { expectInboxToDrain, whileStoreIsLocked } from '../../support/store-outage.js'
-import { buildTestSettings } from '../../support/test-settings.js'
-import { createWorld, type World } from '../../support/world.js'
+import { buildCreateCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
+import { expectInboxToDrain, whileStoreIsLocked } from '../../support/faults/store-outage.js'
+import { buildTestSettings } from '../../support/service/test-settings.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 let world: World
 beforeEach(async () => {

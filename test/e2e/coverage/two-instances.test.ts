@@ -2,10 +2,10 @@ import { randomBytes } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/on-air-steps.js'
-import { expectInboxToDrain } from '../../support/store-outage.js'
-import { startTcpProxy, type TcpProxy } from '../../support/tcp-proxy.js'
-import { createWorld, type World } from '../../support/world.js'
+import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
+import { expectInboxToDrain } from '../../support/faults/store-outage.js'
+import { startTcpProxy, type TcpProxy } from '../../support/faults/tcp-proxy.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 let first: World
 let second: World

@@ -2,9 +2,9 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { readCodeBlock, startExternalProgram } from '../../support/documented-programs.js'
-import { withRequiredPrograms } from '../../support/required-programs.js'
-import { createWorld, type World } from '../../support/world.js'
+import { readCodeBlock, startExternalProgram } from '../../support/programs/documented-programs.js'
+import { withRequiredPrograms } from '../../support/runner/required-programs.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 const page = 'docs/reference/anomalies.md'
 

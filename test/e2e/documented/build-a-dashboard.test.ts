@@ -6,7 +6,7 @@ import { promisify } from 'node:util'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import clientPackage from '../../../libs/client/package.json' with { type: 'json' }
 import servicePackage from '../../../package.json' with { type: 'json' }
-import { readCodeBlock, startExternalProgram, type ExternalProgram } from '../../support/documented-programs.js'
+import { readCodeBlock, startExternalProgram, type ExternalProgram } from '../../support/programs/documented-programs.js'
 
 const guide = 'docs/how-to/build-a-dashboard.md'
 

@@ -1,7 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { runProgram } from '../../support/program.js'
+import { runProgram } from '../../support/programs/program.js'
 
 const commands = [
   'init',

@@ -1,8 +1,8 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { readCodeBlock, startExternalProgram } from '../../support/documented-programs.js'
-import { withRequiredPrograms } from '../../support/required-programs.js'
-import { createRoomSteps } from '../../support/room-steps.js'
-import { createWorld } from '../../support/world.js'
+import { readCodeBlock, startExternalProgram } from '../../support/programs/documented-programs.js'
+import { withRequiredPrograms } from '../../support/runner/required-programs.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
+import { createWorld } from '../../support/service/world.js'
 
 withRequiredPrograms(['curl', 'jq'], 'the list of rooms that staff have ended', () => {
   it('has the person and the reason of each confirmed destroy command, marks a doubtful one, and has no other room', async () => {

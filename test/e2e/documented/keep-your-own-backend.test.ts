@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { readCodeBlock, startExternalProgram } from '../../support/documented-programs.js'
-import { withRequiredPrograms } from '../../support/required-programs.js'
-import { startReceiver } from '../../support/receiver.js'
-import { createWorld, eventually } from '../../support/world.js'
+import { readCodeBlock, startExternalProgram } from '../../support/programs/documented-programs.js'
+import { withRequiredPrograms } from '../../support/runner/required-programs.js'
+import { startReceiver } from '../../support/servers/receiver.js'
+import { createWorld, eventually } from '../../support/service/world.js'
 
 const page = 'docs/how-to/keep-your-own-backend.md'
 

@@ -1,11 +1,11 @@
 import { rename, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { readCodeBlock, startExternalProgram, writeNpx } from '../../support/documented-programs.js'
-import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/on-air-steps.js'
-import { programBuildDirectory } from '../../support/program.js'
-import { withRequiredPrograms } from '../../support/required-programs.js'
-import { createWorld, type World } from '../../support/world.js'
+import { readCodeBlock, startExternalProgram, writeNpx } from '../../support/programs/documented-programs.js'
+import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
+import { programBuildDirectory } from '../../support/programs/program.js'
+import { withRequiredPrograms } from '../../support/runner/required-programs.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 withRequiredPrograms(['curl', 'openssl', 'sha256sum'], 'the guides for erasure, evidence, and missing callbacks', () => {
   let world: World

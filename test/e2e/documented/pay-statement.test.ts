@@ -1,16 +1,16 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { readCodeBlock, startExternalProgram } from '../../support/documented-programs.js'
-import { withRequiredPrograms } from '../../support/required-programs.js'
+import { readCodeBlock, startExternalProgram } from '../../support/programs/documented-programs.js'
+import { withRequiredPrograms } from '../../support/runner/required-programs.js'
 import {
   buildCreateCallback,
   buildDestroyCallback,
   buildMemberCallback,
   buildSeatsCallback,
   sendCallbacks,
-} from '../../support/on-air-steps.js'
-import { createWorld, type World } from '../../support/world.js'
+} from '../../support/steps/on-air-steps.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 const page = 'docs/how-to/produce-a-pay-statement.md'
 const inJakarta = (time: string): number => Date.parse(`2026-${time}:00+07:00`)

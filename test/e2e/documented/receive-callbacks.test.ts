@@ -1,11 +1,11 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { readCodeBlock, startExternalProgram } from '../../support/documented-programs.js'
-import { receiverGuide, startDocumentedReceiver } from '../../support/documented-receiver.js'
-import { findFreePort } from '../../support/free-port.js'
-import { buildCreateCallback } from '../../support/on-air-steps.js'
-import { buildSignedQuery } from '../../support/signed-query.js'
-import { token } from '../../support/test-settings.js'
-import { startReceiver } from '../../support/receiver.js'
+import { readCodeBlock, startExternalProgram } from '../../support/programs/documented-programs.js'
+import { receiverGuide, startDocumentedReceiver } from '../../support/servers/documented-receiver.js'
+import { findFreePort } from '../../support/runner/free-port.js'
+import { buildCreateCallback } from '../../support/steps/on-air-steps.js'
+import { buildSignedQuery } from '../../support/vendors/signed-query.js'
+import { token } from '../../support/service/test-settings.js'
+import { startReceiver } from '../../support/servers/receiver.js'
 
 const startExample = async (file: string, port: number | string, CALLBACK_TOKEN = token) => {
   const code = await readCodeBlock(receiverGuide, `// ${file}`)

@@ -2,12 +2,12 @@ import { execFileSync } from 'node:child_process'
 import { cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { readCodeBlock } from '../../support/documented-programs.js'
-import { runProgram, waitForUrl } from '../../support/program.js'
-import { setUpServiceProcesses } from '../../support/service-processes.js'
-import { buildTestSettings, writeKey } from '../../support/test-settings.js'
-import { readStoreEvents } from '../../support/test-store.js'
-import { buildLoadCallback, createCallbackClient } from '../../support/vendor-load.js'
+import { readCodeBlock } from '../../support/programs/documented-programs.js'
+import { runProgram, waitForUrl } from '../../support/programs/program.js'
+import { setUpServiceProcesses } from '../../support/service/service-processes.js'
+import { buildTestSettings, writeKey } from '../../support/service/test-settings.js'
+import { readStoreEvents } from '../../support/service/test-store.js'
+import { buildLoadCallback, createCallbackClient } from '../../support/vendors/vendor-load.js'
 
 const { start, getDirectory } = setUpServiceProcesses()
 

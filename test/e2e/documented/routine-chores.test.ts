@@ -1,12 +1,12 @@
 import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { expect, it, onTestFinished } from 'vitest'
-import { createAuditSteps } from '../../support/audit-steps.js'
-import { findFreePort } from '../../support/free-port.js'
-import { buildCreateCallback } from '../../support/on-air-steps.js'
-import { startRestorableWorld } from '../../support/restore-steps.js'
-import { createRoomSteps } from '../../support/room-steps.js'
-import { createWorld, token } from '../../support/world.js'
+import { createAuditSteps } from '../../support/steps/audit-steps.js'
+import { findFreePort } from '../../support/runner/free-port.js'
+import { buildCreateCallback } from '../../support/steps/on-air-steps.js'
+import { startRestorableWorld } from '../../support/steps/restore-steps.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
+import { createWorld, token } from '../../support/service/world.js'
 
 const createSecret = () => randomBytes(32).toString('hex')
 const confirmed = { Prefer: 'wait=10' }

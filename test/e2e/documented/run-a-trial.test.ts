@@ -10,18 +10,26 @@ import { signCallback } from '#live-engine/wire'
 import { loadSettings } from '#platform/settings'
 import { createSandbox } from '../../../apps/sandbox/src/index.js'
 import { createCertificate } from '../../double/certificate.js'
-import { callProgram } from '../../support/call-program.js'
-import { readCodeBlock, startExternalProgram } from '../../support/documented-programs.js'
-import { eventually } from '../../support/eventually.js'
-import { findFreePort } from '../../support/free-port.js'
-import { runNginx, startNginx } from '../../support/nginx.js'
-import { buildCreateCallback } from '../../support/on-air-steps.js'
-import { serve, waitForUrl } from '../../support/program.js'
-import { scaleCaseCount } from '../../support/random-cases.js'
-import { startReceiver } from '../../support/receiver.js'
-import { withRequiredPrograms } from '../../support/required-programs.js'
-import { buildSignedQuery } from '../../support/signed-query.js'
-import { adminAccount, buildTestSettings, createApiCaller, sdkAppId, secretKey, token, writeKey } from '../../support/test-settings.js'
+import { callProgram } from '../../support/programs/call-program.js'
+import { readCodeBlock, startExternalProgram } from '../../support/programs/documented-programs.js'
+import { eventually } from '../../support/runner/eventually.js'
+import { findFreePort } from '../../support/runner/free-port.js'
+import { runNginx, startNginx } from '../../support/servers/nginx.js'
+import { buildCreateCallback } from '../../support/steps/on-air-steps.js'
+import { serve, waitForUrl } from '../../support/programs/program.js'
+import { scaleCaseCount } from '../../support/runner/random-cases.js'
+import { startReceiver } from '../../support/servers/receiver.js'
+import { withRequiredPrograms } from '../../support/runner/required-programs.js'
+import { buildSignedQuery } from '../../support/vendors/signed-query.js'
+import {
+  adminAccount,
+  buildTestSettings,
+  createApiCaller,
+  sdkAppId,
+  secretKey,
+  token,
+  writeKey,
+} from '../../support/service/test-settings.js'
 
 const page = 'docs/how-to/run-a-trial.md'
 const pathSecret = randomBytes(16).toString('hex')

@@ -3,11 +3,11 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { expect, it } from 'vitest'
-import { readCodeBlock } from '../../support/documented-programs.js'
-import { waitForUrl } from '../../support/program.js'
-import { setUpServiceProcesses } from '../../support/service-processes.js'
-import { buildTestSettings, writeKey } from '../../support/test-settings.js'
-import { buildLoadCallback, createCallbackClient } from '../../support/vendor-load.js'
+import { readCodeBlock } from '../../support/programs/documented-programs.js'
+import { waitForUrl } from '../../support/programs/program.js'
+import { setUpServiceProcesses } from '../../support/service/service-processes.js'
+import { buildTestSettings, writeKey } from '../../support/service/test-settings.js'
+import { buildLoadCallback, createCallbackClient } from '../../support/vendors/vendor-load.js'
 
 const { start, getDirectory } = setUpServiceProcesses()
 

@@ -39,11 +39,11 @@ import {
   getTrueOwnerAt,
   arbitraryVendorHistories,
 } from '../../../libs/room/test/support/vendor-history.js'
-import { eventually } from '../../support/eventually.js'
-import { readCodeBlock, startExternalProgram } from '../../support/documented-programs.js'
-import { withRequiredPrograms } from '../../support/required-programs.js'
-import { startPostgres, type Postgres } from '../../support/postgres.js'
-import { testSeed } from '../../support/random-cases.js'
+import { eventually } from '../../support/runner/eventually.js'
+import { readCodeBlock, startExternalProgram } from '../../support/programs/documented-programs.js'
+import { withRequiredPrograms } from '../../support/runner/required-programs.js'
+import { startPostgres, type Postgres } from '../../support/servers/postgres.js'
+import { testSeed } from '../../support/runner/random-cases.js'
 
 const iso = (ms: number): string => new Date(ms).toISOString()
 const page = 'test/released/copied-programs.md'

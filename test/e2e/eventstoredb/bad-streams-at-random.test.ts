@@ -1,8 +1,8 @@
 import { jsonEvent } from '@eventstore/db-client'
 import { expect, it, onTestFinished } from 'vitest'
 import { createSeededRandom } from '../../double/seeded-random.js'
-import { isFullTestRun, testSeed } from '../../support/random-cases.js'
-import { foreignEvents, startSharedServer, type SharedServer } from '../../support/shared-server.js'
+import { isFullTestRun, testSeed } from '../../support/runner/random-cases.js'
+import { foreignEvents, startSharedServer, type SharedServer } from '../../support/servers/shared-server.js'
 
 const seed = Number(process.env['CHAOS_SEED'] ?? (isFullTestRun ? testSeed : 48))
 const rounds = 4

@@ -9,10 +9,10 @@ import {
   buildMemberCallback,
   buildSeatsCallback,
   sendCallbacks,
-} from '../../support/on-air-steps.js'
-import { startReceiver } from '../../support/receiver.js'
-import { startSharedServer, type SharedServer } from '../../support/shared-server.js'
-import { downloadAndVerifyExport } from '../../support/export-verification.js'
+} from '../../support/steps/on-air-steps.js'
+import { startReceiver } from '../../support/servers/receiver.js'
+import { startSharedServer, type SharedServer } from '../../support/servers/shared-server.js'
+import { downloadAndVerifyExport } from '../../support/checks/export-verification.js'
 
 /** Builds events that use the ledger's event types, but not its formats. */
 const createForeignEvents = (types: readonly string[]): EventData[] => {

@@ -6,10 +6,10 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { getReadModelFilePath } from '#index/derived'
 import { openEsdbStoreWithoutProjections } from '#store/eventstoredb'
 import { createTestReceiver, today } from '../../../libs/ledger/test/callbacks/receiver.js'
-import { buildCreateCallback } from '../../support/on-air-steps.js'
-import { foreignEvents, startSharedServer, type SharedServer } from '../../support/shared-server.js'
-import { eventually } from '../../support/world.js'
-import { withRawView } from '../../support/raw-view.js'
+import { buildCreateCallback } from '../../support/steps/on-air-steps.js'
+import { foreignEvents, startSharedServer, type SharedServer } from '../../support/servers/shared-server.js'
+import { eventually } from '../../support/service/world.js'
+import { withRawView } from '../../support/fixtures/raw-view.js'
 
 /** The source that earlier releases deployed. It faults on an event without metadata. */
 const buildFaultingSource = (name: string): string =>

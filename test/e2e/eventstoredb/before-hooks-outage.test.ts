@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { startDouble, type Double } from '../../double/index.js'
-import { startReceiver } from '../../support/receiver.js'
-import { readServerEvents } from '../../support/test-store.js'
-import { createWorld, type World } from '../../support/world.js'
+import { startReceiver } from '../../support/servers/receiver.js'
+import { readServerEvents } from '../../support/service/test-store.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 const command = 'Live.CallbackBeforeSendGift'
 const decline = '{"ActionStatus":"OK","ErrorInfo":"balance too low","ErrorCode":102100}'

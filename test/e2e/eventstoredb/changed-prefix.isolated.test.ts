@@ -3,10 +3,10 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { startService } from '../../../apps/service/src/startup/start.js'
 import { startDouble } from '../../double/index.js'
-import { createAuditSteps } from '../../support/audit-steps.js'
-import { buildCreateCallback, sendCallbacks } from '../../support/on-air-steps.js'
-import { buildTestSettings } from '../../support/test-settings.js'
-import { createWorld, type World } from '../../support/world.js'
+import { createAuditSteps } from '../../support/steps/audit-steps.js'
+import { buildCreateCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
+import { buildTestSettings } from '../../support/service/test-settings.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 describe('a ledger that has moved to a prefix', () => {
   let world: World

@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { downloadAndVerifyExport } from '../../support/export-verification.js'
-import { buildCreateCallback, buildDestroyCallback, buildSeatsCallback, sendCallbacks } from '../../support/on-air-steps.js'
-import { createRoomSteps } from '../../support/room-steps.js'
-import { realServerUrl } from '../../support/test-store.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import { downloadAndVerifyExport } from '../../support/checks/export-verification.js'
+import { buildCreateCallback, buildDestroyCallback, buildSeatsCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
+import { realServerUrl } from '../../support/service/test-store.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 /** The double delays every commit. On a real server, only a small share of the conflicts arrive during a commit. */
 const rounds = realServerUrl ? 150 : 4

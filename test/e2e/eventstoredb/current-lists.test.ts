@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { buildCreateCallback, buildSeatsCallback, sendCallbacks } from '../../support/on-air-steps.js'
-import { startTwoInstances } from '../../support/two-instances.js'
+import { buildCreateCallback, buildSeatsCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
+import { startTwoInstances } from '../../support/service/two-instances.js'
 
 const start = Date.now() - 1_800_000
 const range = `from=${start - 1000}&to=${start + 60_000}`

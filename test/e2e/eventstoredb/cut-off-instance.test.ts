@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { startRestorableWorld } from '../../support/restore-steps.js'
-import { startTcpProxy } from '../../support/tcp-proxy.js'
-import { createPrefix, startTwoInstances } from '../../support/two-instances.js'
-import type { World } from '../../support/world.js'
+import { startRestorableWorld } from '../../support/steps/restore-steps.js'
+import { startTcpProxy } from '../../support/faults/tcp-proxy.js'
+import { createPrefix, startTwoInstances } from '../../support/service/two-instances.js'
+import type { World } from '../../support/service/world.js'
 
 /** Restarts the world's instance with a proxy in front of its store. */
 const insertProxy = async (world: World) => {

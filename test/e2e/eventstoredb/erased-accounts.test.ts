@@ -7,11 +7,11 @@ import { readExportLines, createTrustedKeyLookup, verifyExport } from '#audit/ex
 import { openStore } from '#ledger/open'
 import { migrateLog } from '../../../apps/cli/src/migrate/migrate-log.js'
 import { startService, type RunningService } from '../../../apps/service/src/startup/start.js'
-import { eventually } from '../../support/eventually.js'
-import { expectNoFileContains, findFilesContaining } from '../../support/file-search.js'
-import { startReceiver } from '../../support/receiver.js'
-import { createApiCaller, buildTestSettings } from '../../support/test-settings.js'
-import { createWorld, type World } from '../../support/world.js'
+import { eventually } from '../../support/runner/eventually.js'
+import { expectNoFileContains, findFilesContaining } from '../../support/checks/file-search.js'
+import { startReceiver } from '../../support/servers/receiver.js'
+import { createApiCaller, buildTestSettings } from '../../support/service/test-settings.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 /** These account names appear nowhere else in a ledger, not even as part of a word. */
 const [ann, bea] = ['xyzzy', 'plugh']

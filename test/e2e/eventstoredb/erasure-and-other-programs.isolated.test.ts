@@ -1,8 +1,8 @@
 import { randomBytes, randomUUID } from 'node:crypto'
 import { ANY, binaryEvent, EventStoreDBClient, jsonEvent, type JSONType } from '@eventstore/db-client'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { downloadAndVerifyExport } from '../../support/export-verification.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import { downloadAndVerifyExport } from '../../support/checks/export-verification.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 describe('erasing an account on an EventStoreDB server that is shared with other programs', () => {
   let world: World

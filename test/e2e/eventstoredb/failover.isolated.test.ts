@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { startCluster } from '../../double/index.js'
-import { startRestorableServer } from '../../support/restorable-server.js'
-import { startRestorableWorld } from '../../support/restore-steps.js'
-import { readStoreEvents } from '../../support/test-store.js'
-import { startTwoInstances } from '../../support/two-instances.js'
-import { eventually } from '../../support/world.js'
+import { startRestorableServer } from '../../support/servers/restorable-server.js'
+import { startRestorableWorld } from '../../support/steps/restore-steps.js'
+import { readStoreEvents } from '../../support/service/test-store.js'
+import { startTwoInstances } from '../../support/service/two-instances.js'
+import { eventually } from '../../support/service/world.js'
 
 const startOwnCluster = async () => {
   const cluster = await startCluster(3)

@@ -1,9 +1,9 @@
 import { it } from 'vitest'
-import { startDocumentedReceiver } from '../../support/documented-receiver.js'
-import { expectBlockedRooms, expectTransfers, reportTransfer, skipMinutes } from '../../support/forwarding-steps.js'
-import { findFreePort } from '../../support/free-port.js'
-import { token } from '../../support/test-settings.js'
-import { startTwoInstances } from '../../support/two-instances.js'
+import { startDocumentedReceiver } from '../../support/servers/documented-receiver.js'
+import { expectBlockedRooms, expectTransfers, reportTransfer, skipMinutes } from '../../support/steps/forwarding-steps.js'
+import { findFreePort } from '../../support/runner/free-port.js'
+import { token } from '../../support/service/test-settings.js'
+import { startTwoInstances } from '../../support/service/two-instances.js'
 
 it.each([
   ['the same URL', '/callbacks', false],

@@ -5,7 +5,7 @@ import { openStore } from '#ledger/open'
 import { loadSettings } from '#platform/settings'
 import { readInstanceFile } from '../../../libs/ledger/src/coverage/instance-file.js'
 import { ErasureJournal } from '../../../libs/ledger/src/rewrite/erasure-journal.js'
-import { startTwoInstances } from '../../support/two-instances.js'
+import { startTwoInstances } from '../../support/service/two-instances.js'
 
 it.each([
   { owner: 'this instance', isOtherRunning: true, isEnded: true },

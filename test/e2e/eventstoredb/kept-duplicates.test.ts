@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { expect, it, onTestFinished } from 'vitest'
-import { sendCallbacks } from '../../support/on-air-steps.js'
-import { createWorld } from '../../support/world.js'
+import { sendCallbacks } from '../../support/steps/on-air-steps.js'
+import { createWorld } from '../../support/service/world.js'
 
 it('finds the duplicate of a kept callback in the event index after a restart', async () => {
   const command = 'Live.CallbackAfterSendGift'

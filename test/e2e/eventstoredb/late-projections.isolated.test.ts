@@ -1,8 +1,8 @@
 import { EventStoreDBClient } from '@eventstore/db-client'
 import { expect, it, onTestFinished } from 'vitest'
 import { startDouble } from '../../double/index.js'
-import { buildCreateCallback, sendCallbacks } from '../../support/on-air-steps.js'
-import { createWorld, type World } from '../../support/world.js'
+import { buildCreateCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 const start = async (fault?: 'deadline') => {
   const double = await startDouble()

@@ -5,12 +5,12 @@ import { openLedger } from '#ledger/open'
 import { loadSettings } from '#platform/settings'
 import { startService } from '../../../apps/service/src/startup/start.js'
 import { getPrefixFilePath } from '../../../libs/ledger/src/open/last-used-prefix.js'
-import { serve } from '../../support/program.js'
-import { startRestorableServer } from '../../support/restorable-server.js'
-import { sendCreateCallback } from '../../support/send-create-callback.js'
-import { collectMessages } from '../../support/test-logger.js'
-import { readServerEvents } from '../../support/test-store.js'
-import { createPrefix, startTwoInstances } from '../../support/two-instances.js'
+import { serve } from '../../support/programs/program.js'
+import { startRestorableServer } from '../../support/servers/restorable-server.js'
+import { sendCreateCallback } from '../../support/vendors/send-create-callback.js'
+import { collectMessages } from '../../support/service/test-logger.js'
+import { readServerEvents } from '../../support/service/test-store.js'
+import { createPrefix, startTwoInstances } from '../../support/service/two-instances.js'
 
 const slowly = { interval: 250 }
 

@@ -1,7 +1,7 @@
 import { ANY, EventStoreDBClient } from '@eventstore/db-client'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { createRoomSteps } from '../../support/room-steps.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 /** An administrator of the server changes the ledger's streams and projections while the service runs. */
 describe('the service, after a manual change on the EventStoreDB server', () => {

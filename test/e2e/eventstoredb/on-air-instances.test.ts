@@ -1,6 +1,12 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { buildCreateCallback, describePeriods, buildMemberCallback, buildSeatsCallback, sendCallbacks } from '../../support/on-air-steps.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import {
+  buildCreateCallback,
+  describePeriods,
+  buildMemberCallback,
+  buildSeatsCallback,
+  sendCallbacks,
+} from '../../support/steps/on-air-steps.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 const start = Date.now() - 3_600_000
 const minute = (minutes: number): number => start + minutes * 60_000

@@ -1,8 +1,8 @@
 import { AccessDeniedError, EventStoreDBClient, jsonEvent, START, streamNameFilter } from '@eventstore/db-client'
 import { expect, it, onTestFinished } from 'vitest'
-import { startExternalProgram } from '../../support/documented-programs.js'
-import { readAclCommands, startSecuredDouble } from '../../support/secured-server.js'
-import { startTwoInstances } from '../../support/two-instances.js'
+import { startExternalProgram } from '../../support/programs/documented-programs.js'
+import { readAclCommands, startSecuredDouble } from '../../support/servers/secured-server.js'
+import { startTwoInstances } from '../../support/service/two-instances.js'
 
 /** The admin URL of a real, empty server with TLS. */
 const realAdminUrl = process.env['TEST_SECURE_EVENTSTORE_URL']

@@ -3,8 +3,8 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { markLedgerReplaced, openStore } from '#ledger/open'
 import { loadSettings } from '#platform/settings'
-import { serve } from '../../support/program.js'
-import { createPrefix, startTwoInstances } from '../../support/two-instances.js'
+import { serve } from '../../support/programs/program.js'
+import { createPrefix, startTwoInstances } from '../../support/service/two-instances.js'
 
 const start = async () => {
   const steps = await startTwoInstances()

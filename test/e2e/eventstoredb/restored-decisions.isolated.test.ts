@@ -1,10 +1,10 @@
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/on-air-steps.js'
-import { startRestorableServer } from '../../support/restorable-server.js'
-import { readServerEvents } from '../../support/test-store.js'
-import { createWorld, type World } from '../../support/world.js'
+import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
+import { startRestorableServer } from '../../support/servers/restorable-server.js'
+import { readServerEvents } from '../../support/service/test-store.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 const startWorld = async () => {
   const server = await startRestorableServer()

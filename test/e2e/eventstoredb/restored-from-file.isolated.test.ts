@@ -1,8 +1,8 @@
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { startDouble } from '../../double/index.js'
-import { startRestorableWorld } from '../../support/restore-steps.js'
-import { eventually } from '../../support/world.js'
+import { startRestorableWorld } from '../../support/steps/restore-steps.js'
+import { eventually } from '../../support/service/world.js'
 
 it('pauses retention and tells clients after a file was restored to an empty server', async () => {
   const emptyServer = await startDouble()

@@ -1,9 +1,9 @@
 import { mkdtempSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { startRestorableServer } from '../../support/restorable-server.js'
-import { startRestorableWorld } from '../../support/restore-steps.js'
-import { startTwoInstances } from '../../support/two-instances.js'
+import { startRestorableServer } from '../../support/servers/restorable-server.js'
+import { startRestorableWorld } from '../../support/steps/restore-steps.js'
+import { startTwoInstances } from '../../support/service/two-instances.js'
 
 const start = async () => {
   const server = await startRestorableServer()

@@ -3,9 +3,9 @@ import { join } from 'node:path'
 import { EventStoreDBClient } from '@eventstore/db-client'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { startDouble } from '../../double/index.js'
-import { createAuditSteps } from '../../support/audit-steps.js'
-import { createRoomSteps } from '../../support/room-steps.js'
-import { createWorld, eventually } from '../../support/world.js'
+import { createAuditSteps } from '../../support/steps/audit-steps.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
+import { createWorld, eventually } from '../../support/service/world.js'
 
 type Intervention = (client: EventStoreDBClient) => Promise<unknown>
 

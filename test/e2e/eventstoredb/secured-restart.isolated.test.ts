@@ -1,9 +1,9 @@
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { serve, waitForUrl } from '../../support/program.js'
-import { startSecuredDouble } from '../../support/secured-server.js'
-import { sendCreateCallback } from '../../support/send-create-callback.js'
-import { startTwoInstances } from '../../support/two-instances.js'
+import { serve, waitForUrl } from '../../support/programs/program.js'
+import { startSecuredDouble } from '../../support/servers/secured-server.js'
+import { sendCreateCallback } from '../../support/vendors/send-create-callback.js'
+import { startTwoInstances } from '../../support/service/two-instances.js'
 
 const slowly = { interval: 250 }
 

@@ -4,8 +4,8 @@ import { expect, it, onTestFinished } from 'vitest'
 import { openStore } from '#ledger/open'
 import { loadSettings } from '#platform/settings'
 import { createSharedGrants } from '../../../apps/service/src/auth/shared-grants.js'
-import { readStoreEvents } from '../../support/test-store.js'
-import { startTwoInstances } from '../../support/two-instances.js'
+import { readStoreEvents } from '../../support/service/test-store.js'
+import { startTwoInstances } from '../../support/service/two-instances.js'
 
 it('expires session renewals, leaves them out of copies, and reports no problem with their streams', async () => {
   const { world, backups, settings, getEnv, run, get, backUp, recordOldBroadcast, listRoomIds } = await startTwoInstances()

@@ -2,8 +2,8 @@ import { join } from 'node:path'
 import request from 'supertest'
 import { expect, it, onTestFinished } from 'vitest'
 import { startService } from '../../../apps/service/src/startup/start.js'
-import { buildTestSettings } from '../../support/test-settings.js'
-import { createWorld } from '../../support/world.js'
+import { buildTestSettings } from '../../support/service/test-settings.js'
+import { createWorld } from '../../support/service/world.js'
 
 it('ends a session on every instance at once and after a restart, and keeps other sessions', async () => {
   const world = await createWorld({}, {}, 'eventstoredb')

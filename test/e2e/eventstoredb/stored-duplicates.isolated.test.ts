@@ -4,18 +4,18 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { callbackStreams } from '#ledger'
 import { openEsdbStoreWithoutProjections } from '#store/eventstoredb'
-import { createAuditSteps } from '../../support/audit-steps.js'
-import { downloadAndVerifyExport } from '../../support/export-verification.js'
+import { createAuditSteps } from '../../support/steps/audit-steps.js'
+import { downloadAndVerifyExport } from '../../support/checks/export-verification.js'
 import {
   buildCreateCallback,
   buildDestroyCallback,
   buildMemberCallback,
   buildSeatsCallback,
   sendCallbacks,
-} from '../../support/on-air-steps.js'
-import { createRoomSteps } from '../../support/room-steps.js'
-import { openTestStore } from '../../support/test-store.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+} from '../../support/steps/on-air-steps.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
+import { openTestStore } from '../../support/service/test-store.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 const start = Date.now() - 3_600_000
 const atMinute = (minute: number): number => start + minute * 60_000

@@ -4,11 +4,11 @@ import { join } from 'node:path'
 import { EventStoreDBClient, jsonEvent } from '@eventstore/db-client'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { startService } from '../../../apps/service/src/startup/start.js'
-import { createAuditSteps } from '../../support/audit-steps.js'
-import { downloadAndVerifyExport } from '../../support/export-verification.js'
-import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/on-air-steps.js'
-import { buildTestSettings } from '../../support/test-settings.js'
-import { createWorld, type World } from '../../support/world.js'
+import { createAuditSteps } from '../../support/steps/audit-steps.js'
+import { downloadAndVerifyExport } from '../../support/checks/export-verification.js'
+import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
+import { buildTestSettings } from '../../support/service/test-settings.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 const run = randomUUID().slice(0, 8)
 const [prodPrefix, stagingPrefix] = [`p${run}`, `p${run}2`]

@@ -2,10 +2,10 @@ import { randomUUID } from 'node:crypto'
 import { readFile, symlink, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { readCodeBlock, startExternalProgram } from '../../support/documented-programs.js'
-import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/on-air-steps.js'
-import { createEventIdReader, verifyDocumentedConsumer } from '../../support/consumer.js'
-import { createWorld, type World } from '../../support/world.js'
+import { readCodeBlock, startExternalProgram } from '../../support/programs/documented-programs.js'
+import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
+import { createEventIdReader, verifyDocumentedConsumer } from '../../support/clients/consumer.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 describe('the guide to subscribing to EventStoreDB', () => {
   let world: World

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { buildLoadCallback } from '../../support/vendor-load.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import { buildLoadCallback } from '../../support/vendors/vendor-load.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 const roomCount = 20
 const startedAt = Date.now() - 10_000

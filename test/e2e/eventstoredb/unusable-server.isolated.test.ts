@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { startDouble, type Double, type DoubleOptions } from '../../double/index.js'
-import { ensureTestSigningKey } from '../../support/audit-key.js'
-import { eventually } from '../../support/eventually.js'
-import { serve, waitForUrl, type Program } from '../../support/program.js'
-import { writeKey } from '../../support/test-settings.js'
-import { adminAccount, sdkAppId, secretKey, token } from '../../support/world.js'
-import { closedAddress, unknownHost } from '../../support/unreachable.js'
+import { ensureTestSigningKey } from '../../support/service/audit-key.js'
+import { eventually } from '../../support/runner/eventually.js'
+import { serve, waitForUrl, type Program } from '../../support/programs/program.js'
+import { writeKey } from '../../support/service/test-settings.js'
+import { adminAccount, sdkAppId, secretKey, token } from '../../support/service/world.js'
+import { closedAddress, unknownHost } from '../../support/faults/unreachable.js'
 
 /** The longest time from the start of the process to its exit, in milliseconds, including module loading. */
 const maxRunTimeMs = 60_000

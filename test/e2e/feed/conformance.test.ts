@@ -3,9 +3,9 @@ import { CloudEvent } from 'cloudevents'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { onAirEventTypes, roomEventTypes } from '#room'
-import { readFeedSchemas } from '../../support/feed-schemas.js'
-import { createRoomSteps, vendorApiByCommand } from '../../support/room-steps.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import { readFeedSchemas } from '../../support/checks/feed-schemas.js'
+import { createRoomSteps, vendorApiByCommand } from '../../support/steps/room-steps.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 interface Event extends Record<string, unknown> {
   readonly id: string

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/on-air-steps.js'
-import { createWorld } from '../../support/world.js'
+import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
+import { createWorld } from '../../support/service/world.js'
 
 it("reports a consumer's lag in the metrics, and does not count its acknowledgment as a lag of the read models", async () => {
   const world = await createWorld()

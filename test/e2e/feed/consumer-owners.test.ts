@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { buildKeyEntry } from '../../support/keys-file.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import { buildKeyEntry } from '../../support/service/keys-file.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 import { join } from 'node:path'
 import { writeFile } from 'node:fs/promises'
 

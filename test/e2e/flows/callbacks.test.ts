@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { signCallback } from '#live-engine/wire'
-import { buildSignedQuery } from '../../support/signed-query.js'
-import { createFlowWorld } from '../../support/flow-world.js'
-import { token, type World } from '../../support/world.js'
+import { buildSignedQuery } from '../../support/vendors/signed-query.js'
+import { createFlowWorld } from '../../support/service/flow-world.js'
+import { token, type World } from '../../support/service/world.js'
 
 const acknowledgment = { ActionStatus: 'OK', ErrorInfo: '', ErrorCode: 0 }
 const baseTime = 1_774_546_156_000

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { encryptCursor } from '#store'
 import { decodeFeedCursor } from '#feed'
-import { createRoomSteps } from '../../support/room-steps.js'
-import { createFlowWorld } from '../../support/flow-world.js'
-import { eventually, type World } from '../../support/world.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
+import { createFlowWorld } from '../../support/service/flow-world.js'
+import { eventually, type World } from '../../support/service/world.js'
 
 interface Event {
   readonly id: string

@@ -1,8 +1,8 @@
 import { get } from 'node:http'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { csvColumns, readExportLines, createTrustedKeyLookup, verifyExport } from '#audit/export'
-import { createFlowWorld } from '../../support/flow-world.js'
-import type { World } from '../../support/world.js'
+import { createFlowWorld } from '../../support/service/flow-world.js'
+import type { World } from '../../support/service/world.js'
 
 interface Row {
   readonly index?: number

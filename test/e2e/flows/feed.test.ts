@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { encryptCursor } from '#store'
 import { decodeFeedCursor } from '#feed'
-import { openSse, SseRejectedError, type SseMessage } from '../../support/sse-client.js'
-import { createFlowWorld } from '../../support/flow-world.js'
-import { eventually, type World } from '../../support/world.js'
+import { openSse, SseRejectedError, type SseMessage } from '../../support/clients/sse-client.js'
+import { createFlowWorld } from '../../support/service/flow-world.js'
+import { eventually, type World } from '../../support/service/world.js'
 
 let world: World
 beforeAll(async () => {

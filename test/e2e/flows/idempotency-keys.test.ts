@@ -4,9 +4,9 @@ import { join } from 'node:path'
 import request from 'supertest'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { createRelay, type Relay } from '../../support/chaos/relay.js'
-import { commandKinds, createRoomSteps, vendorApiByCommand } from '../../support/room-steps.js'
-import { createFlowWorld } from '../../support/flow-world.js'
-import type { World } from '../../support/world.js'
+import { commandKinds, createRoomSteps, vendorApiByCommand } from '../../support/steps/room-steps.js'
+import { createFlowWorld } from '../../support/service/flow-world.js'
+import type { World } from '../../support/service/world.js'
 
 describe('an Idempotency-Key', () => {
   let world: World

@@ -1,8 +1,8 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
-import { notFoundProblem, roomAfterSuccess, unchangedRoom, writeApis } from '../../support/command-outcomes.js'
-import { commandKinds, createRoomSteps, type CommandKind } from '../../support/room-steps.js'
-import { createFlowWorld } from '../../support/flow-world.js'
-import type { World } from '../../support/world.js'
+import { notFoundProblem, roomAfterSuccess, unchangedRoom, writeApis } from '../../support/checks/command-outcomes.js'
+import { commandKinds, createRoomSteps, type CommandKind } from '../../support/steps/room-steps.js'
+import { createFlowWorld } from '../../support/service/flow-world.js'
+import type { World } from '../../support/service/world.js'
 
 /** The expected history after reconciliation confirms each command. An unknown room's history begins with the observation. */
 const expectedHistory: Record<CommandKind, readonly string[]> = {

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { callbackAt } from '../../bench/generator/series.js'
-import { createFlowWorld } from '../../support/flow-world.js'
-import { eventually, type World } from '../../support/world.js'
+import { createFlowWorld } from '../../support/service/flow-world.js'
+import { eventually, type World } from '../../support/service/world.js'
 
 const t0 = Date.UTC(2026, 2, 3, 12)
 /** Returns the time that is this many seconds after noon on March 3. */

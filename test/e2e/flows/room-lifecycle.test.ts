@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { createFlowWorld } from '../../support/flow-world.js'
-import { eventually, type World } from '../../support/world.js'
+import { createFlowWorld } from '../../support/service/flow-world.js'
+import { eventually, type World } from '../../support/service/world.js'
 
 describe('the service, over the lifecycle of a room', () => {
   let world: World

@@ -1,10 +1,10 @@
 import { Webhook } from 'standardwebhooks'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { readFeedSchemas } from '../../support/feed-schemas.js'
-import { startReceiver } from '../../support/receiver.js'
-import { createRoomSteps } from '../../support/room-steps.js'
-import { createFlowWorld } from '../../support/flow-world.js'
-import { eventually, type World } from '../../support/world.js'
+import { readFeedSchemas } from '../../support/checks/feed-schemas.js'
+import { startReceiver } from '../../support/servers/receiver.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
+import { createFlowWorld } from '../../support/service/flow-world.js'
+import { eventually, type World } from '../../support/service/world.js'
 
 describe('the webhook service', () => {
   let world: World

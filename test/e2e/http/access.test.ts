@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { allScopes, writeKeysFile } from '../../support/keys-file.js'
-import { captureRoutes, type Route } from '../../support/routes.js'
-import { createWorld, type World } from '../../support/world.js'
+import { allScopes, writeKeysFile } from '../../support/service/keys-file.js'
+import { captureRoutes, type Route } from '../../support/service/routes.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 /** The public routes, each with its reason. All other routes need a credential. */
 const publicRoutes: readonly RegExp[] = [

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { createWorld, type World } from '../../support/world.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 /** Opens a stream and reads only its beginning. */
 const openStream = async (url: string, headers: Record<string, string> = {}) => {

@@ -1,8 +1,8 @@
 import { BroadcastChannel } from 'node:worker_threads'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
-import { buildCreateCallback, buildDestroyCallback } from '../../support/on-air-steps.js'
-import { createRoomSteps } from '../../support/room-steps.js'
-import { createWorld, type World } from '../../support/world.js'
+import { buildCreateCallback, buildDestroyCallback } from '../../support/steps/on-air-steps.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 // The read models never hear of a commit here, as if a batch lasted forever. They advance only when something waits for them.
 let world: World

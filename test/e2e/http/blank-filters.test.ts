@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { createRoomSteps } from '../../support/room-steps.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 interface Parameter {
   readonly name: string

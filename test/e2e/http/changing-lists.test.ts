@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { createLedgerClient } from '#client'
-import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/on-air-steps.js'
-import { createWorld, type World } from '../../support/world.js'
+import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 const start = Date.now() - 3_600_000
 let world: World

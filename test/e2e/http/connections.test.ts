@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { getRaw, readUntilClosed, openSocket, sendRaw } from '../../support/raw-request.js'
-import { createWorld, type World } from '../../support/world.js'
+import { getRaw, readUntilClosed, openSocket, sendRaw } from '../../support/clients/raw-request.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 const parseProblem = ({ head, body }: { head: string; body: string }) => {
   expect(head).toMatch(/content-type: application\/problem\+json/i)

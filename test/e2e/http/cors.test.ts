@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { createRoomSteps } from '../../support/room-steps.js'
-import { createWorld, type World } from '../../support/world.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 const dashboardOrigin = 'https://dashboard.example.org'
 const parseHeaderList = (header: string | undefined): string[] => (header ?? '').split(',').map((name) => name.trim().toLowerCase())

@@ -1,8 +1,8 @@
 import { generateKeyPair, SignJWT, UnsecuredJWT } from 'jose'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { startIssuer } from '../../../libs/platform/test/support/issuer.js'
-import { allScopes, writeKeysFile } from '../../support/keys-file.js'
-import { createWorld, type World } from '../../support/world.js'
+import { allScopes, writeKeysFile } from '../../support/service/keys-file.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 describe('token authentication', () => {
   let world: World

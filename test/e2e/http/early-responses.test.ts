@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { sendRaw } from '../../support/raw-request.js'
-import { connectStubbornClient } from '../../support/stubborn-client.js'
-import { createWorld, type World } from '../../support/world.js'
+import { sendRaw } from '../../support/clients/raw-request.js'
+import { connectStubbornClient } from '../../support/clients/stubborn-client.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 /** The service closes the connection after 3 s, but a busy machine takes longer. */
 const closeDeadlineMs = 10_000

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/on-air-steps.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 const now = Date.now()
 const daysAgo = (days: number): number => now - days * 86_400_000

@@ -2,7 +2,7 @@ import { text } from 'node:stream/consumers'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createLedgerClient, LedgerError, type LedgerClient } from '#client'
 import document from '../../../docs/openapi.json' with { type: 'json' }
-import { createWorld, type World } from '../../support/world.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 const waitForConfirmation = { headers: { Prefer: 'wait=10' } }
 const roomId = 'vip/1?#%'

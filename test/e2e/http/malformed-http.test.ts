@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { sendRaw } from '../../support/raw-request.js'
-import { createWorld, type World } from '../../support/world.js'
+import { sendRaw } from '../../support/clients/raw-request.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 const secret = 'a-path-secret-of-a-test'
 /** Matches a path that needs no escaping and has no host (RFC 3986, appendix A). */

@@ -1,8 +1,8 @@
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { expect, it, onTestFinished } from 'vitest'
-import { buildSignedQuery } from '../../support/signed-query.js'
-import { createWorld } from '../../support/world.js'
+import { buildSignedQuery } from '../../support/vendors/signed-query.js'
+import { createWorld } from '../../support/service/world.js'
 
 const burstSize = 400
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { getRaw, readUntilClosed, openSocket } from '../../support/raw-request.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import { getRaw, readUntilClosed, openSocket } from '../../support/clients/raw-request.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 const parseStatuses = (text: string): number[] => [...text.matchAll(/HTTP\/1\.1 (\d{3}) /g)].map(([, status]) => Number(status))
 const parseRequestIds = (text: string): string[] => [...text.matchAll(/\r\nx-request-id: (\S+)\r\n/gi)].map(([, id]) => id!)

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { openSse, type SseMessage } from '../../support/sse-client.js'
-import { createRoomSteps } from '../../support/room-steps.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import { openSse, type SseMessage } from '../../support/clients/sse-client.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 const dashboardOrigin = 'https://dashboard.example.org'
 const eventTime = 1_774_546_156_000

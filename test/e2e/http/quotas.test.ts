@@ -1,7 +1,7 @@
 import { createConnection, type Socket } from 'node:net'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { writeKeysFile } from '../../support/keys-file.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import { writeKeysFile } from '../../support/service/keys-file.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 describe('the quota check for API keys', () => {
   let world: World

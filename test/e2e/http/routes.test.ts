@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { getRaw, sendRaw } from '../../support/raw-request.js'
-import { captureRoutes, type Route } from '../../support/routes.js'
-import { createRoomSteps } from '../../support/room-steps.js'
-import { createWorld, type World } from '../../support/world.js'
+import { getRaw, sendRaw } from '../../support/clients/raw-request.js'
+import { captureRoutes, type Route } from '../../support/service/routes.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 const roomId = 'routed'
 const account = 'anna'

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { createWorld, type World } from '../../support/world.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 const strictPolicy = "default-src 'none';base-uri 'none';form-action 'none';frame-ancestors 'none'"
 

@@ -4,9 +4,9 @@ import request from 'supertest'
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { startService, type RunningService } from '../../../apps/service/src/startup/start.js'
 import { oidcClientEnv, startIssuer } from '../../../libs/platform/test/support/issuer.js'
-import { openSse } from '../../support/sse-client.js'
-import { buildTestSettings } from '../../support/test-settings.js'
-import { createWorld, type World } from '../../support/world.js'
+import { openSse } from '../../support/clients/sse-client.js'
+import { buildTestSettings } from '../../support/service/test-settings.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 const findCookie = ({ headers }: request.Response, name = 'room-ledger-session') =>
   [headers['set-cookie'] ?? []]

@@ -2,9 +2,9 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
 import { startIssuer } from '../../../libs/platform/test/support/issuer.js'
-import { allScopes, buildKeyEntry } from '../../support/keys-file.js'
-import { createRoomSteps } from '../../support/room-steps.js'
-import { createWorld, type World } from '../../support/world.js'
+import { allScopes, buildKeyEntry } from '../../support/service/keys-file.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 const parseCookieAttributes = (cookie: string): string[] => cookie.split('; ').slice(1)
 

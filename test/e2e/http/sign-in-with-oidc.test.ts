@@ -1,7 +1,7 @@
 import request from 'supertest'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { oidcClientEnv, startIssuer } from '../../../libs/platform/test/support/issuer.js'
-import { createWorld, type World } from '../../support/world.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 type HttpResponse = Awaited<ReturnType<World['anonymous']['get']>>
 

@@ -1,8 +1,8 @@
 // Each row names a moment, and what a request returns 1 ms before it, at it, and 1 ms after it.
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { createFlowWorld } from '../../support/flow-world.js'
-import { buildCreateCallback, buildDestroyCallback, buildSeatsCallback, sendCallbacks } from '../../support/on-air-steps.js'
-import type { World } from '../../support/world.js'
+import { createFlowWorld } from '../../support/service/flow-world.js'
+import { buildCreateCallback, buildDestroyCallback, buildSeatsCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
+import type { World } from '../../support/service/world.js'
 
 const minute = 60_000
 const zone = 'Asia/Shanghai'

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import document from '../../../docs/openapi.json' with { type: 'json' }
-import { createRoomSteps } from '../../support/room-steps.js'
-import { createWorld, type World } from '../../support/world.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 const weekMs = 7 * 86_400_000
 

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { openCollector, type Collector, type SentSpan } from '../../support/collector.js'
-import { createRoomSteps } from '../../support/room-steps.js'
-import { adminAccount, createWorld, secretKey, token, type World } from '../../support/world.js'
+import { openCollector, type Collector, type SentSpan } from '../../support/servers/collector.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
+import { adminAccount, createWorld, secretKey, token, type World } from '../../support/service/world.js'
 
 const commandSpanName = 'PUT /v1/rooms/:roomId/owner'
 const vendorSpanName = 'POST /v4/live_engine_http_srv/change_room_owner'

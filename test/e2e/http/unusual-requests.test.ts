@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { getRaw, sendRaw } from '../../support/raw-request.js'
-import { createRoomSteps } from '../../support/room-steps.js'
-import { createWorld, type World } from '../../support/world.js'
+import { getRaw, sendRaw } from '../../support/clients/raw-request.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 /** Keys that every object inherits. Writing through one of them would pollute the prototype of all objects. */
 const inheritedKeys = ['__proto__', 'constructor', 'prototype', 'toString', 'hasOwnProperty']

@@ -1,8 +1,8 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest'
-import { callProgram } from '../../support/call-program.js'
-import { findFilesContaining } from '../../support/file-search.js'
+import { callProgram } from '../../support/programs/call-program.js'
+import { findFilesContaining } from '../../support/checks/file-search.js'
 import {
   buildCreateCallback,
   describePeriods,
@@ -10,11 +10,11 @@ import {
   buildMemberCallback,
   buildSeatsCallback,
   sendCallbacks,
-} from '../../support/on-air-steps.js'
-import { buildTestSettings } from '../../support/test-settings.js'
-import { openTestStore } from '../../support/test-store.js'
-import { downloadAndVerifyExport } from '../../support/export-verification.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+} from '../../support/steps/on-air-steps.js'
+import { buildTestSettings } from '../../support/service/test-settings.js'
+import { openTestStore } from '../../support/service/test-store.js'
+import { downloadAndVerifyExport } from '../../support/checks/export-verification.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 const settings = { LIVE_RECORD_ON_AIR: 'true', RECONCILE_RATE: '0' }
 const daysAgo = (days: number): number => Date.now() - days * 24 * 3_600_000

@@ -5,9 +5,9 @@ import {
   buildMemberCallback,
   buildSeatsCallback,
   sendCallbacks,
-} from '../../support/on-air-steps.js'
-import { closedAddress } from '../../support/unreachable.js'
-import { createWorld } from '../../support/world.js'
+} from '../../support/steps/on-air-steps.js'
+import { closedAddress } from '../../support/faults/unreachable.js'
+import { createWorld } from '../../support/service/world.js'
 
 const at = (minute) => Date.parse('2026-11-10T12:00:00Z') + minute * 60_000
 const change =

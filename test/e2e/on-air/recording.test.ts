@@ -8,9 +8,9 @@ import {
   buildSeatsCallback,
   seatsCommand,
   sendCallbacks,
-} from '../../support/on-air-steps.js'
-import { startReceiver } from '../../support/receiver.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+} from '../../support/steps/on-air-steps.js'
+import { startReceiver } from '../../support/servers/receiver.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 const start = Date.now() - 3_600_000
 const minute = (minutes: number): number => start + minutes * 60_000

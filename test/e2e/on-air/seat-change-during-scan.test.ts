@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, it, onTestFinished } from 'vitest'
-import { sendCallbacks } from '../../support/on-air-steps.js'
-import { Evening, startEveningVendor } from '../../support/pay-evening.js'
-import { createWorld, eventually } from '../../support/world.js'
+import { sendCallbacks } from '../../support/steps/on-air-steps.js'
+import { Evening, startEveningVendor } from '../../support/fixtures/pay-evening.js'
+import { createWorld, eventually } from '../../support/service/world.js'
 
 it.each([{ accounts: ['anna'] }, { accounts: ['anna', 'ben'] }])(
   'reports no loss if $accounts take seats while the scan is reading them',

@@ -5,10 +5,10 @@ import {
   buildMemberCallback,
   buildSeatsCallback,
   sendCallbacks,
-} from '../../support/on-air-steps.js'
-import { startReceiver, type Delivery } from '../../support/receiver.js'
-import { downloadAndVerifyExport } from '../../support/export-verification.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+} from '../../support/steps/on-air-steps.js'
+import { startReceiver, type Delivery } from '../../support/servers/receiver.js'
+import { downloadAndVerifyExport } from '../../support/checks/export-verification.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 const start = Date.now() - 3_600_000
 const minute = (minutes: number): number => start + minutes * 60_000

@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { callbackCommands, createLiveEngine } from '#live-engine'
-import { callProgram } from '../../support/call-program.js'
-import { memberCommand, seatsCommand } from '../../support/on-air-steps.js'
-import { buildTestSettings } from '../../support/test-settings.js'
-import { createRoomSteps } from '../../support/room-steps.js'
-import { adminAccount, createWorld, eventually, sdkAppId, secretKey, type World } from '../../support/world.js'
+import { callProgram } from '../../support/programs/call-program.js'
+import { memberCommand, seatsCommand } from '../../support/steps/on-air-steps.js'
+import { buildTestSettings } from '../../support/service/test-settings.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
+import { adminAccount, createWorld, eventually, sdkAppId, secretKey, type World } from '../../support/service/world.js'
 
 describe('on-air recording', () => {
   let world: World

@@ -9,8 +9,8 @@ import { openStore } from '#ledger/open'
 import { readDiskSpace } from '#store/sqlite-file'
 import { DiskMonitor } from '../../../apps/service/src/health/disk-monitor.js'
 import { startService } from '../../../apps/service/src/startup/start.js'
-import { callProgram } from '../../support/call-program.js'
-import { buildTestSettings, createApiCaller, writeKey } from '../../support/test-settings.js'
+import { callProgram } from '../../support/programs/call-program.js'
+import { buildTestSettings, createApiCaller, writeKey } from '../../support/service/test-settings.js'
 
 let dataDir: string
 let freeMb: number

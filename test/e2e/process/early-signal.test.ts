@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { programBuildDirectory } from '../../support/program.js'
+import { programBuildDirectory } from '../../support/programs/program.js'
 
 /** Runs a program in its own process group, after a script that signals it at an exact point. */
 const runWithScript = async (script: string, entry: string, ...args: string[]): Promise<object> => {

@@ -2,12 +2,12 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { createSandbox, type Sandbox } from '../../../apps/sandbox/src/index.js'
-import { buildSignedQuery } from '../../support/signed-query.js'
-import { createApiCaller, buildTestSettings, writeKey, type ApiCaller } from '../../support/test-settings.js'
-import { waitForUrl, type Program } from '../../support/program.js'
-import { setUpServiceProcesses } from '../../support/service-processes.js'
-import { engineUnderTest, openTestStore, type TestStore } from '../../support/test-store.js'
-import { adminAccount, eventually, sdkAppId, secretKey, token } from '../../support/world.js'
+import { buildSignedQuery } from '../../support/vendors/signed-query.js'
+import { createApiCaller, buildTestSettings, writeKey, type ApiCaller } from '../../support/service/test-settings.js'
+import { waitForUrl, type Program } from '../../support/programs/program.js'
+import { setUpServiceProcesses } from '../../support/service/service-processes.js'
+import { engineUnderTest, openTestStore, type TestStore } from '../../support/service/test-store.js'
+import { adminAccount, eventually, sdkAppId, secretKey, token } from '../../support/service/world.js'
 
 const { start, getDirectory } = setUpServiceProcesses()
 

@@ -1,9 +1,9 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { serve, waitForUrl } from '../../support/program.js'
-import { startReceiver } from '../../support/receiver.js'
-import { startRestorableWorld } from '../../support/restore-steps.js'
-import { buildSignedQuery } from '../../support/signed-query.js'
-import { buildTestSettings } from '../../support/test-settings.js'
+import { serve, waitForUrl } from '../../support/programs/program.js'
+import { startReceiver } from '../../support/servers/receiver.js'
+import { startRestorableWorld } from '../../support/steps/restore-steps.js'
+import { buildSignedQuery } from '../../support/vendors/signed-query.js'
+import { buildTestSettings } from '../../support/service/test-settings.js'
 
 it('names the backend as the cause in the log line of a gift that times out', async () => {
   const { world } = await startRestorableWorld()

@@ -6,11 +6,11 @@ import { createServer, type AddressInfo } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { eventually } from '../../support/eventually.js'
-import { buildTestSettings, writeKey } from '../../support/test-settings.js'
-import { type Program } from '../../support/program.js'
-import { setUpServiceProcesses } from '../../support/service-processes.js'
-import { unknownHost } from '../../support/unreachable.js'
+import { eventually } from '../../support/runner/eventually.js'
+import { buildTestSettings, writeKey } from '../../support/service/test-settings.js'
+import { type Program } from '../../support/programs/program.js'
+import { setUpServiceProcesses } from '../../support/service/service-processes.js'
+import { unknownHost } from '../../support/faults/unreachable.js'
 
 const { start, getDirectory } = setUpServiceProcesses()
 const parseReportedVariables = (program: Program) => [...program.stderr().matchAll(/^ {2}(\S+) /gm)].map(([, name]) => name!)
@@ -84,7 +84,10 @@ describe('the service, when checking settings against the file system and networ
   })
 
   it('starts with PORT=0 and receives callbacks, even if other programs immediately claim any port that it releases', async () => {
-    const program = start({ PORT: '0', NODE_OPTIONS: `--import=${new URL('../../support/take-released-ports.mjs', import.meta.url)}` })
+    const program = start({
+      PORT: '0',
+      NODE_OPTIONS: `--import=${new URL('../../support/programs/take-released-ports.mjs', import.meta.url)}`,
+    })
     const [, sandboxUrl] = await program.waitForOutput(/Sandbox +(http\S+)/)
     const { items } = (await (await fetch(`${sandboxUrl}/_sandbox/callbacks`)).json()) as { items: unknown[] }
     expect(items).toContainEqual(expect.objectContaining({ httpStatus: 200 }))

@@ -3,11 +3,11 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { createSandbox, type Sandbox } from '../../../apps/sandbox/src/index.js'
 import { startService } from '../../../apps/service/src/startup/start.js'
 import { startDouble } from '../../double/index.js'
-import { ensureTestSigningKey } from '../../support/audit-key.js'
-import { buildTestSettings, writeKey } from '../../support/test-settings.js'
-import { type Program } from '../../support/program.js'
-import { setUpServiceProcesses } from '../../support/service-processes.js'
-import { adminAccount, sdkAppId, secretKey, token } from '../../support/world.js'
+import { ensureTestSigningKey } from '../../support/service/audit-key.js'
+import { buildTestSettings, writeKey } from '../../support/service/test-settings.js'
+import { type Program } from '../../support/programs/program.js'
+import { setUpServiceProcesses } from '../../support/service/service-processes.js'
+import { adminAccount, sdkAppId, secretKey, token } from '../../support/service/world.js'
 
 const { start, getDirectory } = setUpServiceProcesses()
 

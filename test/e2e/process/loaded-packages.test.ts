@@ -5,11 +5,11 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { setup as buildAll } from '../../browser/build-console.js'
-import { runProgram, waitForUrl } from '../../support/program.js'
-import { buildTestSettings, writeKey } from '../../support/test-settings.js'
+import { runProgram, waitForUrl } from '../../support/programs/program.js'
+import { buildTestSettings, writeKey } from '../../support/service/test-settings.js'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
-const moduleLogger = join(root, 'test/support/list-modules.mjs')
+const moduleLogger = join(root, 'test/support/programs/list-modules.mjs')
 
 // Other tests run a bundle of the program. This test runs the same files as `npm start`.
 let directory: string

@@ -5,8 +5,8 @@ import { Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { findFreePort } from '../../support/free-port.js'
-import { programBuildDirectory } from '../../support/program.js'
+import { findFreePort } from '../../support/runner/free-port.js'
+import { programBuildDirectory } from '../../support/programs/program.js'
 
 interface Service {
   readonly child: ChildProcess

@@ -9,12 +9,12 @@ import request from 'supertest'
 import { expect, it, onTestFinished } from 'vitest'
 import { forEachConcurrent } from '#async'
 import { openCheckpointSink } from '#audit'
-import { callProgram } from '../../support/call-program.js'
-import { findFreePort } from '../../support/free-port.js'
-import { withRequiredPrograms } from '../../support/required-programs.js'
-import { createRoomSteps } from '../../support/room-steps.js'
-import { buildTestSettings } from '../../support/test-settings.js'
-import { createWorld } from '../../support/world.js'
+import { callProgram } from '../../support/programs/call-program.js'
+import { findFreePort } from '../../support/runner/free-port.js'
+import { withRequiredPrograms } from '../../support/runner/required-programs.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
+import { buildTestSettings } from '../../support/service/test-settings.js'
+import { createWorld } from '../../support/service/world.js'
 
 const retention = `<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled>
 <Rule><DefaultRetention><Mode>COMPLIANCE</Mode><Days>1</Days></DefaultRetention></Rule></ObjectLockConfiguration>`

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { startExternalProgram } from '../../support/documented-programs.js'
-import { withRequiredPrograms } from '../../support/required-programs.js'
-import { runInShell } from '../../support/run-in-shell.js'
-import { setUpServiceProcesses } from '../../support/service-processes.js'
-import { eventually } from '../../support/world.js'
+import { startExternalProgram } from '../../support/programs/documented-programs.js'
+import { withRequiredPrograms } from '../../support/runner/required-programs.js'
+import { runInShell } from '../../support/programs/run-in-shell.js'
+import { setUpServiceProcesses } from '../../support/service/service-processes.js'
+import { eventually } from '../../support/service/world.js'
 
 describe('room-ledger serve', () => {
   const { start } = setUpServiceProcesses()

@@ -4,13 +4,21 @@ import type { AddressInfo } from 'node:net'
 import { exportJWK, generateKeyPair, SignJWT } from 'jose'
 import { expect, it, onTestFinished } from 'vitest'
 import { createCertificate } from '../../double/certificate.js'
-import { eventually } from '../../support/eventually.js'
-import { startHttpProxy } from '../../support/http-proxy.js'
-import { runProgram, waitForUrl } from '../../support/program.js'
-import { startReceiver } from '../../support/receiver.js'
-import { createSandbox } from '../../support/sandbox.js'
-import { adminAccount, createApiCaller, sdkAppId, secretKey, buildTestSettings, token, writeKey } from '../../support/test-settings.js'
-import { setUpServiceProcesses } from '../../support/service-processes.js'
+import { eventually } from '../../support/runner/eventually.js'
+import { startHttpProxy } from '../../support/servers/http-proxy.js'
+import { runProgram, waitForUrl } from '../../support/programs/program.js'
+import { startReceiver } from '../../support/servers/receiver.js'
+import { createSandbox } from '../../support/vendors/sandbox.js'
+import {
+  adminAccount,
+  createApiCaller,
+  sdkAppId,
+  secretKey,
+  buildTestSettings,
+  token,
+  writeKey,
+} from '../../support/service/test-settings.js'
+import { setUpServiceProcesses } from '../../support/service/service-processes.js'
 
 const { start, getDirectory } = setUpServiceProcesses()
 

@@ -8,8 +8,8 @@ import { startService, type RunningService } from '../../../apps/service/src/sta
 import { SettingsError } from '#platform/settings'
 import { createKeyFile, verifyNote, verifyRotation, parseNoteVerifier, type NoteVerifier } from '#audit'
 import { startDouble } from '../../double/index.js'
-import { createApiCaller, buildTestSettings, writeKey } from '../../support/test-settings.js'
-import { runProgram } from '../../support/program.js'
+import { createApiCaller, buildTestSettings, writeKey } from '../../support/service/test-settings.js'
+import { runProgram } from '../../support/programs/program.js'
 
 const parseVerifier = (vkey: string): NoteVerifier => {
   const result = parseNoteVerifier(vkey)

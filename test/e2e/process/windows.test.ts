@@ -3,10 +3,10 @@ import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { createDirectoryForTest } from '../../../libs/store/test/sqlite/temporary-directory.js'
-import { findFilesContaining } from '../../support/file-search.js'
-import { buildCreateCallback, buildDestroyCallback } from '../../support/on-air-steps.js'
-import { runProgram, serve, waitForUrl } from '../../support/program.js'
-import { buildTestSettings, createApiCaller, writeKey } from '../../support/test-settings.js'
+import { findFilesContaining } from '../../support/checks/file-search.js'
+import { buildCreateCallback, buildDestroyCallback } from '../../support/steps/on-air-steps.js'
+import { runProgram, serve, waitForUrl } from '../../support/programs/program.js'
+import { buildTestSettings, createApiCaller, writeKey } from '../../support/service/test-settings.js'
 
 const account = 'chef_marco'
 const time = Date.parse('2025-03-01T12:00Z')
@@ -18,7 +18,7 @@ const createLedger = async () => {
   const env = {
     ...buildTestSettings(dataDir),
     EVENT_STORE_URL: `sqlite:${join(dataDir, 'room-ledger.db')}`,
-    NODE_OPTIONS: `--import=${new URL('../../support/windows-rules.mjs', import.meta.url).href}`,
+    NODE_OPTIONS: `--import=${new URL('../../support/programs/windows-rules.mjs', import.meta.url).href}`,
     SECRET: secret,
   }
   const run = async (args, overrides = {}) => {

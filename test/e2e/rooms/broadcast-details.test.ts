@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { buildCreateCallback, buildDestroyCallback, buildSeatsCallback, sendCallbacks } from '../../support/on-air-steps.js'
-import { createWorld } from '../../support/world.js'
+import { buildCreateCallback, buildDestroyCallback, buildSeatsCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
+import { createWorld } from '../../support/service/world.js'
 
 it('include=details gives each broadcast its own items of the lists of ownerships, owner changes, and periods on air', async () => {
   const world = await createWorld({ RECONCILE_RATE: '0', LIVE_RECORD_ON_AIR: 'true' })

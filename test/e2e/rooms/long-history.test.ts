@@ -9,10 +9,10 @@ import { referenceHistory } from '../../../libs/room/test/reference/history.js'
 import { referenceTrail } from '../../../libs/room/test/reference/owners.js'
 import { referenceRoom } from '../../../libs/room/test/reference/room.js'
 import { callbackAt } from '../../bench/generator/series.js'
-import { scaleCaseCount } from '../../support/random-cases.js'
-import { createRoomSteps } from '../../support/room-steps.js'
-import { readStoreEvents } from '../../support/test-store.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import { scaleCaseCount } from '../../support/runner/random-cases.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
+import { readStoreEvents } from '../../support/service/test-store.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 describe('a room with a long history', () => {
   let world: World

@@ -1,7 +1,7 @@
 import { setTimeout } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { createRoomSteps } from '../../support/room-steps.js'
-import { createWorld, type World } from '../../support/world.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 const at = (clock: string): string => `2026-02-01T${clock}:00.000Z`
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { createWorld, eventually, type World } from '../../support/world.js'
-import { createRoomSteps } from '../../support/room-steps.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
 
 const t0 = Date.UTC(2026, 2, 26, 12)
 /** Returns the time that is this many seconds after noon. */

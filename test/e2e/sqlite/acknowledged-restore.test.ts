@@ -2,9 +2,9 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { createAuditSteps } from '../../support/audit-steps.js'
-import { createRoomSteps } from '../../support/room-steps.js'
-import { createWorld } from '../../support/world.js'
+import { createAuditSteps } from '../../support/steps/audit-steps.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
+import { createWorld } from '../../support/service/world.js'
 
 /** Starts a ledger, backs it up, and then changes an owner and signs a checkpoint that the backup lacks. */
 const setUp = async ({ hasSink = true } = {}) => {

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { startRestorableWorld } from '../../support/restore-steps.js'
+import { startRestorableWorld } from '../../support/steps/restore-steps.js'
 
 const confirmed = { Prefer: 'wait=10' }
 

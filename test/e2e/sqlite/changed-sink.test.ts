@@ -1,10 +1,10 @@
 import { copyFile, rename } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { createAuditSteps } from '../../support/audit-steps.js'
-import { createDirectoryTestSink } from '../../support/checkpoint-sinks.js'
-import { buildCreateCallback, sendCallbacks } from '../../support/on-air-steps.js'
-import { createWorld } from '../../support/world.js'
+import { createAuditSteps } from '../../support/steps/audit-steps.js'
+import { createDirectoryTestSink } from '../../support/servers/checkpoint-sinks.js'
+import { buildCreateCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
+import { createWorld } from '../../support/service/world.js'
 
 const startWithSink = async () => {
   const sink = await createDirectoryTestSink()

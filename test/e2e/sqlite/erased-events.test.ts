@@ -7,8 +7,8 @@ import type { JsonObject } from '#store'
 import { toMerkleLeaf } from '#audit'
 import { createApiClientEventMetadata } from '#ledger'
 import { computeRowChecksum, type EventRow } from '../../../libs/store/src/sqlite/integrity.js'
-import { startReceiver } from '../../support/receiver.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import { startReceiver } from '../../support/servers/receiver.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 interface FeedEvent {
   readonly id: string

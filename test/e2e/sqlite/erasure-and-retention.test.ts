@@ -3,17 +3,17 @@ import { Socket } from 'node:net'
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest'
 import { fastifyOptions } from '#platform'
 import { RewriteJob } from '../../../libs/ledger/src/rewrite/rewrite-job.js'
-import { callProgram } from '../../support/call-program.js'
-import { downloadAndVerifyExport } from '../../support/export-verification.js'
+import { callProgram } from '../../support/programs/call-program.js'
+import { downloadAndVerifyExport } from '../../support/checks/export-verification.js'
 import {
   buildCreateCallback,
   buildDestroyCallback,
   buildSeatsCallback,
   describePeriods,
   sendCallbacks,
-} from '../../support/on-air-steps.js'
-import { buildTestSettings } from '../../support/test-settings.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+} from '../../support/steps/on-air-steps.js'
+import { buildTestSettings } from '../../support/service/test-settings.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 const daysAgo = (days: number): number => Date.now() - days * 24 * 3_600_000
 const start = daysAgo(31)

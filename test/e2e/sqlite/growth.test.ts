@@ -1,9 +1,9 @@
 import { StatementSync } from 'node:sqlite'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { getHost } from '../../support/activity/generate-activity.js'
-import { activitySettings, importActivity } from '../../support/activity.js'
-import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/on-air-steps.js'
-import { createWorld, type World } from '../../support/world.js'
+import { activitySettings, importActivity } from '../../support/activity/activity.js'
+import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 const dayMs = 86_400_000
 const until = Date.now() - dayMs

@@ -3,10 +3,10 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect, it, onTestFinished } from 'vitest'
 import { generateActivity } from '../../support/activity/generate-activity.js'
-import { buildCreateCallback, buildDestroyCallback, buildSeatsCallback, sendCallbacks } from '../../support/on-air-steps.js'
-import { startReceiver } from '../../support/receiver.js'
-import { expectInboxToDrain, whileStoreIsLocked } from '../../support/store-outage.js'
-import { createWorld, type World } from '../../support/world.js'
+import { buildCreateCallback, buildDestroyCallback, buildSeatsCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
+import { startReceiver } from '../../support/servers/receiver.js'
+import { expectInboxToDrain, whileStoreIsLocked } from '../../support/faults/store-outage.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 const startWorld = async (settings = {}): Promise<World> => {
   const world = await createWorld({ LIVE_RECORD_ON_AIR: 'true', ...settings })

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { findFilesContaining } from '../../support/file-search.js'
+import { findFilesContaining } from '../../support/checks/file-search.js'
 import {
   buildCreateCallback,
   buildDestroyCallback,
@@ -9,11 +9,11 @@ import {
   buildSeatsCallback,
   describePeriods,
   sendCallbacks,
-} from '../../support/on-air-steps.js'
-import { startReceiver } from '../../support/receiver.js'
-import { expectInboxToDrain, readBacklog, whileStoreIsLocked } from '../../support/store-outage.js'
-import { buildSignedQuery } from '../../support/signed-query.js'
-import { createWorld, type World } from '../../support/world.js'
+} from '../../support/steps/on-air-steps.js'
+import { startReceiver } from '../../support/servers/receiver.js'
+import { expectInboxToDrain, readBacklog, whileStoreIsLocked } from '../../support/faults/store-outage.js'
+import { buildSignedQuery } from '../../support/vendors/signed-query.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 const giftHook = 'Live.CallbackBeforeSendGift'
 const refusal = { ActionStatus: 'OK', ErrorInfo: '', ErrorCode: 7 }

@@ -1,8 +1,8 @@
 import { StatementSync } from 'node:sqlite'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { readExportLines, createTrustedKeyLookup, verifyExport } from '#audit/export/verify'
-import { findFilesContaining } from '../../support/file-search.js'
-import { createWorld, eventually } from '../../support/world.js'
+import { findFilesContaining } from '../../support/checks/file-search.js'
+import { createWorld, eventually } from '../../support/service/world.js'
 
 const account = 'xyzzy'
 

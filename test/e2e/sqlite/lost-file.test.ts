@@ -1,7 +1,7 @@
 import { copyFileSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 describe('a running service that loses its ledger file', () => {
   let world: World

@@ -1,8 +1,8 @@
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { expect, it, onTestFinished } from 'vitest'
-import { findFilesContaining } from '../../support/file-search.js'
-import { createWorld, eventually } from '../../support/world.js'
+import { findFilesContaining } from '../../support/checks/file-search.js'
+import { createWorld, eventually } from '../../support/service/world.js'
 
 it("an erasure reports that it is blocked by another program's open transaction, and finishes once the transaction ends", async () => {
   const world = await createWorld()

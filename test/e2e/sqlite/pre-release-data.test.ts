@@ -12,9 +12,9 @@ import { copyLog } from '../../../apps/cli/src/migrate/migrate-log.js'
 import { openEsdbStoreWithoutProjections } from '#store/eventstoredb'
 import { openSqliteEventStore } from '#store/sqlite'
 import { startDouble } from '../../double/index.js'
-import { buildSignedQuery } from '../../support/signed-query.js'
-import { adminAccount, eventually, sdkAppId, secretKey, token } from '../../support/world.js'
-import { withRawView } from '../../support/raw-view.js'
+import { buildSignedQuery } from '../../support/vendors/signed-query.js'
+import { adminAccount, eventually, sdkAppId, secretKey, token } from '../../support/service/world.js'
+import { withRawView } from '../../support/fixtures/raw-view.js'
 
 /**
  * A data directory that a pre-release version wrote. It contains implausible times that were accepted, reserialized duplicates that were

@@ -6,12 +6,12 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { startService } from '../../../apps/service/src/startup/start.js'
 import { computeRowChecksum, type EventRow } from '../../../libs/store/src/sqlite/integrity.js'
-import { buildLoadCallback, createCallbackClient } from '../../support/vendor-load.js'
-import { testLedgerOrigin } from '../../support/audit-key.js'
-import { createDirectoryTestSink, startHttpsTestSink, type TestCheckpointSink } from '../../support/checkpoint-sinks.js'
-import { eventually } from '../../support/eventually.js'
-import { createApiCaller, buildTestSettings, writeKey } from '../../support/test-settings.js'
-import { serve, waitForUrl } from '../../support/program.js'
+import { buildLoadCallback, createCallbackClient } from '../../support/vendors/vendor-load.js'
+import { testLedgerOrigin } from '../../support/service/audit-key.js'
+import { createDirectoryTestSink, startHttpsTestSink, type TestCheckpointSink } from '../../support/servers/checkpoint-sinks.js'
+import { eventually } from '../../support/runner/eventually.js'
+import { createApiCaller, buildTestSettings, writeKey } from '../../support/service/test-settings.js'
+import { serve, waitForUrl } from '../../support/programs/program.js'
 
 const startedAt = Date.now() - 3_600_000
 

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { StatementSync } from 'node:sqlite'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { expectErased, startRestorableWorld } from '../../support/restore-steps.js'
+import { expectErased, startRestorableWorld } from '../../support/steps/restore-steps.js'
 
 const ann = 'annabelle'
 

@@ -1,11 +1,11 @@
 import { copyFile, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { callProgram } from '../../support/call-program.js'
-import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/on-air-steps.js'
-import { startRestorableWorld } from '../../support/restore-steps.js'
-import { buildTestSettings } from '../../support/test-settings.js'
-import { createWorld, eventually } from '../../support/world.js'
+import { callProgram } from '../../support/programs/call-program.js'
+import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
+import { startRestorableWorld } from '../../support/steps/restore-steps.js'
+import { buildTestSettings } from '../../support/service/test-settings.js'
+import { createWorld, eventually } from '../../support/service/world.js'
 
 const replaceLedgerFile = async (directory: string, snapshot: string) => {
   for (const name of (await readdir(directory)).filter((each) => each.startsWith('room-ledger.db'))) {

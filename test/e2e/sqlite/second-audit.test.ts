@@ -2,10 +2,10 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest'
-import { createAuditSteps } from '../../support/audit-steps.js'
-import { forgeOwner } from '../../support/forge-owner.js'
-import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/on-air-steps.js'
-import { createWorld, type World } from '../../support/world.js'
+import { createAuditSteps } from '../../support/steps/audit-steps.js'
+import { forgeOwner } from '../../support/faults/forge-owner.js'
+import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 const daysAgo = (days: number): number => Date.now() - days * 86_400_000
 const transfer = (RoomId: string, from: string, to: string, EventTime: number) => ({

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { startRequestHook } from '../../support/request-hook.js'
-import { startRestorableWorld } from '../../support/restore-steps.js'
+import { startRequestHook } from '../../support/servers/request-hook.js'
+import { startRestorableWorld } from '../../support/steps/restore-steps.js'
 
 it('finishes an erasure although the sandbox never responds to it', async () => {
   const { world, recordOldBroadcast, erase, listRoomIds } = await startRestorableWorld(undefined, { SANDBOX: 'allow' })

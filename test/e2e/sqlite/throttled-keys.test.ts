@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { startRestorableWorld } from '../../support/restore-steps.js'
-import { createThrottleSteps, outdated } from '../../support/throttle-steps.js'
+import { startRestorableWorld } from '../../support/steps/restore-steps.js'
+import { createThrottleSteps, outdated } from '../../support/steps/throttle-steps.js'
 
 describe('the key of a throttled command', () => {
   const start = async () => {

@@ -1,13 +1,13 @@
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
-import { callProgram } from '../../support/call-program.js'
-import { findFreePort } from '../../support/free-port.js'
-import { eventually } from '../../support/eventually.js'
-import { buildCreateCallback, sendCallbacks } from '../../support/on-air-steps.js'
-import { startPostgres, type Postgres } from '../../support/postgres.js'
-import { startRequestHook } from '../../support/request-hook.js'
-import { withRequiredPrograms } from '../../support/required-programs.js'
-import { openWarehouse } from '../../support/warehouse.js'
-import { createWorld, type World } from '../../support/world.js'
+import { callProgram } from '../../support/programs/call-program.js'
+import { findFreePort } from '../../support/runner/free-port.js'
+import { eventually } from '../../support/runner/eventually.js'
+import { buildCreateCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
+import { startPostgres, type Postgres } from '../../support/servers/postgres.js'
+import { startRequestHook } from '../../support/servers/request-hook.js'
+import { withRequiredPrograms } from '../../support/runner/required-programs.js'
+import { openWarehouse } from '../../support/checks/warehouse.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 withRequiredPrograms(['psql', 'initdb', 'postgres'], 'the failures of sync', () => {
   let postgres: Postgres

@@ -1,13 +1,13 @@
 import fc from 'fast-check'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { createLedgerClient } from '#client'
-import { activitySettings } from '../../support/activity.js'
-import { buildCreateCallback, buildDestroyCallback, buildMemberCallback, buildSeatsCallback } from '../../support/on-air-steps.js'
-import { startPostgres, type Postgres } from '../../support/postgres.js'
-import { withRequiredPrograms } from '../../support/required-programs.js'
-import { closedAddress } from '../../support/unreachable.js'
-import { openWarehouse, readExpectedTables, readPayStatement } from '../../support/warehouse.js'
-import { createWorld, type World } from '../../support/world.js'
+import { activitySettings } from '../../support/activity/activity.js'
+import { buildCreateCallback, buildDestroyCallback, buildMemberCallback, buildSeatsCallback } from '../../support/steps/on-air-steps.js'
+import { startPostgres, type Postgres } from '../../support/servers/postgres.js'
+import { withRequiredPrograms } from '../../support/runner/required-programs.js'
+import { closedAddress } from '../../support/faults/unreachable.js'
+import { openWarehouse, readExpectedTables, readPayStatement } from '../../support/checks/warehouse.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 /** In these days, the clocks go back in New York, and in Havana, which has two midnights. */
 const start = Date.parse('2025-10-31T00:00:00Z')

@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { migrations } from '../../../apps/cli/src/sync/migrations.js'
-import { activitySettings, importActivity } from '../../support/activity.js'
-import { buildCreateCallback } from '../../support/on-air-steps.js'
-import { startPostgres, type Postgres } from '../../support/postgres.js'
-import { startRequestHook } from '../../support/request-hook.js'
-import { withRequiredPrograms } from '../../support/required-programs.js'
-import { openWarehouse, readExpectedTables, readPayStatement } from '../../support/warehouse.js'
-import { createWorld, type World } from '../../support/world.js'
+import { activitySettings, importActivity } from '../../support/activity/activity.js'
+import { buildCreateCallback } from '../../support/steps/on-air-steps.js'
+import { startPostgres, type Postgres } from '../../support/servers/postgres.js'
+import { startRequestHook } from '../../support/servers/request-hook.js'
+import { withRequiredPrograms } from '../../support/runner/required-programs.js'
+import { openWarehouse, readExpectedTables, readPayStatement } from '../../support/checks/warehouse.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 withRequiredPrograms(['psql', 'initdb', 'postgres'], 'the migration of the tables of 0.4.0', () => {
   let postgres: Postgres

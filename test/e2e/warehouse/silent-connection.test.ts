@@ -1,13 +1,13 @@
 import { randomUUID } from 'node:crypto'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { Database } from '../../../apps/cli/src/sync/database.js'
-import { findFreePort } from '../../support/free-port.js'
-import { startPgBouncer } from '../../support/pgbouncer.js'
-import { startPostgres, type Postgres } from '../../support/postgres.js'
-import { withRequiredPrograms } from '../../support/required-programs.js'
-import { startRestorableWorld } from '../../support/restore-steps.js'
-import { startTcpProxy } from '../../support/tcp-proxy.js'
-import { openWarehouse } from '../../support/warehouse.js'
+import { findFreePort } from '../../support/runner/free-port.js'
+import { startPgBouncer } from '../../support/servers/pgbouncer.js'
+import { startPostgres, type Postgres } from '../../support/servers/postgres.js'
+import { withRequiredPrograms } from '../../support/runner/required-programs.js'
+import { startRestorableWorld } from '../../support/steps/restore-steps.js'
+import { startTcpProxy } from '../../support/faults/tcp-proxy.js'
+import { openWarehouse } from '../../support/checks/warehouse.js'
 
 withRequiredPrograms(['psql', 'initdb', 'postgres', 'pgbouncer'], 'sync on a silent connection', () => {
   let postgres: Postgres

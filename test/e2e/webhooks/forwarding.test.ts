@@ -1,7 +1,7 @@
 import { gzipSync } from 'node:zlib'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
-import { startReceiver } from '../../support/receiver.js'
-import { createWorld, eventually, type World } from '../../support/world.js'
+import { startReceiver } from '../../support/servers/receiver.js'
+import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 type Backend = Awaited<ReturnType<typeof startReceiver>>
 const buildRenameCallback = (room: string, n: number) => ({

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
 import { signCallback } from '#live-engine'
 import { startService } from '../../../apps/service/src/startup/start.js'
-import { reportTransfer, skipMinutes } from '../../support/forwarding-steps.js'
-import { startReceiver } from '../../support/receiver.js'
-import { startRestorableWorld } from '../../support/restore-steps.js'
-import { startTcpProxy } from '../../support/tcp-proxy.js'
-import { buildTestSettings, token } from '../../support/test-settings.js'
+import { reportTransfer, skipMinutes } from '../../support/steps/forwarding-steps.js'
+import { startReceiver } from '../../support/servers/receiver.js'
+import { startRestorableWorld } from '../../support/steps/restore-steps.js'
+import { startTcpProxy } from '../../support/faults/tcp-proxy.js'
+import { buildTestSettings, token } from '../../support/service/test-settings.js'
 
 const respondWith = (json: object) => ({ status: 200, body: JSON.stringify(json) })
 const backendKinds = [

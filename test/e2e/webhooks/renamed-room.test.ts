@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { startReceiver } from '../../support/receiver.js'
-import { createWorld, eventually } from '../../support/world.js'
+import { startReceiver } from '../../support/servers/receiver.js'
+import { createWorld, eventually } from '../../support/service/world.js'
 
 it('a single-room webhook follows its room to the new ID after an erasure, and receives SubjectErased without a service restart', async () => {
   const receiver = await startReceiver()

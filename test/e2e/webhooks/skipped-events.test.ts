@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { setUpWebhookSteps, type DeliveredEvent } from '../../support/webhook-steps.js'
-import { eventually } from '../../support/world.js'
+import { setUpWebhookSteps, type DeliveredEvent } from '../../support/steps/webhook-steps.js'
+import { eventually } from '../../support/service/world.js'
 
 describe('webhook delivery', () => {
   const { requestAs, put, post, getWebhook, rename, listEvents, waitForEvents, startReceiver } = setUpWebhookSteps()

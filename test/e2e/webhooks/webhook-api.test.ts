@@ -1,9 +1,9 @@
 import { join } from 'node:path'
 import { Webhook } from 'standardwebhooks'
 import { describe, expect, it } from 'vitest'
-import type { Delivery } from '../../support/receiver.js'
-import { setUpWebhookSteps } from '../../support/webhook-steps.js'
-import { eventually } from '../../support/world.js'
+import type { Delivery } from '../../support/servers/receiver.js'
+import { setUpWebhookSteps } from '../../support/steps/webhook-steps.js'
+import { eventually } from '../../support/service/world.js'
 
 describe('the webhook API', () => {
   const { world, requestAs, put, post, getWebhook, rename, listEvents, waitForEvents, startReceiver } = setUpWebhookSteps()

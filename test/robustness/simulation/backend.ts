@@ -1,6 +1,6 @@
 import { signCallback } from '#live-engine/wire'
-import { startReceiver } from '../../support/receiver.js'
-import { token } from '../../support/test-settings.js'
+import { startReceiver } from '../../support/servers/receiver.js'
+import { token } from '../../support/service/test-settings.js'
 import { clock } from './clock.js'
 
 /** Starts a backend that rejects expired signatures, as the vendor recommends. */

@@ -1,8 +1,8 @@
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import type { Plugin } from 'vite'
-import { buildProgram } from '../../support/build-program.js'
-import { callProgram } from '../../support/call-program.js'
+import { buildProgram } from '../../support/programs/build-program.js'
+import { callProgram } from '../../support/programs/call-program.js'
 import { clock, createTimeoutSignal, currentProcess, simulatedGlobals } from './clock.js'
 
 /** New values for the product's constants of these names, so that a few dozen events fill every page and cache. */

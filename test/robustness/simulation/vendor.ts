@@ -3,7 +3,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net'
 import { json } from 'node:stream/consumers'
 import { supportedCallbackCommands } from '../../../apps/sandbox/src/callback-sender.js'
-import { adminAccount, token } from '../../support/test-settings.js'
+import { adminAccount, token } from '../../support/service/test-settings.js'
 import type { Callback, Life } from '../model/callback.js'
 import { clock } from './clock.js'
 

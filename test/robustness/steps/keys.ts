@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
-import { buildKeyEntry } from '../../support/keys-file.js'
+import { buildKeyEntry } from '../../support/service/keys-file.js'
 import { ensure, ensureEqual } from '../model/invariants.js'
 import { read } from '../reading.js'
 import type { Instance } from '../simulation/instance.js'

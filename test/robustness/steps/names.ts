@@ -1,5 +1,5 @@
 import fc from 'fast-check'
-import { allScopes } from '../../support/keys-file.js'
+import { allScopes } from '../../support/service/keys-file.js'
 import { ensureEqual } from '../model/invariants.js'
 import { clock } from '../simulation/clock.js'
 import { anyPerson, defineStep } from './step.js'

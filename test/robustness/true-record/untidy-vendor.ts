@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { json } from 'node:stream/consumers'
 import { supportedCallbackCommands } from '../../../apps/sandbox/src/callback-sender.js'
-import { adminAccount, token } from '../../support/test-settings.js'
+import { adminAccount, token } from '../../support/service/test-settings.js'
 import { clock } from '../simulation/clock.js'
 
 /** The freedoms that the vendor's documentation leaves it. */

@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { activitySettings, importActivity } from '../activity.js'
-import { createWorld } from '../world.js'
+import { activitySettings, importActivity } from './activity.js'
+import { createWorld } from '../service/world.js'
 import { generateActivity, getHost } from './generate-activity.js'
 
 const until = Date.parse('2026-03-01T00:00:00Z')

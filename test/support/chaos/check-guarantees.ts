@@ -1,5 +1,5 @@
 import type { RecordedEvent } from '#store'
-import { vendorApiByCommand } from '../room-steps.js'
+import { vendorApiByCommand } from '../steps/room-steps.js'
 import type { VendorAction, SentCommand } from './clients.js'
 import type { Exchange } from './relay.js'
 

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import type { CommandKind } from '../room-steps.js'
-import { buildSignedQuery } from '../signed-query.js'
+import type { CommandKind } from '../steps/room-steps.js'
+import { buildSignedQuery } from '../vendors/signed-query.js'
 import type { ChaosEnvironment } from './environment.js'
 
 /**

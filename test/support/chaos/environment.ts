@@ -3,10 +3,10 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createSandbox, type Sandbox } from '../../../apps/sandbox/src/index.js'
-import { buildTestSettings, writeKey } from '../test-settings.js'
-import { adminAccount, sdkAppId, secretKey, token } from '../world.js'
+import { buildTestSettings, writeKey } from '../service/test-settings.js'
+import { adminAccount, sdkAppId, secretKey, token } from '../service/world.js'
 import { createRelay, type Relay } from './relay.js'
-import { closedAddress } from '../unreachable.js'
+import { closedAddress } from '../faults/unreachable.js'
 
 /** The environment for the service instances in a chaos test: a vendor sandbox, recording proxies in both directions, and an API key. */
 export interface ChaosEnvironment {

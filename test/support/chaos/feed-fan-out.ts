@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import { runAtRate, buildLoadCallback, createCallbackClient, percentile } from '../vendor-load.js'
-import { readResidentMb } from '../process-stats.js'
-import { serve, waitForUrl, type Program } from '../program.js'
-import { buildTestSettings, writeKey } from '../test-settings.js'
-import { readStoreEvents } from '../test-store.js'
+import { runAtRate, buildLoadCallback, createCallbackClient, percentile } from '../vendors/vendor-load.js'
+import { readResidentMb } from '../programs/process-stats.js'
+import { serve, waitForUrl, type Program } from '../programs/program.js'
+import { buildTestSettings, writeKey } from '../service/test-settings.js'
+import { readStoreEvents } from '../service/test-store.js'
 import { findLoggedErrors } from './logged-errors.js'
 import type { DeliveryMeasurement, SubscriberPoolMessage } from './feed-subscriber-process.js'
 import { waitTimeoutMs } from './wait.js'
@@ -133,7 +133,7 @@ const checkOrder = (order: readonly number[], ledger: readonly number[]): string
 const startSubscriberPool = () => {
   const resolvePath = (name: string) => fileURLToPath(new URL(name, import.meta.url))
   const child: ChildProcess = fork(resolvePath('./feed-subscriber-process.ts'), {
-    execArgv: ['--conditions=source', '--import', resolvePath('../run-typescript.mjs')],
+    execArgv: ['--conditions=source', '--import', resolvePath('../programs/run-typescript.mjs')],
     serialization: 'advanced',
   })
   return {

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { openSse, SseRejectedError, type SseConnection } from '../sse-client.js'
+import { openSse, SseRejectedError, type SseConnection } from '../clients/sse-client.js'
 
 /** An event as a feed reader received it. */
 export interface ReceivedFeedEvent {

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { RecordedEvent } from '#store'
 import { createSeededRandom } from '../../double/seeded-random.js'
-import { openTestStore, readStoreEvents } from '../test-store.js'
+import { openTestStore, readStoreEvents } from '../service/test-store.js'
 import { createChaosClients } from './clients.js'
 import { findLoggedErrors } from './logged-errors.js'
 import { findFeedDifferences } from './feed-differences.js'

@@ -1,6 +1,6 @@
 // A child process that runs many feed subscribers. It sends one reply to each message from its parent.
 import { connect, type Socket } from 'node:net'
-import { createSseParser } from '../sse-parser.js'
+import { createSseParser } from '../clients/sse-parser.js'
 import { countEvents } from './feed-count.js'
 
 export interface ConnectMessage {

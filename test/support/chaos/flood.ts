@@ -5,11 +5,11 @@ import { DatabaseSync } from 'node:sqlite'
 import { setTimeout as delay } from 'node:timers/promises'
 import { Pool } from 'undici'
 import { signCallback } from '#live-engine/wire'
-import { buildLoadCallback, percentile } from '../vendor-load.js'
-import { eventually } from '../eventually.js'
-import { readResidentMb } from '../process-stats.js'
-import { createApiCaller, sdkAppId, buildTestSettings, token, writeKey } from '../test-settings.js'
-import { serve, waitForUrl, type Program } from '../program.js'
+import { buildLoadCallback, percentile } from '../vendors/vendor-load.js'
+import { eventually } from '../runner/eventually.js'
+import { readResidentMb } from '../programs/process-stats.js'
+import { createApiCaller, sdkAppId, buildTestSettings, token, writeKey } from '../service/test-settings.js'
+import { serve, waitForUrl, type Program } from '../programs/program.js'
 
 export interface FloodOptions {
   readonly seconds: number

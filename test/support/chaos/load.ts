@@ -1,5 +1,5 @@
 import { createSeededRandom } from '../../double/seeded-random.js'
-import type { CommandKind } from '../room-steps.js'
+import type { CommandKind } from '../steps/room-steps.js'
 import type { SentCommand, ChaosClients } from './clients.js'
 import type { ChaosEnvironment } from './environment.js'
 

@@ -3,8 +3,8 @@ import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { programBuildDirectory, runProgram, type Program } from '../program.js'
-import { findProgramPath } from '../required-programs.js'
+import { programBuildDirectory, runProgram, type Program } from '../programs/program.js'
+import { findProgramPath } from '../runner/required-programs.js'
 
 /** These options keep ext4 from flushing anything by itself during a test. */
 const ext4 = {

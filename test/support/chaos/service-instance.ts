@@ -1,6 +1,6 @@
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { serve, type Program } from '../program.js'
+import { serve, type Program } from '../programs/program.js'
 import type { ChaosEnvironment } from './environment.js'
 
 /** A service instance that runs the built program in its own process, with its own data directory. */

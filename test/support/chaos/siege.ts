@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import { buildLoadCallback, createCallbackClient, percentile } from '../vendor-load.js'
-import { waitUntilServiceIdle } from '../wait-until-idle.js'
-import { writeManyEvents } from '../many-events.js'
-import { readResidentMb } from '../process-stats.js'
-import { serve, waitForUrl, type Program } from '../program.js'
-import { buildTestSettings, writeKey } from '../test-settings.js'
-import { readStoreEvents } from '../test-store.js'
+import { buildLoadCallback, createCallbackClient, percentile } from '../vendors/vendor-load.js'
+import { waitUntilServiceIdle } from '../service/wait-until-idle.js'
+import { writeManyEvents } from '../fixtures/many-events.js'
+import { readResidentMb } from '../programs/process-stats.js'
+import { serve, waitForUrl, type Program } from '../programs/program.js'
+import { buildTestSettings, writeKey } from '../service/test-settings.js'
+import { readStoreEvents } from '../service/test-store.js'
 
 export interface SiegeOptions {
   readonly connections: number
@@ -128,6 +128,6 @@ const formatPercentiles = (latencies: readonly number[]): string => {
 const startClientProcess = (): ChildProcess => {
   const resolvePath = (name: string) => fileURLToPath(new URL(name, import.meta.url))
   return fork(resolvePath('./siege-client-process.ts'), {
-    execArgv: ['--conditions=source', '--import', resolvePath('../run-typescript.mjs')],
+    execArgv: ['--conditions=source', '--import', resolvePath('../programs/run-typescript.mjs')],
   })
 }

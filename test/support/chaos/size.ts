@@ -1,4 +1,4 @@
-import { testSeed } from '../random-cases.js'
+import { testSeed } from '../runner/random-cases.js'
 
 /** `npm run chaos` runs the suites at full size, and `npm run test:all` runs a small sample of each. */
 export const isFullSize = process.env['CHAOS_SIZE'] === 'full'

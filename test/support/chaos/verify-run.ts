@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { RecordedEvent } from '#store'
 import { isDeepStrictEqual } from 'node:util'
-import { readStoreEvents } from '../test-store.js'
+import { readStoreEvents } from '../service/test-store.js'
 import type { SentCommand, ChaosClients } from './clients.js'
 import type { ChaosEnvironment } from './environment.js'
 import { checkGuarantees } from './check-guarantees.js'

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { createSeededRandom } from '../../double/seeded-random.js'
-import { openTestStore, readStoreEvents } from '../test-store.js'
+import { openTestStore, readStoreEvents } from '../service/test-store.js'
 import { createChaosClients } from './clients.js'
 import { createChaosEnvironment, type ChaosEnvironment } from './environment.js'
 import { startKillableInstances } from './killable-instances.js'

@@ -8,7 +8,7 @@ import { createBroadcastReader } from '../../../../libs/index/src/broadcasts/bro
 import { roomIndexSchema } from '../../../../libs/index/src/schema/schema.js'
 import { arbitraryLedgers } from '../../../../libs/room/test/support/ledgers.js'
 import { referenceBroadcasts } from '../../../../libs/room/test/reference/broadcasts.js'
-import { scaleCaseCount } from '../../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../../test/support/runner/random-cases.js'
 import { splitIntoSteps } from '../../src/broadcasts/steps.js'
 import { finishCalculation } from '../support/indexed-broadcasts.js'
 

@@ -2,8 +2,8 @@ import { expect, it } from 'vitest'
 import { loadSettings } from '#platform'
 import { addUnevenEntries, findOldestTrace } from '../../../../libs/ledger/test/inbox/inbox-traces.js'
 import { createDataDir, openIntake } from '../../../../libs/ledger/test/inbox/intake-fixture.js'
-import { collectMessages } from '../../../../test/support/test-logger.js'
-import { buildTestSettings } from '../../../../test/support/test-settings.js'
+import { collectMessages } from '../../../../test/support/service/test-logger.js'
+import { buildTestSettings } from '../../../../test/support/service/test-settings.js'
 import { CallbackGateway } from '../../src/callbacks/callback-gateway.js'
 
 it('leaves no trace of a drained callback when an erasure flushes it, even while a long backlog waits', async () => {

@@ -2,7 +2,7 @@ import { createConnection, type AddressInfo } from 'node:net'
 import Fastify, { type FastifyInstance } from 'fastify'
 import { afterEach, describe, expect, it } from 'vitest'
 import { Problem } from '#platform'
-import { eventually } from '../../../../test/support/eventually.js'
+import { eventually } from '../../../../test/support/runner/eventually.js'
 import { DownloadSender, type DownloadSenderOptions } from '../../src/common/streaming/download-sender.js'
 
 let fastify: FastifyInstance

@@ -4,8 +4,8 @@ import Fastify, { type FastifyInstance } from 'fastify'
 import { afterEach, describe, expect, it } from 'vitest'
 import { Problem, type AuthenticatedRequest } from '#platform'
 import { EventStreamSender, type EventStreamSenderOptions } from '../../src/feed/event-stream-sender.js'
-import { openSse } from '../../../../test/support/sse-client.js'
-import { eventually } from '../../../../test/support/eventually.js'
+import { openSse } from '../../../../test/support/clients/sse-client.js'
+import { eventually } from '../../../../test/support/runner/eventually.js'
 
 let fastify: FastifyInstance
 afterEach(() => fastify.close())

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { levels } from 'pino'
-import { openCollector, type Collector } from '../../../../test/support/collector.js'
-import { eventually } from '../../../../test/support/eventually.js'
+import { openCollector, type Collector } from '../../../../test/support/servers/collector.js'
+import { eventually } from '../../../../test/support/runner/eventually.js'
 import { openTracer } from '../../src/infrastructure/tracing/tracer.js'
-import { createTestLogger } from '../../../../test/support/test-logger.js'
+import { createTestLogger } from '../../../../test/support/service/test-logger.js'
 
 /** The number of spans in one export. */
 const batchSize = 512

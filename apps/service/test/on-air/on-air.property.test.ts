@@ -8,7 +8,7 @@ import {
   referenceTimeOnAir,
   type ReferencePeriod,
 } from '../../../../libs/room/test/reference/on-air.js'
-import { scaleCaseCount, testSeed } from '../../../../test/support/random-cases.js'
+import { scaleCaseCount, testSeed } from '../../../../test/support/runner/random-cases.js'
 import { indexBroadcasts } from '../support/indexed-broadcasts.js'
 
 const firstSeed = testSeed

@@ -17,8 +17,8 @@ import { GetRoomHistoryHandler, GetRoomHistoryQuery } from '../../src/rooms/quer
 import { GetRoomHandler, GetRoomQuery } from '../../src/rooms/queries/get-room.handler.js'
 import { ListOwnershipsHandler, ListOwnershipsQuery } from '../../src/rooms/queries/list-ownerships.handler.js'
 import { generateRandomLedgers, type RandomLedger } from '../support/random-ledgers.js'
-import { withRawView } from '../../../../test/support/raw-view.js'
-import { testSeed } from '../../../../test/support/random-cases.js'
+import { withRawView } from '../../../../test/support/fixtures/raw-view.js'
+import { testSeed } from '../../../../test/support/runner/random-cases.js'
 
 describe('a point-in-time query on 1,000 random ledgers', () => {
   const seed = testSeed

@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { buildTestSettings, writeKey } from '../../../../test/support/test-settings.js'
+import { buildTestSettings, writeKey } from '../../../../test/support/service/test-settings.js'
 import { loadAndVerifySettings } from '../../src/startup/verify-settings.js'
 
 /** On Linux, even the superuser cannot write to the first file or read the second. */

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { getOwnerTrailItems, findRoomEventDefect, isFact, sortAndDeduplicate } from '#room'
-import { scaleCaseCount } from '../../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../../test/support/runner/random-cases.js'
 import { append, appendBroadcast, readReport, rewrite, timeAt, verifySince } from './support/changed-past.js'
 import { listReportLines } from './support/export-fixture.js'
 

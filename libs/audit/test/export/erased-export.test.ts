@@ -17,7 +17,7 @@ import {
   withErasure,
   type FakeLedger,
 } from './support/export-fixture.js'
-import { withRawView } from '../../../../test/support/raw-view.js'
+import { withRawView } from '../../../../test/support/fixtures/raw-view.js'
 
 const signer = createSigner(generateKey())
 const originalEvents = buildEvents(24)

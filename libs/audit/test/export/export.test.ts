@@ -13,7 +13,7 @@ import {
   trustSigner,
 } from './support/export-fixture.js'
 import { verifyInclusion } from '../support/verify-proofs.js'
-import { withRawView } from '../../../../test/support/raw-view.js'
+import { withRawView } from '../../../../test/support/fixtures/raw-view.js'
 
 const sha256 = (...parts: (Buffer | string)[]): Buffer => {
   const hasher = createHash('sha256')

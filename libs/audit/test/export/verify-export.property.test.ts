@@ -5,7 +5,7 @@ import { toCanonicalJson, toMerkleLeaf } from '#audit'
 import { formatExportRow, type ExportFooter, type ExportFilter, type ExportRow } from '../../src/export/index.js'
 import { findFirstLeafDifference } from '../../src/export/format.js'
 import { redactEvent, buildNumberedEvent, buildEvents, createFakeLedger, withErasure } from './support/export-fixture.js'
-import { scaleCaseCount } from '../../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../../test/support/runner/random-cases.js'
 
 const ledger = createFakeLedger(buildEvents(24, 4))
 const filters: readonly ExportFilter[] = [{}, { roomId: 'r1' }, { types: ['OwnerChanged'] }, { account: 'account-5' }]

@@ -3,7 +3,7 @@ import type { EventStore } from '#store'
 import { createCheckpointSigner, openCheckpointStream, type CheckpointSigner } from '../../src/index.js'
 import type { CheckpointSignerOptions } from '../../src/checkpoints/checkpoint-signer.js'
 import { startAuditLog, type registerTestKey } from './ledger.js'
-import { collectMessages } from '../../../../test/support/test-logger.js'
+import { collectMessages } from '../../../../test/support/service/test-logger.js'
 
 export type TestSigningKey = Awaited<ReturnType<typeof registerTestKey>>
 

@@ -9,8 +9,8 @@ import { registerSigningKey, hashLeaf, isAuditedStream, toMerkleLeaf, createNote
 import type { AuditLogOptions } from '../../src/log/audit-log.js'
 import { buildTree } from '../fixtures.js'
 import { openAuditLog } from './open-audit-log.js'
-import { collectMessages } from '../../../../test/support/test-logger.js'
-import { withRawView } from '../../../../test/support/raw-view.js'
+import { collectMessages } from '../../../../test/support/service/test-logger.js'
+import { withRawView } from '../../../../test/support/fixtures/raw-view.js'
 
 export const origin = 'ledger.test/1'
 

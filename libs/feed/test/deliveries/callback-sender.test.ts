@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { startReceiver } from '../../../../test/support/receiver.js'
+import { startReceiver } from '../../../../test/support/servers/receiver.js'
 import { createCallbackSender } from '../../src/deliveries/callback-sender.js'
 import { createDeliveryClient } from '../../src/deliveries/delivery-client.js'
 

@@ -7,7 +7,7 @@ import { createConsumerStore, createFeed } from '#feed'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
 import { buildEvent, appendEvents } from '../fixtures.js'
 import { createCallbackForwarder, forwardingStreamNames } from '../../src/deliveries/index.js'
-import { silentLogger } from '../../../../test/support/test-logger.js'
+import { silentLogger } from '../../../../test/support/service/test-logger.js'
 
 const cleanups: (() => Promise<unknown>)[] = []
 afterEach(async () => {

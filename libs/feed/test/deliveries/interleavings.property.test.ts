@@ -5,7 +5,7 @@ import { runPusher } from '../../src/deliveries/pusher.js'
 import { createDeliveryState, resetRetries } from '../../src/deliveries/delivery-state.js'
 import { createInstances, type InstanceFailure } from './instances.js'
 import { createGrowingLog, createFlakyTarget } from './simulation.js'
-import { scaleCaseCount } from '../../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../../test/support/runner/random-cases.js'
 
 const logArbitrary = fc.constantFrom(2, 12, 300).chain((rooms) =>
   fc.record({

@@ -3,7 +3,7 @@ import { createConsumerStore, createFeed } from '#feed'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
 import { runDeliveryLoop } from '../../src/deliveries/delivery-loop.js'
 import { createGrowingLog } from './simulation.js'
-import { silentLogger } from '../../../../test/support/test-logger.js'
+import { silentLogger } from '../../../../test/support/service/test-logger.js'
 
 it('does not start the failover timeout until the active instance has events to deliver', async () => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date', 'performance'], fakeNodeBuiltins: true })

@@ -12,7 +12,7 @@ import {
   getWebhookSettings,
   webhookStreamNames,
 } from '../../src/deliveries/index.js'
-import { silentLogger } from '../../../../test/support/test-logger.js'
+import { silentLogger } from '../../../../test/support/service/test-logger.js'
 
 /** Registers a webhook for all events in the store, with short retry delays. */
 const createFixture = async (

@@ -7,7 +7,7 @@ import { createMemoryStore } from '../../../store/test/memory-store.js'
 import { openRoomIndex, type RoomIndex } from '../../src/index.js'
 import { waitUntilCaughtUp, createTempDirectory, startTestIndex, getPageItems, openTempStore } from '../support/open.js'
 import { created, record, roomEvent, updated } from '../support/room-events.js'
-import { collectMessages } from '../../../../test/support/test-logger.js'
+import { collectMessages } from '../../../../test/support/service/test-logger.js'
 
 const listRoomIds = (roomIndex: RoomIndex): string[] =>
   getPageItems(roomIndex.listRooms({ limit: 500, sort: 'roomId' })).map(({ roomId }) => roomId)

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import { serveProjectors, startProjectorThread } from '#index/derived'
 import { createLogger } from '#platform/logging'
 import { CacheInvalidation } from '#store'
-import { createTestLogger, type LogEntry } from '../../../../test/support/test-logger.js'
+import { createTestLogger, type LogEntry } from '../../../../test/support/service/test-logger.js'
 
 it("passes the level, fields, and error stack of the thread's log lines to the main logger", async () => {
   const entries: LogEntry[] = []

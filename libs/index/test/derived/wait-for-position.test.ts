@@ -6,7 +6,7 @@ import { createLogGrowthSignal, followLog, type EventLog } from '#store'
 import { openIndexWriter } from '../../src/index.js'
 import { createTempDirectory, openTempStore } from '../support/open.js'
 import { created, record, roomEvent } from '../support/room-events.js'
-import { silentLogger } from '../../../../test/support/test-logger.js'
+import { silentLogger } from '../../../../test/support/service/test-logger.js'
 
 /** Wraps a log so that its subscribers see new events only after they are woken. */
 const withManualWakeUp = (store: EventLog): EventLog => {

@@ -27,8 +27,8 @@ import { createMemoryStore } from '../../../store/test/memory-store.js'
 import { openRoomIndex, type RoomIndex } from '../../src/index.js'
 import { waitUntilCaughtUp, readAllPages, createTempDirectory, getPageItems } from '../support/open.js'
 import * as fixtures from '../support/room-events.js'
-import { scaleCaseCount } from '../../../../test/support/random-cases.js'
-import { collectMessages } from '../../../../test/support/test-logger.js'
+import { scaleCaseCount } from '../../../../test/support/runner/random-cases.js'
+import { collectMessages } from '../../../../test/support/service/test-logger.js'
 
 const rooms = ['r1', 'r2', 'r3']
 const accounts = ['anna', 'berta', 'carla']

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import { StreamAccessDeniedError, type EventStore, type JsonObject } from '#store'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
-import { eventually } from '../../../../test/support/eventually.js'
+import { eventually } from '../../../../test/support/runner/eventually.js'
 import { getPageItems, startTestIndex, waitUntilCaughtUp } from '../support/open.js'
 import { created, record, roomEvent } from '../support/room-events.js'
 

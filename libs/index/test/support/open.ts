@@ -6,7 +6,7 @@ import type { EventStore } from '#store'
 import { openSqliteEventStore } from '#store/sqlite'
 import { openRoomIndex, type RoomIndex, type PageResult } from '../../src/index.js'
 import type { RoomIndexOptions } from '../../src/open-room-index.js'
-import { collectMessages } from '../../../../test/support/test-logger.js'
+import { collectMessages } from '../../../../test/support/service/test-logger.js'
 
 /** Creates a directory that is deleted when the test ends. */
 export const createTempDirectory = (): string => {

@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest'
-import { buildCreateCallback, buildDestroyCallback } from '../../../../test/support/on-air-steps.js'
+import { buildCreateCallback, buildDestroyCallback } from '../../../../test/support/steps/on-air-steps.js'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
 import { createTestReceiver, today } from './receiver.js'
 

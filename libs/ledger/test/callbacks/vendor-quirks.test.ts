@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, it, vi } from 'vitest'
 import { callbackCommands, listEssentialCommands } from '#live-engine'
-import { scaleCaseCount, testSeed } from '../../../../test/support/random-cases.js'
+import { scaleCaseCount, testSeed } from '../../../../test/support/runner/random-cases.js'
 import { commands, correctConfig, mirrorConfig, pass, simulate } from '../coverage/arrival-simulator.js'
 
 const essentialCommands = listEssentialCommands({})

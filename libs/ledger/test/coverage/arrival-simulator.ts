@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { onTestFinished, vi } from 'vitest'
 import { callbackCommands, type CallbackConfigReading } from '#live-engine'
-import { silentLogger as logger } from '../../../../test/support/test-logger.js'
+import { silentLogger as logger } from '../../../../test/support/service/test-logger.js'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
 import { CallbackArrival, Coverage, RunTracker } from '../../src/coverage/index.js'
 

@@ -6,12 +6,12 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { PeriodicTask } from '#async'
 import type { EventStore } from '#store'
 import { openSqliteEventStore } from '#store/sqlite'
-import { silentLogger as logger } from '../../../../test/support/test-logger.js'
+import { silentLogger as logger } from '../../../../test/support/service/test-logger.js'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
 import { CoverageLog } from '../../src/coverage/coverage-log.js'
 import { confirmInboxesOffline, Coverage, hasSilentInstance, RunTracker } from '../../src/coverage/index.js'
 import { markRestored } from '../../src/common/history-marks.js'
-import { withRawView } from '../../../../test/support/raw-view.js'
+import { withRawView } from '../../../../test/support/fixtures/raw-view.js'
 
 const day = 86_400
 const createSharedStore = (): EventStore => ({ ...createMemoryStore(), syncRewrites: async () => -1n })

@@ -2,7 +2,7 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { encryptCursor } from '#store'
-import { scaleCaseCount, testSeed } from '../../../../test/support/random-cases.js'
+import { scaleCaseCount, testSeed } from '../../../../test/support/runner/random-cases.js'
 import { append, hashContent } from '../../../audit/test/export/support/changed-past.js'
 import { compareEvents } from '../../../audit/test/export/support/whole-export.js'
 import { createEraser } from '../../src/erasure/eraser.js'

@@ -6,10 +6,10 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import { createClock, type EventStore, type JsonObject } from '#store'
 import { openSqliteEventStore } from '#store/sqlite'
 import { toMerkleLeaf } from '#audit'
-import { createErasuresAlone } from '../../../../test/support/rewrite-fixture.js'
+import { createErasuresAlone } from '../../../../test/support/fixtures/rewrite-fixture.js'
 import { createRoomLedger } from '../../src/rooms/room-ledger.js'
-import { silentLogger } from '../../../../test/support/test-logger.js'
-import { withRawView } from '../../../../test/support/raw-view.js'
+import { silentLogger } from '../../../../test/support/service/test-logger.js'
+import { withRawView } from '../../../../test/support/fixtures/raw-view.js'
 
 const { timestamp: now } = createClock()
 const stamp = { sdkAppId: 1, now }

@@ -6,10 +6,10 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { getInboxPath } from '#ledger/inbox'
 import { createNonRoomEvent, StoreUnavailableError, StreamAccessDeniedError, StreamDeleted, type EventStore } from '#store'
 import { openSqliteEventStore } from '#store/sqlite'
-import { buildCreateCallback, buildMemberCallback, buildSeatsCallback } from '../../../../test/support/on-air-steps.js'
+import { buildCreateCallback, buildMemberCallback, buildSeatsCallback } from '../../../../test/support/steps/on-air-steps.js'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
 import { createDataDir, giftHook, now, openIntake } from './intake-fixture.js'
-import { withRawView } from '../../../../test/support/raw-view.js'
+import { withRawView } from '../../../../test/support/fixtures/raw-view.js'
 
 const time = Date.now() - 3_600_000
 const create = (roomId: string) => buildCreateCallback(roomId, 'anna', time)

@@ -1,5 +1,5 @@
 import type { Inbox } from '#ledger/inbox'
-import { readFilesIn } from '../../../../test/support/file-search.js'
+import { readFilesIn } from '../../../../test/support/checks/file-search.js'
 
 /** Adds entries of very different sizes, which makes SQLite rearrange its pages when it deletes some of them. */
 export const addUnevenEntries = async (inbox: Inbox, count: number, seed: number): Promise<void> => {

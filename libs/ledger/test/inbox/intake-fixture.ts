@@ -7,7 +7,7 @@ import { CallbackIntake, Inbox } from '#ledger/inbox'
 import { createCallbackReader } from '#live-engine'
 import { isPlausibleTime } from '#room'
 import type { EventStore } from '#store'
-import { collectMessages } from '../../../../test/support/test-logger.js'
+import { collectMessages } from '../../../../test/support/service/test-logger.js'
 
 export const giftHook = 'Live.CallbackBeforeSendGift'
 export const now = (): string => new Date().toISOString()

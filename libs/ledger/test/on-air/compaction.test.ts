@@ -5,10 +5,10 @@ import { createCallbackReceiver, createRoomLedger } from '#ledger'
 import { createCallbackReader } from '#live-engine'
 import { isPlausibleTime } from '#room'
 import type { EventStore } from '#store'
-import { buildMemberCallback, buildSeatsCallback } from '../../../../test/support/on-air-steps.js'
+import { buildMemberCallback, buildSeatsCallback } from '../../../../test/support/steps/on-air-steps.js'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
 import { createDataDir, now } from '../inbox/intake-fixture.js'
-import { withRawView } from '../../../../test/support/raw-view.js'
+import { withRawView } from '../../../../test/support/fixtures/raw-view.js'
 
 const start = Date.now() - 3_600_000
 const tomorrow = start + 86_400_000

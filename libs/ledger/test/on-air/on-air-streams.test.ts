@@ -4,7 +4,7 @@ import type { EventStore } from '#store'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
 import { decideOnAirEvents, OnAirStreamStore } from '../../src/on-air/on-air-streams.js'
 import { createRoomLedger } from '../../src/rooms/room-ledger.js'
-import { withRawView } from '../../../../test/support/raw-view.js'
+import { withRawView } from '../../../../test/support/fixtures/raw-view.js'
 
 const report: PresenceCallback = {
   type: 'PresenceChanged',

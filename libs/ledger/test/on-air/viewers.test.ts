@@ -5,7 +5,7 @@ import { createCallbackReceiver } from '../../src/index.js'
 import type { ParticipantIndex } from '../../src/on-air/participants.js'
 import { PresenceBuffer } from '../../src/on-air/presence-buffer.js'
 import { createRoomLedger } from '../../src/rooms/room-ledger.js'
-import { withRawView } from '../../../../test/support/raw-view.js'
+import { withRawView } from '../../../../test/support/fixtures/raw-view.js'
 
 const report: PresenceCallback = {
   type: 'PresenceChanged',

@@ -8,8 +8,8 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { openLedger } from '#ledger/open'
 import { loadSettings } from '#platform/settings'
 import { minimumReleaseStream, raiseMinimumRelease } from '#store'
-import { buildTestSettings } from '../../../../test/support/test-settings.js'
-import { openTestStore } from '../../../../test/support/test-store.js'
+import { buildTestSettings } from '../../../../test/support/service/test-settings.js'
+import { openTestStore } from '../../../../test/support/service/test-store.js'
 
 const legalHolds = { release: '0.3.0', feature: 'legal holds' }
 const future = { release: '0.100.0', feature: 'time travel' }

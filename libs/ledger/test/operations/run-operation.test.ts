@@ -9,7 +9,7 @@ import { getIdempotencyStreamName, deriveOperationId } from '../../src/operation
 import { createCommandQueue } from '../../src/operations/run-operation.js'
 import { createOperationRunner, type OperationRequest } from '../../src/operations/run-operation.js'
 import { createRoomLedger } from '../../src/rooms/room-ledger.js'
-import { withRawView } from '../../../../test/support/raw-view.js'
+import { withRawView } from '../../../../test/support/fixtures/raw-view.js'
 
 type Request = Omit<OperationRequest, 'callVendor'>
 

@@ -1,9 +1,9 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { createErasuresAlone } from '../../../../test/support/rewrite-fixture.js'
-import { createTestLogger, type LogEntry } from '../../../../test/support/test-logger.js'
+import { createErasuresAlone } from '../../../../test/support/fixtures/rewrite-fixture.js'
+import { createTestLogger, type LogEntry } from '../../../../test/support/service/test-logger.js'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
 import { createReconciler, type ReconcilerDeps } from '../../src/reconciliation/reconciler.js'
-import { withRawView } from '../../../../test/support/raw-view.js'
+import { withRawView } from '../../../../test/support/fixtures/raw-view.js'
 
 const now = (): string => new Date().toISOString()
 

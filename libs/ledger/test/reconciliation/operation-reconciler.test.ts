@@ -6,7 +6,7 @@ import { decideRequest, isOperationOpen, type Operation } from '#room'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
 import { createRoomLedger } from '../../src/rooms/room-ledger.js'
 import { createOperationReconciler } from '../../src/reconciliation/operation-reconciler.js'
-import { eventually } from '../../../../test/support/eventually.js'
+import { eventually } from '../../../../test/support/runner/eventually.js'
 
 type GetRoomInfo = LiveEngineClient['getRoomInfo']
 const timeOut: GetRoomInfo = async () => ({ outcome: 'unknown', cause: 'timeout' })

@@ -14,7 +14,7 @@ import {
 import { createMemoryStore } from '../../../store/test/memory-store.js'
 import { createRoomLedger } from '../../src/rooms/room-ledger.js'
 import { createOperationReconciler } from '../../src/reconciliation/operation-reconciler.js'
-import { eventually } from '../../../../test/support/eventually.js'
+import { eventually } from '../../../../test/support/runner/eventually.js'
 
 type RoomInfoResult = Awaited<ReturnType<LiveEngineClient['getRoomInfo']>>
 const roomId = 'r'

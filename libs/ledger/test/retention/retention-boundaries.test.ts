@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { createRoomLedger } from '#ledger'
-import { erasureRequester, now, openErasureFixture } from '../../../../test/support/erasure-fixture.js'
-import { appendDrafts, createInstance, runRetention } from '../../../../test/support/rewrite-fixture.js'
-import { createTestLogger } from '../../../../test/support/test-logger.js'
+import { erasureRequester, now, openErasureFixture } from '../../../../test/support/fixtures/erasure-fixture.js'
+import { appendDrafts, createInstance, runRetention } from '../../../../test/support/fixtures/rewrite-fixture.js'
+import { createTestLogger } from '../../../../test/support/service/test-logger.js'
 import { ExpiryCheck } from '../../src/admission/expiry-check.js'
 
 const dayMs = 86_400_000

@@ -2,8 +2,8 @@ import { randomUUID } from 'node:crypto'
 import { expect, it } from 'vitest'
 import { isRoomNotFound } from '#live-engine'
 import { foldRoom, readRoomEvents } from '#room'
-import { erasureRequester, now, openErasureFixture } from '../../../../test/support/erasure-fixture.js'
-import { appendDrafts, beforeAppendTo, createInstance, request, runRetention } from '../../../../test/support/rewrite-fixture.js'
+import { erasureRequester, now, openErasureFixture } from '../../../../test/support/fixtures/erasure-fixture.js'
+import { appendDrafts, beforeAppendTo, createInstance, request, runRetention } from '../../../../test/support/fixtures/rewrite-fixture.js'
 
 const setUp = async (...owners: readonly string[]) => {
   const fixture = await openErasureFixture()

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { erasureRequester, now, openErasureFixture } from '../../../../test/support/erasure-fixture.js'
-import { runRetention } from '../../../../test/support/rewrite-fixture.js'
+import { erasureRequester, now, openErasureFixture } from '../../../../test/support/fixtures/erasure-fixture.js'
+import { runRetention } from '../../../../test/support/fixtures/rewrite-fixture.js'
 import { pauseRetention, resumeRetention, SettledCheck, type SettledProbes } from '../../src/index.js'
 
 it.each<[string | undefined, SettledProbes]>([

@@ -7,12 +7,18 @@ import {
   openErasureFixture,
   pollOptions,
   serializeEvents,
-} from '../../../../test/support/erasure-fixture.js'
-import { withWriteFault } from '../../../../test/support/faulty-store.js'
-import { createTestLogger, type LogEntry } from '../../../../test/support/test-logger.js'
+} from '../../../../test/support/fixtures/erasure-fixture.js'
+import { withWriteFault } from '../../../../test/support/faults/faulty-store.js'
+import { createTestLogger, type LogEntry } from '../../../../test/support/service/test-logger.js'
 import { eventsPerPage } from '../../src/stored-events/stream-pages.js'
 import { findEventDefect } from '../../src/open/find-defect.js'
-import { appendDrafts, createInstance, recordLongLife, request, type EventDraft } from '../../../../test/support/rewrite-fixture.js'
+import {
+  appendDrafts,
+  createInstance,
+  recordLongLife,
+  request,
+  type EventDraft,
+} from '../../../../test/support/fixtures/rewrite-fixture.js'
 
 const toLeaves = (events: readonly RecordedEvent[]): string[] => events.map((event) => toMerkleLeaf(event).leaf)
 const listUpdatesInOrder = (events: readonly RecordedEvent[]): unknown[] => {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { toMerkleLeaf } from '#audit'
-import { expectErasuresRecorded, openErasureFixture, serializeEvents } from '../../../../test/support/erasure-fixture.js'
-import { createInstance } from '../../../../test/support/rewrite-fixture.js'
+import { expectErasuresRecorded, openErasureFixture, serializeEvents } from '../../../../test/support/fixtures/erasure-fixture.js'
+import { createInstance } from '../../../../test/support/fixtures/rewrite-fixture.js'
 import { listUnfinishedRewrites } from '../../src/index.js'
 // Each log has two rooms of one account. Release 0.3.0 wrote it, and was stopped after the job's first rewrite.
 import logs from './unfinished-jobs-0.3.0.json' with { type: 'json' }

@@ -5,7 +5,7 @@ import { createMemoryStore } from '../../../store/test/memory-store.js'
 import type { EventStore } from '#store'
 import { foldRoom, isFact, toRoomEvent, toRoomView } from '#room'
 import { createTestReceiver } from '../callbacks/receiver.js'
-import { withRawView } from '../../../../test/support/raw-view.js'
+import { withRawView } from '../../../../test/support/fixtures/raw-view.js'
 
 const callbackCount = 400
 /** The events occur ten per second, hours before their callbacks are received. */

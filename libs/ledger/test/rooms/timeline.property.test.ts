@@ -17,7 +17,7 @@ import {
   type PointInTimeFilter,
   type RoomState,
 } from '#room'
-import { scaleCaseCount } from '../../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../../test/support/runner/random-cases.js'
 import { toHistoryEntry } from '../../../room/test/support/fixtures.js'
 import { getQueryTimes } from '../../../room/test/support/ledgers.js'
 import { readRoomLifeEnds } from '../../src/rooms/life-ends.js'

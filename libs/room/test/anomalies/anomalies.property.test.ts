@@ -11,7 +11,7 @@ import {
   type RecordedFact,
 } from '../../src/index.js'
 import { arbitraryFactsWithActors, findAnomaliesOfKind } from './fixtures.js'
-import { scaleCaseCount } from '../../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../../test/support/runner/random-cases.js'
 
 const lateMs = 60_000
 const findAnomalies = (facts: readonly RecordedFact[]) => findRoomAnomalies('r', foldRoom(facts), { lateMs })

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { findNewAnomalies, findRoomAnomalies, evolveRoom, initialRoomState } from '../../src/index.js'
 import { arbitraryRecordedRooms } from '../support/recorded-rooms.js'
-import { scaleCaseCount } from '../../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../../test/support/runner/random-cases.js'
 
 const lateMs = 60_000
 describe('findNewAnomalies', () => {

@@ -5,7 +5,7 @@ import { at, created, destroyed, updated } from '../support/fixtures.js'
 import { arbitraryLedgers, withStatistics } from '../support/ledgers.js'
 import { referenceBroadcasts } from '../reference/broadcasts.js'
 import { arbitraryVendorHistories } from '../support/vendor-history.js'
-import { scaleCaseCount } from '../../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../../test/support/runner/random-cases.js'
 
 describe('buildBroadcasts', () => {
   it('matches the reference implementation for lost, late, simultaneous, and duplicate events', () => {

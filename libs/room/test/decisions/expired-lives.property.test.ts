@@ -17,7 +17,7 @@ import {
 } from '../../src/index.js'
 import { accepted, at, created, destroyed, observed, recorded, requested, summarizeFact, updated } from '../support/fixtures.js'
 import { arbitraryLongRooms } from '../support/recorded-rooms.js'
-import { scaleCaseCount } from '../../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../../test/support/runner/random-cases.js'
 
 /** Empties the events of the broadcasts that ended before `cutoff`, as retention does. */
 const emptyLives = (events: readonly RoomEvent[], cutoff: string): readonly RoomEvent[] => {

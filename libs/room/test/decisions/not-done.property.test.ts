@@ -13,7 +13,7 @@ import {
   type RequestType,
 } from '../support/operation-fixtures.js'
 import { append, at, created, fact, observed, getOperation, ownerChanged, updated } from '../support/fixtures.js'
-import { scaleCaseCount } from '../../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../../test/support/runner/random-cases.js'
 
 describe('confirming or rejecting randomly generated operations', () => {
   const info = fc.record({ roomName: fc.constantFrom('a', 'b'), category: fc.constantFrom([1], [2]) }, { requiredKeys: [] })

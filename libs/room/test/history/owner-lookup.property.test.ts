@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import { findOwnerAt } from '../../src/index.js'
 import { at } from '../support/fixtures.js'
 import { hasEvidenceOfOwner, getTimesAroundOwnerChanges, getTrueOwnerAt, arbitraryVendorHistories } from '../support/vendor-history.js'
-import { scaleCaseCount } from '../../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../../test/support/runner/random-cases.js'
 
 it('returns an owner that matches the evidence, even if up to three owner-change callbacks in a row are lost', () => {
   const resultKinds = new Set<string>()

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { foldRoom, readOwnerTrail, type OwnerTrail, type RecordedFact } from '../../src/index.js'
 import { arbitraryFacts } from '../support/arbitraries.js'
 import { at, created, fact, ownerChanged, trailEntry } from '../support/fixtures.js'
-import { scaleCaseCount } from '../../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../../test/support/runner/random-cases.js'
 
 /** Deliberately injected bugs took up to 170 runs to find, or were caught by the reference comparison. */
 const runs = { numRuns: scaleCaseCount(500) }

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { scaleCaseCount } from '../../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../../test/support/runner/random-cases.js'
 import {
   buildOnAirPeriods,
   getOccupiedSeats,

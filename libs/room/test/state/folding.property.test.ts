@@ -15,7 +15,7 @@ import {
 import { arbitraryFacts, arbitraryShuffledFacts } from '../support/arbitraries.js'
 import { at, created, destroyed, metadataSet } from '../support/fixtures.js'
 import { referenceRoom } from '../reference/room.js'
-import { scaleCaseCount } from '../../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../../test/support/runner/random-cases.js'
 
 /** Deliberately injected bugs took up to 220 runs to find, or up to 2,650 if only the reference comparison could detect them. */
 const runs = { numRuns: scaleCaseCount(1000) }

@@ -14,7 +14,7 @@ import { arbitraryLedgers, getQueryTimes } from '../support/ledgers.js'
 import { referenceHistory } from '../reference/history.js'
 import { referenceOwnerships, referenceTrail } from '../reference/owners.js'
 import { referenceRoom } from '../reference/room.js'
-import { scaleCaseCount } from '../../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../../test/support/runner/random-cases.js'
 
 /** Some deliberately injected bugs appear only with many events, such as bugs in tie-breaking. They took up to 1,900 runs to find. */
 const runs = { numRuns: scaleCaseCount(2500) }

@@ -14,7 +14,7 @@ import {
   trailEntry,
   updated,
 } from '../support/fixtures.js'
-import { scaleCaseCount } from '../../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../../test/support/runner/random-cases.js'
 
 /** Deliberately injected bugs took up to 25 runs to find, or were caught by the reference comparison. */
 const runs = { numRuns: scaleCaseCount(300) }

@@ -6,8 +6,8 @@ import { createCertificate } from '../../../../test/double/certificate.js'
 import { startCluster, startDouble } from '../../../../test/double/index.js'
 import { expectWithin } from '../store-fixture.js'
 import { InvalidConnectionStringError, openEsdbStoreWithoutProjections } from '../../src/eventstoredb/index.js'
-import { collectMessages } from '../../../../test/support/test-logger.js'
-import { closedAddress, unknownHost } from '../../../../test/support/unreachable.js'
+import { collectMessages } from '../../../../test/support/service/test-logger.js'
+import { closedAddress, unknownHost } from '../../../../test/support/faults/unreachable.js'
 
 // These tests run concurrently, because each one waits for the whole startup retry budget.
 describe.concurrent('opening a connection to EventStoreDB', () => {

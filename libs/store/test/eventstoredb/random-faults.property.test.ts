@@ -3,7 +3,7 @@ import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { EventStore, ExpectedRevision, RecordedEvent } from '#store'
 import type { Double, Fault } from '../../../../test/double/index.js'
-import { scaleCaseCount } from '../../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../../test/support/runner/random-cases.js'
 import { appendOk, collect, numberedEvent, isCaughtUp, createUniqueCategory, expectWithin, flattenBatches } from '../store-fixture.js'
 import { useEsdbDoubles } from './support.js'
 

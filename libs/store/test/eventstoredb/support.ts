@@ -1,7 +1,7 @@
 import { afterEach } from 'vitest'
 import type { EventStore } from '#store'
 import { startDouble, type Double, type DoubleOptions } from '../../../../test/double/index.js'
-import { withRawView } from '../../../../test/support/raw-view.js'
+import { withRawView } from '../../../../test/support/fixtures/raw-view.js'
 import { openEsdbStoreWithoutProjections, type EsdbEventStoreOptions } from '../../src/eventstoredb/index.js'
 
 /** Starts protocol doubles and opens stores on them. All of them are closed after each test. */

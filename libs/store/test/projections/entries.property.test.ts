@@ -6,7 +6,7 @@ import { toHistoryEntry, metadataSet } from '../../../room/test/support/fixtures
 import { arbitraryLedgers } from '../../../room/test/support/ledgers.js'
 import { createHistoryFact } from './history.js'
 import { createProjectionRunner, type ProjectionInputEvent } from './projection-runner.js'
-import { scaleCaseCount } from '../../../../test/support/random-cases.js'
+import { scaleCaseCount } from '../../../../test/support/runner/random-cases.js'
 
 const toStoredEvent = ({ id, type, data, metadata }: RecordedFact): ProjectionInputEvent => ({
   id,

@@ -14,7 +14,7 @@ const startAppending = async (path: string) => {
   const child = spawn(process.execPath, [
     '--conditions=source',
     '--import',
-    resolvePath('../../../../test/support/run-typescript.mjs'),
+    resolvePath('../../../../test/support/programs/run-typescript.mjs'),
     resolvePath('appending-child.ts'),
     path,
   ])

@@ -8,7 +8,7 @@ import { openSqliteEventLog, openSqliteEventStore } from '../../src/sqlite/index
 import { createSqliteEventStore } from '../../src/sqlite/sqlite-event-store.js'
 import { createFilledStore } from './filled-store.js'
 import { createDirectoryForTest } from './temporary-directory.js'
-import { collectMessages } from '../../../../test/support/test-logger.js'
+import { collectMessages } from '../../../../test/support/service/test-logger.js'
 
 const executeSql = (path: string, sql: string) => {
   using db = new DatabaseSync(path)

@@ -7,7 +7,7 @@ import { StoreUnavailableError } from '#store'
 import { appendOk, collect, numberedEvent } from '../store-fixture.js'
 import { openSqliteEventStore } from '../../src/sqlite/index.js'
 import { createDirectoryForTest } from './temporary-directory.js'
-import { collectMessages } from '../../../../test/support/test-logger.js'
+import { collectMessages } from '../../../../test/support/service/test-logger.js'
 
 /** The store notices a lost file within 200 ms. */
 const detectionDelayMs = 250

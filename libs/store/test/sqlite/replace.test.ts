@@ -57,7 +57,7 @@ describe('replacing the database file while other threads use it', () => {
 
   it('loses no events and causes no errors while another thread keeps reopening the file', async () => {
     const path = await createFilledStore()
-    const [loader, child] = ['../../../../test/support/run-typescript.mjs', 'replacing-child.ts'].map((name) =>
+    const [loader, child] = ['../../../../test/support/programs/run-typescript.mjs', 'replacing-child.ts'].map((name) =>
       join(import.meta.dirname, name),
     )
     await promisify(execFile)(process.execPath, ['--conditions=source', '--import', loader!, child!, path], { timeout: 240_000 })

@@ -1,5 +1,5 @@
 import { callbackCommands, otherCallbackCommands, signCallback } from '#live-engine/wire'
-import { sdkAppId, token } from '../../world.js'
+import { sdkAppId, token } from '../../service/world.js'
 import { mutate, corruptJson, type RandomChooser } from './junk.js'
 import type { RawRequest } from './raw-http.js'
 

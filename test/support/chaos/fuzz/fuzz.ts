@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { join } from 'node:path'
 import { createSeededRandom } from '../../../double/seeded-random.js'
-import { readStoreEvents } from '../../test-store.js'
+import { readStoreEvents } from '../../service/test-store.js'
 import { findLoggedErrors } from '../logged-errors.js'
 import { createChaosEnvironment } from '../environment.js'
 import { spawnInstance } from '../service-instance.js'

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process'
 import { readFile } from 'node:fs/promises'
 import { setTimeout as delay } from 'node:timers/promises'
 import { promisify } from 'node:util'
-import type { Program } from '../../program.js'
+import type { Program } from '../../programs/program.js'
 
 /** The environment for a program whose memory is measured. It enables the inspector, which is used to trigger garbage collection. */
 export const inspectorEnv = { NODE_OPTIONS: '--inspect=127.0.0.1:0' }

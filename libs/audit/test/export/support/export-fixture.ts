@@ -27,7 +27,7 @@ import type { VerifyExportOptions } from '../../../src/export/verify/verify-expo
 import type { ExportSource } from '../../../src/export/write/select-leaves.js'
 import { buildConsistencyProof } from '../../../src/merkle/proofs.js'
 import { createMemoryEventIndex } from '../../support/memory-event-index.js'
-import { withRawView } from '../../../../../test/support/raw-view.js'
+import { withRawView } from '../../../../../test/support/fixtures/raw-view.js'
 
 export const origin = 'ledger.example/1'
 

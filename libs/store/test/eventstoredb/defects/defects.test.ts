@@ -18,7 +18,7 @@ import {
 } from '../../store-fixture.js'
 import { openEsdbStoreWithoutProjections } from '../../../src/eventstoredb/index.js'
 import { useEsdbDoubles } from '../support.js'
-import { collectMessages } from '../../../../../test/support/test-logger.js'
+import { collectMessages } from '../../../../../test/support/service/test-logger.js'
 
 const { start, openStore } = useEsdbDoubles()
 const resolvePath = (name: string) => fileURLToPath(new URL(name, import.meta.url))
@@ -131,7 +131,7 @@ describe('client defect: an open client keeps the process alive', () => {
       '--conditions=source',
       '--experimental-transform-types',
       '--import',
-      resolvePath('../../../../../test/support/run-typescript.mjs'),
+      resolvePath('../../../../../test/support/programs/run-typescript.mjs'),
       resolvePath('open-and-close.ts'),
       double.url,
     )

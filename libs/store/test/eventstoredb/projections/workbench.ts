@@ -4,7 +4,7 @@ import { afterEach } from 'vitest'
 import type { EventStore } from '#store'
 import { validateProjection, type EmittedEvent, type ProjectionDefinition, type ServerProjections } from '#store/projections'
 import { openEventStoreDb } from '../../../src/eventstoredb/index.js'
-import { collectMessages } from '../../../../../test/support/test-logger.js'
+import { collectMessages } from '../../../../../test/support/service/test-logger.js'
 
 export interface ProjectionTestInstance {
   readonly store: EventStore
