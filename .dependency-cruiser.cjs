@@ -28,16 +28,31 @@ const ledgerLayers = [
   ['stored-events'],
   ['common'],
 ]
-const inLedger = (directories) => `${lib('ledger')}(${directories.join('|')})/`
+/** The same for `libs/room`. */
+const roomLayers = [['anomalies'], ['validation'], ['broadcasts'], ['on-air'], ['history'], ['decisions'], ['state'], ['time'], ['events']]
+/** The same for `libs/index`. */
+const indexLayers = [['indexing'], ['schema'], ['broadcasts'], ['on-air'], ['owners'], ['anomalies'], ['activity'], ['common'], ['derived']]
 
-const ledgerRules = ledgerLayers.flatMap((layer, index) =>
-  layer.map((name) => ({
-    name: `${name}-imports-no-higher-layer`,
+const inDirectories = (library, directories) => `${lib(library)}(${directories.join('|')})/`
+
+/** Each directory of the library must have a layer, and may import only from lower layers. */
+const layered = (library, layers) => [
+  ...layers.flatMap((layer, index) =>
+    layer.map((name) => ({
+      name: `${name}-imports-no-higher-layer`,
+      severity: 'error',
+      from: { path: inDirectories(library, [name]) },
+      to: { path: lib(library), pathNot: inDirectories(library, [name, ...layers.slice(index + 1).flat()]) },
+    })),
+  ),
+  {
+    name: `${library}-directories-have-a-layer`,
+    comment: `Add a new directory to ${library}Layers.`,
     severity: 'error',
-    from: { path: inLedger([name]) },
-    to: { path: lib('ledger'), pathNot: inLedger([name, ...ledgerLayers.slice(index + 1).flat()]) },
-  })),
-)
+    from: { path: `${lib(library)}[^/]+/`, pathNot: inDirectories(library, layers.flat()) },
+    to: {},
+  },
+]
 
 module.exports = {
   forbidden: [
@@ -71,19 +86,14 @@ module.exports = {
     only('audit', ['room', 'store', 'index', 'formats']),
     only('live-engine', ['room', 'formats', 'outbound']),
     only('ledger', ['room', 'store', 'index', 'audit', 'live-engine', 'formats'], '/(open|checklist)/'),
-    ...ledgerRules,
-    {
-      name: 'ledger-directories-have-a-layer',
-      comment: 'Add a new directory to `ledgerLayers`.',
-      severity: 'error',
-      from: { path: `${lib('ledger')}[^/]+/`, pathNot: inLedger(ledgerLayers.flat()) },
-      to: {},
-    },
+    ...layered('room', roomLayers),
+    ...layered('index', indexLayers),
+    ...layered('ledger', ledgerLayers),
     {
       name: 'erasure-imports-no-other-writer',
       severity: 'error',
-      from: { path: inLedger(['erasure']) },
-      to: { path: inLedger(['retention', 'callbacks', 'inbox', 'reconciliation']) },
+      from: { path: inDirectories('ledger', ['erasure']) },
+      to: { path: inDirectories('ledger', ['retention', 'callbacks', 'inbox', 'reconciliation']) },
     },
     only('feed', ['room', 'store', 'formats', 'outbound']),
     only('platform', ['formats', 'outbound']),

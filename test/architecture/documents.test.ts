@@ -79,6 +79,8 @@ it('the architecture page describes every library', async () => {
 it.each([
   ['The service', 'apps/service/src'],
   ['The application layer', 'libs/ledger/src'],
+  ['The domain', 'libs/room/src'],
+  ['The room index', 'libs/index/src'],
 ])('the section "%s" of the architecture page names every directory of %s', async (heading, path) => {
   const section = (await readFile('docs/explanation/architecture.md', 'utf8')).split('\n## ').find((text) => text.startsWith(heading))!
   const directories = (await readdir(path, { withFileTypes: true })).filter((entry) => entry.isDirectory()).map(({ name }) => name)

@@ -2,7 +2,7 @@
  * The room index: a SQLite read model that lists and searches rooms, operations, ownerships, broadcasts, and anomalies. It is derived
  * from the event log and can be rebuilt at any time.
  *
- * Start with `open-room-index.ts`. `indexer.ts` writes the index, `queries.ts` reads it, and `schema.ts` defines its tables.
+ * Start with `open-room-index.ts`. `indexing/` writes the index, `queries.ts` reads it, and `schema/` defines its tables.
  */
 export type * from './activity/activity.js'
 export type * from './owners/owner-changes.js'

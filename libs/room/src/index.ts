@@ -1,8 +1,8 @@
 /**
  * The domain model of a room: pure functions over plain data, with no I/O and no dependencies.
  *
- * Start with `events.ts` (what a room's stream contains), then read `timeline.ts` (how facts are ordered), `room.ts` (how events are
- * folded into state), and `decide.ts` (which events to append).
+ * Start with `events/events.ts` (what a room's stream contains), then read `time/timeline.ts` (how facts are ordered), `state/fold.ts`
+ * (how events are folded into state), and `decisions/decide.ts` (which events to append).
  *
  * Terms used throughout:
  * - A *fact* is an event that records a room's state or a change to it. Only facts change a room.
