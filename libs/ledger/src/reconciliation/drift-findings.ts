@@ -64,29 +64,34 @@ export class DriftFindings {
     if (deletionGuard.isUndecided(roomId)) {
       return 'wait'
     }
-    if (!deletionGuard.hasPermission(roomId)) {
-      return undefined
-    }
-    if (!(await this.confirmEnd(roomId))) {
-      return this.deps.hasBacklog?.() ? 'wait' : undefined
-    }
-    return (await deletionGuard.takePermission(roomId)) ? this.record(read, !(await isOutdated())) : undefined
+    return deletionGuard.hasPermission(roomId) ? this.recordIfStillMissing(read, isOutdated) : undefined
   }
 
   /**
-   * Reads a missing room again, because no callback would contradict a wrong "not found". Returns true if the room is still missing, or has
-   * been created again. If the read fails, the next scan finds a real loss again.
+   * Reads a missing room again, because no callback would contradict a wrong "not found". Records the first read if the room is still
+   * missing, or has been created again. If the vendor fails, the next scan finds a real loss again.
    */
-  private async confirmEnd(roomId: string): Promise<boolean> {
+  private async recordIfStillMissing(firstRead: Observation, isOutdated: () => Promise<boolean>): Promise<'wait' | undefined> {
+    const { deletionGuard, hasBacklog, onCheck } = this.deps
+    const { roomId } = firstRead
     const result = await readDrift(this.deps, roomId, ({ life }) => life?.status === 'active')
+    if (result.outcome === 'unanswered') {
+      const { failure } = result
+      const isHeldByRateLimit = failure.outcome === 'held' && failure.cause === 'busy'
+      if (isHeldByRateLimit) {
+        return 'wait'
+      }
+      onCheck(failure.outcome === 'refused' ? 'refused' : 'unanswered', roomId, [])
+      return undefined
+    }
     if (result.outcome !== 'read') {
-      return false
+      return hasBacklog?.() ? 'wait' : undefined
     }
-    const hasEnded = !result.read.exists || result.drift?.kind === 'new-life'
-    if (!hasEnded) {
-      this.deps.deletionGuard.recordPresent(roomId)
+    if (result.read.exists && result.drift?.kind !== 'new-life') {
+      deletionGuard.recordPresent(roomId)
+      return undefined
     }
-    return hasEnded
+    return (await deletionGuard.takePermission(roomId)) ? this.record(firstRead, !(await isOutdated())) : undefined
   }
 
   private async record(read: Observation, isCurrent: boolean): Promise<undefined> {

@@ -9,6 +9,8 @@ export const getGraceMs = (confirmationTimeoutMs: number): number => Math.min(co
 
 /** A finding takes about 2 kB. Any beyond this number is left to a later scan. */
 const maxFindings = 20_000
+/** A finding can call the vendor, and hundreds at once would overflow the queue of the rate limit. */
+const maxConcurrentRooms = 16
 const busyTickMs = 50
 const idleTickMs = 1_000
 
@@ -112,7 +114,7 @@ export class GracePeriod {
       dueFindings.push([id, finding])
     }
     // A room's findings are handled in order, because the first can make the others obsolete.
-    await forEachConcurrent([...Map.groupBy(dueFindings, ([, { roomId }]) => roomId).values()], async (roomFindings) => {
+    const handleRoom = async (roomFindings: typeof dueFindings): Promise<void> => {
       for (const [id, finding] of roomFindings) {
         if (signal.aborted || this.isStoreDown || hasBacklog?.() || this.findings.get(id) !== finding) {
           continue
@@ -124,7 +126,8 @@ export class GracePeriod {
           this.findings.delete(id)
         }
       }
-    })
+    }
+    await forEachConcurrent([...Map.groupBy(dueFindings, ([, { roomId }]) => roomId).values()], handleRoom, maxConcurrentRooms)
   }
 
   /** A read can name an account that none of the room's events names, so any erasure outdates it. */

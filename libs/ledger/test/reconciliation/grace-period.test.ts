@@ -24,3 +24,22 @@ it.each([
 
   expect(await promise).toBe(expected)
 })
+
+it('handles only a few findings at once, because each can call the vendor', async () => {
+  const gracePeriod = new GracePeriod({ store: createMemoryStore(), graceMs: 0, onError: () => undefined })
+  onTestFinished(() => gracePeriod.stop())
+  const countsInFlight: number[] = []
+  let inFlight = 0
+  for (let index = 0; index < 100; index += 1) {
+    await gracePeriod.add(`room-${index}`, 'key', async () => {
+      countsInFlight.push((inFlight += 1))
+      await Promise.resolve()
+      inFlight -= 1
+    })
+  }
+
+  gracePeriod.start()
+
+  await expect.poll(() => countsInFlight.length).toBe(100)
+  expect(Math.max(...countsInFlight)).toBe(16)
+})

@@ -60,6 +60,11 @@ describe('a room that the scan finds missing', () => {
     expect(await listEnds()).toHaveLength(1)
   })
 
+  it('keeps the first read while our own rate limit holds back the second', async () => {
+    const { listEnds, readTimes } = await passGracePeriod([notFound, () => ({ outcome: 'held', cause: 'busy' }), notFound])
+    expect(await listEnds()).toEqual([readTimes[0]])
+  })
+
   it('waits for a backlog that begins during the second read', async () => {
     let hasBacklog = false
     const beginBacklog = () => {
