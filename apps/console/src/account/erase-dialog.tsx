@@ -84,13 +84,7 @@ export const EraseDialog = ({ account, onClose }: { readonly account: string; re
           canErase && erasure.mutate({ headers: { Prefer: 'respond-async' }, body: { account, mentions, reason: read('reason') } })
         }
       >
-        <Field
-          label={texts.reason}
-          name="reason"
-          required
-
-          onKeyDown={(event) => event.key === 'Enter' && event.preventDefault()}
-        />
+        <Field label={texts.reason} name="reason" required onKeyDown={(event) => event.key === 'Enter' && event.preventDefault()} />
         <Field
           label={commands.typeToConfirm(account)}
           name="confirm"

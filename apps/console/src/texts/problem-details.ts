@@ -31,7 +31,7 @@ export const describeProblem = ({
     return ownDetail
   }
   if (type === '/problems/account-in-use' && roomIds) {
-    return `The account is in use in these rooms: ${roomIds.join(', ')}. If it has already left a room, select "Check with the vendor" there.`
+    return `The account is in use in these rooms: ${roomIds.join(', ')}. Transfer or destroy them first, or remove the account from their seats and admins. If it has already left a room, select "Check with the vendor" there.`
   }
   // The message of every rejected command ends with advice about idempotency keys, which the console manages itself.
   if (operationId !== undefined && vendor) {
