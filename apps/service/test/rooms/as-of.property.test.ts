@@ -98,7 +98,7 @@ describe('a point-in-time query on 1,000 random ledgers', () => {
   })
 
   it('returns the same owner trail as the reference model', async () => {
-    const handler = new GetOwnerTrailHandler(projections, ledger, createPageCache())
+    const handler = new GetOwnerTrailHandler(store, projections, ledger, createPageCache())
     await checkEverySample(async (sample) => {
       const result = await unwrap(handler.execute(new GetOwnerTrailQuery(sample.roomId, sample.asOf)).then(parseResult))
       const { items, gaps } = referenceTrail(getKnownFacts(sample), sample.asOf.at)
