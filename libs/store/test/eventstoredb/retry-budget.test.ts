@@ -13,7 +13,7 @@ it('keeps retrying an interrupted read after the retry timeout has passed, as lo
     return Object.assign(call, { cancel: async () => undefined })
   }
   const connection = {
-    client: { readStream },
+    readStream,
     closing: new AbortController().signal,
     guard: new ServerGuard(),
   } as unknown as EsdbConnection
