@@ -79,9 +79,13 @@ withRequiredPrograms(['chromium'], 'command dialogs', () => {
       ['operation-removed', 409, 'not sent again'],
       ['precondition-failed', 412, 'Check the room'],
       ['store-unavailable', 503, 'may or may not have taken effect'],
+      ['issuer-unavailable', 503, 'Could not reach the identity provider'],
+      ['drift-not-held', 409, 'Review it again'],
+      ['no-gap-to-resolve', 409, 'wait until it has ended'],
+      ['account-in-use', 409, 'in use in these rooms: hall, stage'],
     ])('explains %s in its own words, however the service words its advice', async (type, status, explanation) => {
       const page = await openConsoleAs('support', setup, '/rooms')
-      const json = { type: `/problems/${type}`, status, title: 'Failed', detail: 'Send another header.' }
+      const json = { type: `/problems/${type}`, status, title: 'Failed', detail: 'Send another header.', roomIds: ['hall', 'stage'] }
       await page.route('**/v1/rooms', (route) => route.fulfill({ status, json }))
       await page.getByRole('button', { name: 'Create room' }).click()
       await page.locator('[name=roomId]').fill('never')
