@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises'
 import type { KeyedMutex } from '#async'
 import { isRoomNotFound, type LiveEngineClient, type VendorFailure } from '#live-engine'
 import {
@@ -8,20 +7,19 @@ import {
   decideObservation,
   findFirstFactOfOpenLife,
   getEarliestReadTime,
-  getLatestReadTime,
   hasOpenConflict,
   isBackfilled,
   isReadOvertaken,
   mayLagBehindCallbacks,
   needsReconciliation,
   type Observation,
-  type ReadTimes,
   type RoomState,
   type UncommittedRoomEvent,
 } from '#room'
 import { deriveId } from '../common/envelope.js'
 import type { RoomLedger } from '../rooms/room-ledger.js'
 import { isClockFarAhead, timeRead, type VendorTimeDeps } from '../common/vendor-time.js'
+import { readAfterCreationSecond } from './creation-second.js'
 
 export interface RoomReconciliationDeps extends VendorTimeDeps {
   readonly live: LiveEngineClient
@@ -45,7 +43,8 @@ export const fetchRoomObservation = async (
 ): Promise<Observation | UnansweredCheck> => {
   const { live, ledger } = deps
   const previousCheck = await ledger.unchangedChecks.get(roomId, 'room')
-  const { response, times } = await timeRead(deps, () => live.getRoomInfo({ roomId }))
+  const readRoom = () => timeRead(deps, () => live.getRoomInfo({ roomId }))
+  const { response, times } = await (room.life?.status === 'active' ? readRoom() : readAfterCreationSecond(readRoom))
   const eventId = (name: string): string => deriveId('observation', roomId, times.sentAt, operationId ?? '', name)
   const base = {
     roomId,
@@ -57,28 +56,13 @@ export const fetchRoomObservation = async (
   }
   if (response.outcome === 'ok') {
     const { owner, info, createdAt } = response.room
-    const readTimes = createdAt !== undefined && room.life?.status !== 'active' ? await waitForEndOfCreation(createdAt, times) : times
     const recordedCreateTime = createdAt && (await readRecordedCreateTime(ledger, roomId, createdAt))
-    return { ...base, ...readTimes, exists: true, ...(owner !== undefined && { owner }), info, createdAt, recordedCreateTime }
+    return { ...base, exists: true, ...(owner !== undefined && { owner }), info, createdAt, recordedCreateTime }
   }
   if (response.outcome === 'refused' && isRoomNotFound(response.vendor)) {
     return { ...base, exists: false }
   }
   return { outcome: 'unanswered', failure: response }
-}
-
-/**
- * Moves a read in the second of a new room's `CreateTime` to the end of that second, and waits until then. If our clock is even slightly
- * behind, the check would otherwise sort before the create callback that is on its way, as a life of its own.
- */
-const waitForEndOfCreation = async (createdAt: string, read: ReadTimes): Promise<ReadTimes> => {
-  const end = addMilliseconds(createdAt, 999)
-  const remainingMs = Date.parse(end) - Date.parse(getLatestReadTime(read))
-  if (remainingMs <= 0 || remainingMs >= 1_000) {
-    return read
-  }
-  await sleep(remainingMs + 2)
-  return { ...read, vendorTime: { earliest: end, latest: end } }
 }
 
 /** Reads the open life's own `CreateTime`, but only if the vendor's room appears to be newer than that life. */

@@ -1,0 +1,48 @@
+/**
+ * `CreateTime` is rounded down, so a check that finds a new room is dated no earlier than the end of that second. Otherwise, it could sort
+ * before the create callback that is on its way, as a life of its own.
+ */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { isRoomNotFound, type LiveEngineClient } from '#live-engine'
+import { addMilliseconds, estimateErrorMs, getEarliestReadTime, getLatestReadTime, maxTimestamp, type ReadTimes } from '#room'
+
+interface RoomRead {
+  readonly response: Awaited<ReturnType<LiveEngineClient['getRoomInfo']>>
+  readonly times: ReadTimes
+}
+
+/** A `CreateTime` that is further ahead is wrong, or the estimate of the vendor's clock is. */
+const maxWaitMs = 1_000 + estimateErrorMs
+
+/**
+ * Reads a room that has no open life in the ledger. A read in the second of its creation is repeated after that second, because the room
+ * can change or end before then. If the repetition fails, the first read counts.
+ */
+export const readAfterCreationSecond = async (readRoom: () => Promise<RoomRead>): Promise<RoomRead> => {
+  const first = await readRoom()
+  const postponed = await postponeToEndOfSecond(first)
+  if (!postponed) {
+    return first
+  }
+  const second = await readRoom()
+  const { response } = second
+  if (response.outcome === 'ok') {
+    // The room may have been created again meanwhile.
+    return (await postponeToEndOfSecond(second)) ?? second
+  }
+  return response.outcome === 'refused' && isRoomNotFound(response.vendor) ? second : postponed
+}
+
+/** Waits for the end of the creation second, and returns the read with that time. Returns undefined if there is nothing to wait for. */
+const postponeToEndOfSecond = async ({ response, times }: RoomRead): Promise<RoomRead | undefined> => {
+  if (response.outcome !== 'ok' || response.room.createdAt === undefined) {
+    return undefined
+  }
+  const end = addMilliseconds(response.room.createdAt, 999)
+  const remainingMs = Date.parse(end) - Date.parse(getEarliestReadTime(times))
+  if (remainingMs <= 0 || remainingMs > maxWaitMs) {
+    return undefined
+  }
+  await sleep(remainingMs + 2)
+  return { response, times: { ...times, vendorTime: { earliest: end, latest: maxTimestamp(end, getLatestReadTime(times)) } } }
+}

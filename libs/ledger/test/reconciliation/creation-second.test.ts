@@ -1,0 +1,48 @@
+import { describe, expect, it, vi } from 'vitest'
+import { readAfterCreationSecond } from '../../src/reconciliation/creation-second.js'
+
+const at = (ms: number): string => new Date(Date.UTC(2026, 0, 1) + ms).toISOString()
+const found = (owner: string, createdMs = 0) => ({ outcome: 'ok', room: { owner, createdAt: at(createdMs) } })
+const readAt = (ms: number, response: object, latestMs = ms) => ({
+  response,
+  times: { sentAt: at(ms), vendorTime: { earliest: at(ms), latest: at(latestMs) } },
+})
+const respondWith = (...reads: object[]) => vi.fn(async () => reads.shift())
+
+describe('a read of a room without an open life', () => {
+  it.for([
+    ['follows the creation second', found('anna', -1_000)],
+    ['has no CreateTime', { outcome: 'ok', room: {} }],
+    ['has a CreateTime in the distant future', found('anna', 3_600_000)],
+    ['fails', { outcome: 'unknown', cause: 'timeout' }],
+  ])('is not repeated if it %s', async ([, response]) => {
+    const readRoom = respondWith(readAt(0, response))
+
+    expect(await readAfterCreationSecond(readRoom)).toEqual(readAt(0, response))
+    expect(readRoom).toHaveBeenCalledOnce()
+  })
+
+  it.for([found('ben'), { outcome: 'refused', vendor: { errorCode: 100_004 } }])(
+    'is replaced by a second one that is $outcome, if it may lie in the creation second',
+    async (response) => {
+      const readRoom = respondWith(readAt(990, found('anna'), 1_800), readAt(1_001, response))
+
+      expect(await readAfterCreationSecond(readRoom)).toEqual(readAt(1_001, response))
+    },
+  )
+
+  it.for([
+    { outcome: 'unknown', cause: 'timeout' },
+    { outcome: 'refused', vendor: { errorCode: 100_002 } },
+  ])('counts from the end of that second if the second one fails as $outcome', async (failure) => {
+    const { response, times } = await readAfterCreationSecond(respondWith(readAt(990, found('anna')), readAt(1_001, failure)))
+
+    expect([response, times.vendorTime.earliest]).toEqual([found('anna'), at(999)])
+  })
+
+  it('follows the creation second of a room that was created again, without a third read', async () => {
+    const { response, times } = await readAfterCreationSecond(respondWith(readAt(990, found('anna')), readAt(1_990, found('ben', 1_000))))
+
+    expect([response.room.owner, times.vendorTime.earliest]).toEqual(['ben', at(1_999)])
+  })
+})

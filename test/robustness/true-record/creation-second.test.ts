@@ -1,0 +1,44 @@
+import { describe, it } from 'vitest'
+import { clock } from '../simulation/clock.js'
+import { deploy, getConditions } from './deployment.js'
+import { expectTrueRecord } from './expect-true-record.js'
+
+const changes = {
+  'stays as it is': () => undefined,
+  ends: (vendor, life) => vendor.destroy(life),
+  'changes its owner': (vendor, life) => vendor.transfer(life, 'ben'),
+}
+
+describe.each([
+  ['sqlite', 0],
+  ['sqlite', -300],
+  ['sqlite', 10_000],
+  ['sqlite', -10_000],
+  ['eventstoredb', 0],
+])("a requested check in the second of a room's creation, on %s with a clock error of %i ms", (engine, clockErrorMs) => {
+  it.for(Object.keys(changes))('leaves a true record if the room then %s, and the callbacks are late', async (change) => {
+    await using deployment = await deploy(getConditions(0, { engine, clockErrorsMs: [clockErrorMs], maxDelayMs: 0, readLagMs: 0 }))
+    const { vendor, call } = deployment
+    await clock.sleep(1_400 - (clock.now() % 1000))
+    vendor.isLosingCallbacks = true
+    const life = vendor.create('hall', 'anna')
+    const check = call('POST', '/v1/rooms/hall/reconcile')
+    do {
+      await clock.sleep(50)
+    } while (!vendor.reads.some(({ roomId }) => roomId === 'hall'))
+    changes[change](vendor, life)
+    await check
+    await clock.sleep(1_000)
+
+    vendor.isLosingCallbacks = false
+    for (const callback of vendor.lostCallbacks) {
+      await vendor.deliver(callback)
+    }
+    if (vendor.findOpenLife('hall')) {
+      vendor.destroy(life)
+    }
+    await vendor.waitForCallbacks()
+
+    await expectTrueRecord(deployment)
+  })
+})
