@@ -7,7 +7,7 @@ const readAt = (ms: number, response: object, latestMs = ms) => ({
   response,
   times: { sentAt: at(ms), vendorTime: { earliest: at(ms), latest: at(latestMs) } },
 })
-const respondWith = (...reads: object[]) => vi.fn(async () => reads.shift())
+const respondWith = (...reads: object[]) => vi.fn<() => Promise<object>>(async () => reads.shift())
 
 describe('a read of a room without an open life', () => {
   it.for([
