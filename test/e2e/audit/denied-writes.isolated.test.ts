@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { updateKeyEntries } from '../../../apps/cli/src/keys/keys-file.js'
 import { createAuditSteps } from '../../support/steps/audit-steps.js'
-import { findFilesContaining } from '../../support/checks/file-search.js'
+import { expectNoFileContains, findFilesContaining } from '../../support/checks/file-search.js'
 import { buildKeyEntry } from '../../support/service/keys-file.js'
 import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
 import { engineUnderTest } from '../../support/service/test-store.js'
@@ -175,7 +175,8 @@ describe('a denied write', () => {
       expect((await download(path)).text).not.toMatch(/zq_host|zq_staff/)
     }
     // On EventStoreDB, the data leaves the disk later.
-    const files = engineUnderTest === 'sqlite' ? [host, staff].flatMap((name) => findFilesContaining(world.directory, name)) : []
-    expect(files).toEqual([])
+    for (const name of engineUnderTest === 'sqlite' ? [host, staff] : []) {
+      await expectNoFileContains(world.directory, name)
+    }
   })
 })
