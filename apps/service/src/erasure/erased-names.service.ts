@@ -28,6 +28,10 @@ export class ErasedIdentifierDetector {
    * @throws StoreUnavailableError
    */
   async mayBeErased(parameter: string, value: string, accessLog: Pick<AccessLog, 'list'>): Promise<boolean> {
+    // The index knows an account until the end of its erasure.
+    if (getParameterKind(parameter) !== 'other' && this.erasures.isBeingErased(value)) {
+      return true
+    }
     if (!this.erasures.isAnyRecorded() || !(await this.isUnknown(parameter, value, accessLog))) {
       return false
     }

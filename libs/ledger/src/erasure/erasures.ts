@@ -110,6 +110,8 @@ export class AccountErasureService {
   })
   /** The erasures that this process has worked on and that are not `done` yet, with the event IDs that their attempts have assigned. */
   readonly #running = new Map<string, { readonly pending: PendingErasure; readonly newIds: Map<string, string> }>()
+  /** The accounts that this process is erasing, by erasure ID. Unlike `#running`, it does not wait for the compaction. */
+  readonly #accountsInProgress = new Map<string, string>()
   #isAnyRecorded = false
 
   constructor(deps: AccountErasureServiceDeps, runner: RewriteRunner) {
@@ -131,6 +133,11 @@ export class AccountErasureService {
   /** Returns true if any account has ever been erased. If so, an erasure may be the reason why an account or room cannot be found. */
   isAnyRecorded(): boolean {
     return this.#isAnyRecorded
+  }
+
+  /** Returns true if the text names an account that this process is erasing. The erasure would miss it in an event that is written now. */
+  isBeingErased(text: string): boolean {
+    return this.#accountsInProgress.values().some((account) => text === account || containsAccount(text, account))
   }
 
   /** Lists all erasures, oldest first. */
@@ -288,6 +295,8 @@ export class AccountErasureService {
     using cleanup = new DisposableStack()
     const locks = new Map(plan.renamedStreams.keys().map((stream) => [stream, cleanup.use(this.#deps.store.lockStream?.(stream))]))
 
+    this.#accountsInProgress.set(erasureId, request.account)
+    cleanup.defer(() => this.#accountsInProgress.delete(erasureId))
     const pending = await this.#journal.begin(erasureId, { ...request, mentionCounts: plan.mentions, plannedCounts: toCounts(plan) })
     const isResumed = pending.erasureId !== erasureId
     const lateRejection = isResumed ? undefined : findRejection(await this.#planner.refresh(request, plan))
@@ -323,6 +332,7 @@ export class AccountErasureService {
     const newIds = this.#running.get(erasureId)?.newIds ?? new Map<string, string>()
     this.#running.set(erasureId, { pending, newIds })
     this.#unconfirmed.set(account, pending)
+    this.#accountsInProgress.set(erasureId, account)
     this.#isAnyRecorded = true
     return {
       erasureId,
@@ -348,6 +358,7 @@ export class AccountErasureService {
         await this.#history.add(pending, { rooms, events }, [...holdIds])
         await this.#deps.onErased?.(account, mentions)
         await this.#journal.end(erasureId)
+        this.#accountsInProgress.delete(erasureId)
       },
     }
   }
@@ -362,6 +373,7 @@ export class AccountErasureService {
     }
     for (const { erasureId, status } of applied) {
       this.#running.delete(erasureId)
+      this.#accountsInProgress.delete(erasureId)
       if (status === 'running') {
         await this.#history.markDone(erasureId)
       }
