@@ -15,12 +15,17 @@ interface RoomRead {
 const maxWaitMs = 1_000 + estimateErrorMs
 
 /**
- * Reads a room that has no open life in the ledger. A read in the second of its creation is repeated after that second, because the room
- * can change or end before then. If the repetition fails, the first read counts.
+ * Reads a room. A read in the second of a new room's creation is repeated after that second, because the room can change or end before
+ * then. If the repetition fails, the first read counts.
+ * @param isNewRoom Returns true if the ledger has no open life for this `CreateTime`.
  */
-export const readAfterCreationSecond = async (readRoom: () => Promise<RoomRead>): Promise<RoomRead> => {
+export const readAfterCreationSecond = async (
+  readRoom: () => Promise<RoomRead>,
+  isNewRoom: (createdAt: string) => boolean,
+): Promise<RoomRead> => {
   const first = await readRoom()
-  const postponed = await postponeToEndOfSecond(first)
+  const createdAt = getCreateTime(first)
+  const postponed = createdAt !== undefined && isNewRoom(createdAt) && (await postponeToEndOfSecond(first))
   if (!postponed) {
     return first
   }
@@ -33,12 +38,16 @@ export const readAfterCreationSecond = async (readRoom: () => Promise<RoomRead>)
   return response.outcome === 'refused' && isRoomNotFound(response.vendor) ? second : postponed
 }
 
+const getCreateTime = ({ response }: RoomRead): string | undefined => (response.outcome === 'ok' ? response.room.createdAt : undefined)
+
 /** Waits for the end of the creation second, and returns the read with that time. Returns undefined if there is nothing to wait for. */
-const postponeToEndOfSecond = async ({ response, times }: RoomRead): Promise<RoomRead | undefined> => {
-  if (response.outcome !== 'ok' || response.room.createdAt === undefined) {
+const postponeToEndOfSecond = async (read: RoomRead): Promise<RoomRead | undefined> => {
+  const { response, times } = read
+  const createdAt = getCreateTime(read)
+  if (createdAt === undefined) {
     return undefined
   }
-  const end = addMilliseconds(response.room.createdAt, 999)
+  const end = addMilliseconds(createdAt, 999)
   const remainingMs = Date.parse(end) - Date.parse(getEarliestReadTime(times))
   if (remainingMs <= 0 || remainingMs > maxWaitMs) {
     return undefined

@@ -44,7 +44,8 @@ export const fetchRoomObservation = async (
   const { live, ledger } = deps
   const previousCheck = await ledger.unchangedChecks.get(roomId, 'room')
   const readRoom = () => timeRead(deps, () => live.getRoomInfo({ roomId }))
-  const { response, times } = await (room.life?.status === 'active' ? readRoom() : readAfterCreationSecond(readRoom))
+  const isNewRoom = (createdAt: string): boolean => room.life?.status !== 'active' || beganBefore(room, createdAt)
+  const { response, times } = await readAfterCreationSecond(readRoom, isNewRoom)
   const eventId = (name: string): string => deriveId('observation', roomId, times.sentAt, operationId ?? '', name)
   const base = {
     roomId,

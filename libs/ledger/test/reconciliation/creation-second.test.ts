@@ -8,8 +8,15 @@ const readAt = (ms: number, response: object, latestMs = ms) => ({
   times: { sentAt: at(ms), vendorTime: { earliest: at(ms), latest: at(latestMs) } },
 })
 const respondWith = (...reads: object[]) => vi.fn<() => Promise<object>>(async () => reads.shift())
+const readNewRoom = (readRoom) => readAfterCreationSecond(readRoom, () => true)
 
-describe('a read of a room without an open life', () => {
+describe('a read of a room', () => {
+  it('is not repeated if the ledger knows that life', async () => {
+    const read = readAt(990, found('anna'))
+
+    expect(await readAfterCreationSecond(respondWith(read), () => false)).toBe(read)
+  })
+
   it.for([
     ['follows the creation second', found('anna', -1_000)],
     ['has no CreateTime', { outcome: 'ok', room: {} }],
@@ -18,7 +25,7 @@ describe('a read of a room without an open life', () => {
   ])('is not repeated if it %s', async ([, response]) => {
     const readRoom = respondWith(readAt(0, response))
 
-    expect(await readAfterCreationSecond(readRoom)).toEqual(readAt(0, response))
+    expect(await readNewRoom(readRoom)).toEqual(readAt(0, response))
     expect(readRoom).toHaveBeenCalledOnce()
   })
 
@@ -27,7 +34,7 @@ describe('a read of a room without an open life', () => {
     async (response) => {
       const readRoom = respondWith(readAt(990, found('anna'), 1_800), readAt(1_001, response))
 
-      expect(await readAfterCreationSecond(readRoom)).toEqual(readAt(1_001, response))
+      expect(await readNewRoom(readRoom)).toEqual(readAt(1_001, response))
     },
   )
 
@@ -35,13 +42,13 @@ describe('a read of a room without an open life', () => {
     { outcome: 'unknown', cause: 'timeout' },
     { outcome: 'refused', vendor: { errorCode: 100_002 } },
   ])('counts from the end of that second if the second one fails as $outcome', async (failure) => {
-    const { response, times } = await readAfterCreationSecond(respondWith(readAt(990, found('anna')), readAt(1_001, failure)))
+    const { response, times } = await readNewRoom(respondWith(readAt(990, found('anna')), readAt(1_001, failure)))
 
     expect([response, times.vendorTime.earliest]).toEqual([found('anna'), at(999)])
   })
 
   it('follows the creation second of a room that was created again, without a third read', async () => {
-    const { response, times } = await readAfterCreationSecond(respondWith(readAt(990, found('anna')), readAt(1_990, found('ben', 1_000))))
+    const { response, times } = await readNewRoom(respondWith(readAt(990, found('anna')), readAt(1_990, found('ben', 1_000))))
 
     expect([response.room.owner, times.vendorTime.earliest]).toEqual(['ben', at(1_999)])
   })
