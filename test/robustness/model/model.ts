@@ -53,6 +53,8 @@ export class Model {
   resolutionCount = 0
   /** How often the second of two requesters got 412 after the first had changed the room. */
   conflictCount = 0
+  /** The checks that found a room open, as of the last look at the log. */
+  #checks: readonly LoggedEvent[] = []
 
   constructor(
     readonly callbacks: readonly Callback[],
@@ -203,6 +205,7 @@ export class Model {
   /** Compares the model with the log. No request may be in flight, and every inbox must be empty. */
   observeLog(events: readonly LoggedEvent[]): void {
     this.applyRetention()
+    this.#checks = events.filter(({ type, data }) => type === 'RoomObserved' && data.owner !== undefined)
     const eventsByTime = groupByCallback(events)
     for (const callback of this.callbacks) {
       this.#checkCallback(callback, eventsByTime.get(callback.time) ?? [])
@@ -268,6 +271,21 @@ export class Model {
   /** Old data is admitted under a hold, and if it can belong to a broadcast that the ledger or the vendor still has. */
   #mayAdmitOldData({ life }: Callback): boolean {
     const mayBeInLedger = (other: Callback): boolean => isFact(other) && other.status === 'recorded' && other.time <= life.endedAt
-    return this.mayHaveHolds || life.endedAt >= this.cutoff || this.listRoomCallbacks(life.roomId).some(mayBeInLedger)
+    return (
+      this.mayHaveHolds ||
+      life.endedAt >= this.cutoff ||
+      this.listRoomCallbacks(life.roomId).some(mayBeInLedger) ||
+      this.#isFirstStartUnknown(life.roomId)
+    )
+  }
+
+  /** True if neither a create nor a check shows when the room's first remaining broadcast began, so any old fact can belong to it. */
+  #isFirstStartUnknown(roomId: string): boolean {
+    const first = this.listRoomCallbacks(roomId).find((callback) => isFact(callback) && isOwed(callback))
+    if (!first || first.type === 'RoomCreated') {
+      return false
+    }
+    const checkTimes = this.#checks.filter(({ data }) => data.roomId === roomId).map(({ metadata }) => Date.parse(metadata.occurredAt))
+    return !checkTimes.some((time) => time <= first.life.endedAt)
   }
 }
