@@ -158,6 +158,7 @@ export const checkEnd = async (system: System): Promise<void> => {
     await passDays.run(system, instance, { days: 1.1 })
     await checkSettled(system, instance)
   }
+  const outagesBefore = await listOutageStarts(instance)
   const before = await checkViews(system)
   await consume.run(system, instance, {})
 
@@ -173,12 +174,21 @@ export const checkEnd = async (system: System): Promise<void> => {
   await instance.start()
   const after = await checkViews(system)
   if (isDeepStrictEqual(after.events, before.events)) {
-    ensureEqual('viewsAgree', after.views, before.views, 'The views after a rebuild')
+    // The losses that the last check found can become an outage between the two reads, and no exported event shows that.
+    const hasNewOutage = (await listOutageStarts(instance)).some((from) => !outagesBefore.includes(from))
+    const [actual, expected] = [after, before].map(({ views }) => (hasNewOutage ? withoutGapMarks(views) : views))
+    ensureEqual('viewsAgree', actual, expected, 'The views after a rebuild')
   }
   if (system.backend) {
     await untilFinished(async () => checkForwarded(after.events, system.backend.acceptedBodies))
   }
 }
+
+const listOutageStarts = async (instance: Instance): Promise<string[]> =>
+  (await untilFinished(() => readList(instance, '/v1/coverage'))).flatMap(({ cause, from }) => (cause === 'not-arriving' ? [from] : []))
+
+const withoutGapMarks = (views: object): object =>
+  JSON.parse(JSON.stringify(views, (key, value) => (key === 'overlapsGap' ? undefined : value)))
 
 /** An imported or erased callback has no request, and is not forwarded. */
 const checkForwarded = (events, acceptedBodies: ReadonlySet<string>): void => {
