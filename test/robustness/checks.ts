@@ -174,7 +174,7 @@ export const checkEnd = async (system: System): Promise<void> => {
   await instance.start()
   const after = await checkViews(system)
   if (isDeepStrictEqual(after.events, before.events)) {
-    // The losses that the last check found can become an outage between the two reads, and no exported event shows that.
+    // The service may report a gap for lost callbacks between `before` and `after`. That changes `overlapsGap`, but adds no exported event.
     const hasNewOutage = (await listOutageStarts(instance)).some((from) => !outagesBefore.includes(from))
     const [actual, expected] = [after, before].map(({ views }) => (hasNewOutage ? withoutGapMarks(views) : views))
     ensureEqual('viewsAgree', actual, expected, 'The views after a rebuild')

@@ -53,7 +53,7 @@ export class Model {
   resolutionCount = 0
   /** How often the second of two requesters got 412 after the first had changed the room. */
   conflictCount = 0
-  /** The checks that found a room open, as of the last look at the log. */
+  /** The reconciliation checks that found a room open, from the last call of `observeLog`. */
   #checks: readonly LoggedEvent[] = []
 
   constructor(

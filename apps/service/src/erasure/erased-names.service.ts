@@ -28,7 +28,7 @@ export class ErasedIdentifierDetector {
    * @throws StoreUnavailableError
    */
   async mayBeErased(parameter: string, value: string, accessLog: Pick<AccessLog, 'list'>): Promise<boolean> {
-    // The index knows an account until the end of its erasure.
+    // During an erasure, the room index still has the account, so the lookup below would let its name into the access log.
     if (getParameterKind(parameter) !== 'other' && this.erasures.isBeingErased(value)) {
       return true
     }

@@ -110,7 +110,7 @@ export class AccountErasureService {
   })
   /** The erasures that this process has worked on and that are not `done` yet, with the event IDs that their attempts have assigned. */
   readonly #running = new Map<string, { readonly pending: PendingErasure; readonly newIds: Map<string, string> }>()
-  /** The accounts that this process is erasing, by erasure ID. Unlike `#running`, it does not wait for the compaction. */
+  /** The accounts that this process is erasing, by erasure ID. An entry is removed once the events are rewritten, before compaction. */
   readonly #accountsInProgress = new Map<string, string>()
   #isAnyRecorded = false
 
@@ -135,7 +135,7 @@ export class AccountErasureService {
     return this.#isAnyRecorded
   }
 
-  /** Returns true if the text names an account that this process is erasing. The erasure would miss it in an event that is written now. */
+  /** Returns true if the text names an account that this process is erasing. An erasure skips events that are written while it runs. */
   isBeingErased(text: string): boolean {
     return this.#accountsInProgress.values().some((account) => text === account || containsAccount(text, account))
   }

@@ -11,7 +11,7 @@ interface RoomRead {
   readonly times: ReadTimes
 }
 
-/** A `CreateTime` that is further ahead is wrong, or the estimate of the vendor's clock is. */
+/** One second, plus the error in our estimate of the vendor's clock. A longer wait would mean that a time is wrong, so it is skipped. */
 const maxWaitMs = 1_000 + estimateErrorMs
 
 /**
