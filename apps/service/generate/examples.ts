@@ -146,6 +146,9 @@ const values: Readonly<Record<string, readonly unknown[]>> = {
   why: ['the command is not known'],
 }
 
+/** These optional fields appear only on request, so most responses never have them. */
+const omittedFields = ['Operation.owner', 'Operation.roomName']
+
 /** Builds an example that is valid for the schema. An optional property is included only if it has an example value. */
 export const buildExample = (schema: JsonSchema, named: Readonly<Record<string, JsonSchema>>, name = '', owner = ''): unknown => {
   const example = [...(values[`${owner}.${name}`] ?? []), ...(values[name] ?? [])].find((value) => fits(value, schema))
@@ -167,7 +170,7 @@ export const buildExample = (schema: JsonSchema, named: Readonly<Record<string, 
     case 'object':
       return Object.fromEntries(
         Object.entries(properties as Record<string, JsonSchema>)
-          .filter(([key]) => (required as string[]).includes(key) || key in values)
+          .filter(([key]) => (required as string[]).includes(key) || (key in values && !omittedFields.includes(`${owner}.${key}`)))
           .map(([key, property]) => [key, buildExample(property, named, key, owner)]),
       )
     case 'array':

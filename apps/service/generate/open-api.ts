@@ -19,6 +19,7 @@ const controllers = [
 ]
 /** Pages of events are sent as pre-serialized JSON, so their type cannot be inferred from the controller. */
 const eventsPage = ['apps/service/src/feed/events-page.ts', 'EventsPage'] as const
+const operationsPage = ['apps/service/src/rooms/queries/list-operations.handler.ts', 'OperationsPage'] as const
 const ownerChangesPage = ['apps/service/src/audit/owners/list-owner-changes.handler.ts', 'OwnerChangesPage'] as const
 
 /** Lists the controller methods whose DTO declares `static readonly isOptional = true`. Nest describes every body as required. */
@@ -42,6 +43,10 @@ export const generateOpenApiDocument = async (): Promise<object> => {
     listEvents: eventsPage,
     readConsumerEvents: eventsPage,
     listAccesses: ['libs/ledger/src/auditing/access-log.ts', 'AccessPage'],
+    listOperations: operationsPage,
+    listRoomOperations: operationsPage,
+    listAuditOperations: operationsPage,
+    listAnomalies: ['apps/service/src/audit/anomalies/list-anomalies.handler.ts', 'AnomaliesResponse'],
     listOwnerChanges: ownerChangesPage,
     listAuditOwnerChanges: ownerChangesPage,
     listActivity: ['apps/service/src/audit/activity/list-activity.handler.ts', 'ActivityPage'],

@@ -136,6 +136,11 @@ const asOf: OperationDetails = { problems: ['not-found', 'room-not-known-at'] }
 const ownerChanges: OperationDetails = {
   textExamples: { 'text/csv': 'at,roomId,roomName,life,from,to\r\n2026-03-26T17:29:16.000Z,live-42,Evening show,1,alice,bob\r\n' },
 }
+const operationList: OperationDetails = {
+  textExamples: {
+    'text/csv': 'requestedAt,roomId,roomName,owner,kind\r\n2026-03-26T17:29:16.000Z,live-42,Evening show,alice,destroy-room\r\n',
+  },
+}
 const cursorProblems: readonly ProblemType[] = ['cursor-of-another-ledger', 'cursor-not-in-ledger']
 /** These endpoints are public unless METRICS_SCOPE or DOCS_SCOPE restricts them. */
 const optionalAuthProblems: readonly ProblemType[] = ['unauthorized', 'forbidden', 'too-many-requests']
@@ -152,6 +157,9 @@ export const operationDetails: { readonly [operationId: string]: OperationDetail
   getRoomHistory: asOf,
   getRoomOwners: asOf,
   listOnAir: asOf,
+  listOperations: operationList,
+  listRoomOperations: operationList,
+  listAuditOperations: operationList,
   getOperation: { ...notFound, responses: { 200: ['Ledger-Position'] } },
   listEvents: { problems: cursorProblems },
   getFeedStatus: { problems: ['not-caught-up'] },
@@ -173,7 +181,7 @@ export const operationDetails: { readonly [operationId: string]: OperationDetail
   },
   seekWebhook: { problems: cursorProblems },
   skipEvent: { problems: cursorProblems },
-  listAnomalies: notFound,
+  listAnomalies: { ...notFound, textExamples: { 'text/csv': 'knownAt,kind,roomId\r\n2026-03-26T17:29:16.000Z,owner-gap,live-42\r\n' } },
   reviewAnomaly: notFound,
   reviewAnomalies: notFound,
   listBroadcasts: { textExamples: { 'text/csv': 'roomId,life,roomName,status\r\nmorning-show,3,Morning show,ended\r\n' } },

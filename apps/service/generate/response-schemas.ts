@@ -54,7 +54,9 @@ export const readResponseSchemas = (roots: readonly string[], typeOverrides: Rea
   const getSchemaName = (type: ts.Type): string | undefined => {
     const { aliasSymbol, aliasTypeArguments, symbol } = type
     if (aliasSymbol) {
-      return aliasTypeArguments ? undefined : getPublicName(aliasSymbol)
+      // Generated clients name an inline schema after its operation, so a schema that was released inline must stay inline.
+      const isInline = aliasTypeArguments !== undefined || aliasSymbol.getJsDocTags().some(({ name }) => name === 'inlineSchema')
+      return isInline ? undefined : getPublicName(aliasSymbol)
     }
     const isOwn = symbol?.flags & SymbolFlags.Interface && !program.isSourceFileDefaultLibrary(symbol.declarations![0]!.getSourceFile())
     return isOwn && checker.getTypeArguments(type as ts.TypeReference).length === 0 ? getPublicName(symbol) : undefined

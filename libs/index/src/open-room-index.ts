@@ -68,6 +68,7 @@ export const openIndexReader = (projector: Projector, options: ReadModelFileOpti
   return {
     ...lifecycle,
     listAnomalies: query('listAnomalies'),
+    listAnomaliesWithoutTotal: query('listAnomaliesWithoutTotal'),
     scanRoomAnomalies: query('scanRoomAnomalies'),
     listBroadcasts: query('listBroadcasts'),
     readBroadcastDetails: query('readBroadcastDetails'),

@@ -87,6 +87,25 @@ describe('the SQLite query plan', () => {
     expect(explainStatusQuery('rejected', 'unresolved')).toBe('SCAN operations USING INDEX operations_by_time')
   })
 
+  it('reads operations of some kinds from their index, unless a room or a person is selected', () => {
+    const explain = (filter: OperationFilter): string => explainQuery(buildPageSql(buildOperationsQuery(filter)))
+    for (const filter of [{ kind: ['destroy-room'] }, { kind: ['destroy-room', 'change-owner'], status: ['confirmed'], from: 'x' }]) {
+      expect(explain(filter)).toMatch(/SEARCH operations USING (COVERING )?INDEX operations_of_kind \(<expr>=\?/)
+      expect(explain(filter)).not.toContain('TEMP B-TREE')
+    }
+    expect(explain({ kind: ['update-room'], roomId: 'r1' })).toContain('operations_of_room')
+    expect(explain({ kind: ['update-room'], onBehalfOf: 'maya' })).toContain('operations_on_behalf_of')
+  })
+
+  it('starts a later page of a period at the cursor', () => {
+    const operations = buildOperationsQuery({ to: 'x', cursor: 'c' })
+    expect(explainQuery(buildPageSql(operations, ['t', 'id']))).toContain('(requested_at,operation_id)<(?,?)')
+    const anomalies = { table: 'anomalies', where: anomalyConditions({ until: '2026-03-01T00:00:00.000Z' }, 'c'), ...anomalyOrder }
+    expect(explainQuery(buildPageSql(anomalies, ['t', 't', 'room', 'id', 'kind']))).toContain(
+      '(known_at,occurred_at,room_id,event_id,kind)<',
+    )
+  })
+
   it('reads anomalies without sorting for any single filter other than roomId', () => {
     const filters: AnomalyFilter[] = [{}, { kinds: ['owner-gap'] }, { reviewed: false }, { reviewed: true }, { since: 'x' }]
     const plans = filters.map((filter) =>

@@ -50,7 +50,7 @@ describe('the name of a person who signed in with OIDC', () => {
     const paths = [
       ...['owners', 'history', 'operations'].map((view) => `/v1/rooms/${roomId}/${view}`),
       ...['owner-changes', 'audit/report', 'events'].map((view) => `/v1/${view}?roomId=${roomId}`),
-      ...['activity?person', 'access-log?by'].map((search) => `/v1/audit/${search}=${encodeURIComponent(name)}`),
+      ...['activity?person', 'access-log?by', 'operations?requestedBy'].map((search) => `/v1/audit/${search}=${encodeURIComponent(name)}`),
       `/v1/search?q=${encodeURIComponent(name.slice(0, -1))}`,
       `/v1/audit/export?subject=${encodeURIComponent(id)}`,
       '/v1/audit/export',
@@ -89,7 +89,7 @@ describe('the name of a person who signed in with OIDC', () => {
     const send = await transferAs('marked', 'f3a1c9e2-0005', '=1+1<img src=x>')
     const report = await send('get', '/v1/audit/report?roomId=marked').expect(200)
     expect([report.text.includes('<img'), report.text.includes('&lt;img')]).toEqual([false, true])
-    for (const list of ['owner-changes?', 'access-log?', 'export?', 'activity?person=f3a1c9e2-0005&']) {
+    for (const list of ['owner-changes?', 'operations?', 'access-log?', 'export?', 'activity?person=f3a1c9e2-0005&']) {
       expect(await read(`/v1/audit/${list}format=csv`)).toMatch(/,"?'=1\+1<img src=x>/)
     }
   })

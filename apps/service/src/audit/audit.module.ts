@@ -24,6 +24,7 @@ import { PublicKeysController } from './proofs/public-keys.controller.js'
 import { CountOpenAnomaliesHandler } from './anomalies/count-open-anomalies.handler.js'
 import { ExportAccessLogHandler } from './access-log/export-accesses.handler.js'
 import { ExportActivityHandler } from './activity/export-activity.handler.js'
+import { ExportAnomaliesHandler } from './anomalies/export-anomalies.handler.js'
 import { ExportEventsHandler } from './exports/export-events.handler.js'
 import { ExportOwnerChangesHandler } from './owners/export-owner-changes.handler.js'
 import { FindOwnerHandler } from './owners/find-owner.handler.js'
@@ -82,6 +83,7 @@ import { VerifierController } from './evidence/verifier.controller.js'
     CountOpenAnomaliesHandler,
     ExportAccessLogHandler,
     ExportActivityHandler,
+    ExportAnomaliesHandler,
     ExportEventsHandler,
     ExportOwnerChangesHandler,
     FindOwnerHandler,

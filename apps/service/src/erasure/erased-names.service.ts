@@ -48,11 +48,12 @@ export class ErasedIdentifierDetector {
     if (isEventId(parameter, value)) {
       return this.auditLog.indexOf(value) === undefined
     }
-    if (parameter === 'by' || parameter === 'onBehalfOf') {
+    if (parameter === 'by' || parameter === 'requestedBy' || parameter === 'onBehalfOf') {
       if (this.roomIndex.isKnownPerson(value)) {
         return false
       }
-      const page = await accessLog.list({ [parameter]: value, automatic: true, limit: 1 })
+      const filter = parameter === 'onBehalfOf' ? { onBehalfOf: value } : { by: value }
+      const page = await accessLog.list({ ...filter, automatic: true, limit: 1 })
       return !('items' in page) || page.items.length === 0
     }
     const kind = getParameterKind(parameter)

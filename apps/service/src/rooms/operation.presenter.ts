@@ -1,14 +1,20 @@
-import { encodeRoomPosition, wasThrottled } from '#ledger'
+import { encodeRoomPosition, wasThrottled, type RoomBeforeOperation } from '#ledger'
 import { Problem, type ProblemOptions } from '#platform'
-import { notAppliedRejectionCause, type Operation } from '#room'
+import { isDoubtfulDestroy, notAppliedRejectionCause, type Operation } from '#room'
 import { describeVendorError } from '../common/errors/vendor-problem.js'
 
-export interface PresentedOperation extends ReturnType<typeof presentOperation> {}
+export interface PresentedOperation extends ReturnType<typeof presentOperation>, Partial<RoomBeforeOperation> {}
+
+interface DoubtMark {
+  /** Present for a confirmed destroy for which the vendor did not respond with OK. The room has ended, but its host may have ended it. */
+  readonly doubtful?: true
+}
 
 export const presentOperation = (operation: Operation) => {
   const { operationId, roomId, kind, status, requestedBy, requestedAt, reason, parameters, vendor, confirmation, cause } = operation
   const position = encodeRoomPosition(roomId, operation.revision)
   const erasureMark: Pick<Operation, 'reasonErased'> = operation.reasonErased ? { reasonErased: true } : {}
+  const doubtMark: DoubtMark = isDoubtfulDestroy(operation) ? { doubtful: true } : {}
   return {
     ...erasureMark,
     operationId,
@@ -23,6 +29,7 @@ export const presentOperation = (operation: Operation) => {
     vendor,
     confirmation,
     cause,
+    ...doubtMark,
   }
 }
 

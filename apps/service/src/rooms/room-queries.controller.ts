@@ -1,10 +1,10 @@
-import { Controller, Get, Headers, Inject, Query, Res } from '@nestjs/common'
+import { Controller, Get, Headers, Inject, Query, Req, Res } from '@nestjs/common'
 import { QueryBus } from '@nestjs/cqrs'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { FastifyReply } from 'fastify'
 import type { SerializedJson } from '#formats'
 import type { OwnersPage, RoomLedger } from '#ledger'
-import { matchesIfNoneMatch, RequireScopes, RouteFlags } from '#platform'
+import { type AuthenticatedRequest, matchesIfNoneMatch, RequireScopes, RouteFlags } from '#platform'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
 import { RoomIdParam } from '../common/path-parameter.js'
 import { ROOM_LEDGER } from '../infrastructure/tokens.js'
@@ -14,10 +14,10 @@ import { ListOperationsDto } from './dto/list-operations.dto.js'
 import { ListRoomsDto } from './dto/list-rooms.dto.js'
 import { PointInTimePageDto } from './dto/page-as-of.dto.js'
 import { listEtag, markRoomEtag, roomEtag } from '../common/etags.js'
+import { OperationListSender } from './operation-list-sender.js'
 import { GetOwnerTrailQuery } from './queries/get-owner-trail.handler.js'
 import { GetRoomHistoryQuery, type HistoryPage } from './queries/get-room-history.handler.js'
 import { GetRoomQuery } from './queries/get-room.handler.js'
-import { ListOperationsQuery, type OperationsPage } from './queries/list-operations.handler.js'
 import { ListRoomsQuery, type RoomsPage } from './queries/list-rooms.handler.js'
 import { serializeRoom, type PresentedRoom } from '../common/room.presenter.js'
 
@@ -28,6 +28,7 @@ export class RoomQueriesController {
   constructor(
     private readonly queryBus: QueryBus,
     @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
+    private readonly operationList: OperationListSender,
   ) {}
 
   @Get()
@@ -80,8 +81,13 @@ export class RoomQueriesController {
 
   @Get(':roomId/operations')
   @ApiOperation({ summary: "List a room's operations, newest first" })
-  async listRoomOperations(@RoomIdParam() roomId: string, @Query() options: ListOperationsDto): Promise<OperationsPage> {
-    return unwrapOrThrow(await this.queryBus.execute(new ListOperationsQuery({ ...options, roomId })))
+  listRoomOperations(
+    @RoomIdParam() roomId: string,
+    @Query() options: ListOperationsDto,
+    @Req() request: AuthenticatedRequest,
+    @Res() reply: FastifyReply,
+  ): Promise<void> {
+    return this.operationList.send({ ...options, roomId }, request, reply)
   }
 }
 

@@ -153,7 +153,10 @@ export interface paths {
       path?: never
       cookie?: never
     }
-    /** List operations, newest first */
+    /**
+     * List operations, newest first
+     * @description Lists the commands that were sent through this service. `from` and `to` select by `requestedAt`.
+     */
     get: operations['listOperations']
     put?: never
     post?: never
@@ -172,6 +175,26 @@ export interface paths {
     }
     /** Get an operation and its outcome */
     get: operations['getOperation']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/audit/operations': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * List commands across rooms, and record the request in the access log
+     * @description The same list as `GET /v1/operations`. Another program's calls to the vendor are in the activity of its admin account.
+     */
+    get: operations['listAuditOperations']
     put?: never
     post?: never
     delete?: never
@@ -4457,6 +4480,8 @@ export interface components {
       source: 'callback' | 'command' | 'reconciliation'
     }
     Operation: {
+      /** @description Present for a confirmed destroy for which the vendor did not respond with OK. The room has ended, but its host may have ended it. */
+      doubtful?: boolean
       operationId: string
       roomId: string
       /** @enum {string} */
@@ -4479,6 +4504,10 @@ export interface components {
       cause: string | null
       /** @description Present if a reason was given, and an erasure has removed it. */
       reasonErased?: boolean
+      /** @description The room's owner just before the command. Null if it is uncertain, or if the room did not exist yet. Only with `include=room`. */
+      owner?: string | null
+      /** @description The room's title just before the command. Null if it is uncertain or erased, or did not exist yet. Only with `include=room`. */
+      roomName?: string | null
       /**
        * Format: date-time
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
@@ -6445,6 +6474,22 @@ export interface operations {
         retried?: boolean
         /** @description Adds `total`, the number of matches on all pages. */
         count?: boolean
+        /** @description Only operations of one of these kinds. Comma-separated: create-room, update-room, change-owner, destroy-room. */
+        kind?: string
+        /** @description `room` adds the room's `owner` and `roomName` just before each command. A CSV file always has them. */
+        include?: 'room'
+        /** @description The start of the period, inclusive. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
+        from?: string
+        /** @description The end of the period, exclusive. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
+        to?: string
+        /** @description The time zone of a date in `from` or `to`: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
+        zone?: string
+        /** @description `json` (the default) returns one page. `csv` returns all matches as one file. */
+        format?: 'json' | 'csv'
+        /** @description Starts the CSV file with a byte order mark, so that Excel reads it as UTF-8. */
+        bom?: boolean
+        /** @description `spreadsheet` (the default) writes an ID that resembles a number or a date as `="0042"`, so that it opens unchanged. `plain` writes `0042`, for programs. Both guard against formulas. CSV only. */
+        ids?: 'spreadsheet' | 'plain'
       }
       header?: {
         /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
@@ -6503,6 +6548,11 @@ export interface operations {
            *     }
            */
           'application/json': components['schemas']['PageOfOperations']
+          /**
+           * @example requestedAt,roomId,roomName,owner,kind
+           *     2026-03-26T17:29:16.000Z,live-42,Evening show,alice,destroy-room
+           */
+          'text/csv': string
         }
       }
       400: components['responses']['invalid-request']
@@ -6536,6 +6586,22 @@ export interface operations {
         retried?: boolean
         /** @description Adds `total`, the number of matches on all pages. */
         count?: boolean
+        /** @description Only operations of one of these kinds. Comma-separated: create-room, update-room, change-owner, destroy-room. */
+        kind?: string
+        /** @description `room` adds the room's `owner` and `roomName` just before each command. A CSV file always has them. */
+        include?: 'room'
+        /** @description The start of the period, inclusive. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
+        from?: string
+        /** @description The end of the period, exclusive. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
+        to?: string
+        /** @description The time zone of a date in `from` or `to`: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
+        zone?: string
+        /** @description `json` (the default) returns one page. `csv` returns all matches as one file. */
+        format?: 'json' | 'csv'
+        /** @description Starts the CSV file with a byte order mark, so that Excel reads it as UTF-8. */
+        bom?: boolean
+        /** @description `spreadsheet` (the default) writes an ID that resembles a number or a date as `="0042"`, so that it opens unchanged. `plain` writes `0042`, for programs. Both guard against formulas. CSV only. */
+        ids?: 'spreadsheet' | 'plain'
       }
       header?: {
         /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
@@ -6591,6 +6657,11 @@ export interface operations {
            *     }
            */
           'application/json': components['schemas']['PageOfOperations']
+          /**
+           * @example requestedAt,roomId,roomName,owner,kind
+           *     2026-03-26T17:29:16.000Z,live-42,Evening show,alice,destroy-room
+           */
+          'text/csv': string
         }
       }
       400: components['responses']['invalid-request']
@@ -6665,6 +6736,115 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       404: components['responses']['not-found']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  listAuditOperations: {
+    parameters: {
+      query?: {
+        /** @description A `position` from an earlier response. The request waits up to 5 s for the write at that position to become visible. */
+        minPosition?: string
+        /** @description Maximum number of items to return, from 1 to 500. */
+        limit?: number
+        /** @description The `nextCursor` of the previous page. */
+        cursor?: string
+        /** @description Only operations with one of these statuses. Comma-separated: requested, accepted, confirmed, rejected, unresolved. */
+        status?: string
+        /** @description Only operations on this room. */
+        roomId?: string
+        /** @description Only operations requested by the credential with this ID, or by the signed-in person with this name. */
+        requestedBy?: string
+        /** @description Only operations requested on behalf of this person. */
+        onBehalfOf?: string
+        /** @description Only operations requested at or after this time. Unix milliseconds are also accepted. */
+        since?: string
+        /** @description `false` leaves out the throttled attempts whose retry succeeded, and `true` lists only those. A retry is the same command from the same requester, within an hour and 100 operations of the room. */
+        retried?: boolean
+        /** @description Adds `total`, the number of matches on all pages. */
+        count?: boolean
+        /** @description Only operations of one of these kinds. Comma-separated: create-room, update-room, change-owner, destroy-room. */
+        kind?: string
+        /** @description `room` adds the room's `owner` and `roomName` just before each command. A CSV file always has them. */
+        include?: 'room'
+        /** @description The start of the period, inclusive. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
+        from?: string
+        /** @description The end of the period, exclusive. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
+        to?: string
+        /** @description The time zone of a date in `from` or `to`: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
+        zone?: string
+        /** @description `json` (the default) returns one page. `csv` returns all matches as one file. */
+        format?: 'json' | 'csv'
+        /** @description Starts the CSV file with a byte order mark, so that Excel reads it as UTF-8. */
+        bom?: boolean
+        /** @description `spreadsheet` (the default) writes an ID that resembles a number or a date as `="0042"`, so that it opens unchanged. `plain` writes `0042`, for programs. Both guard against formulas. CSV only. */
+        ids?: 'spreadsheet' | 'plain'
+      }
+      header?: {
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "items": [
+           *         {
+           *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
+           *           "roomId": "live-42",
+           *           "kind": "change-owner",
+           *           "status": "confirmed",
+           *           "requestedBy": {
+           *             "kind": "apiKey",
+           *             "id": "dashboard",
+           *             "name": "warehouse"
+           *           },
+           *           "requestedAt": "2026-03-26T17:29:16.000Z",
+           *           "reason": "Handed over for the evening",
+           *           "parameters": {
+           *             "newOwner": "bob"
+           *           },
+           *           "position": "cm9vbS1saXZlLTQyQDQ",
+           *           "vendor": {
+           *             "requestId": "Id-7a1f",
+           *             "errorCode": 0,
+           *             "errorInfo": ""
+           *           },
+           *           "confirmation": {
+           *             "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *             "attribution": "unique",
+           *             "occurredAt": "2026-03-26T17:29:16.000Z",
+           *             "recordedAt": "2026-03-26T17:29:16.000Z",
+           *             "source": "callback"
+           *           },
+           *           "cause": null
+           *         }
+           *       ],
+           *       "nextCursor": null
+           *     }
+           */
+          'application/json': components['schemas']['PageOfOperations']
+          /**
+           * @example requestedAt,roomId,roomName,owner,kind
+           *     2026-03-26T17:29:16.000Z,live-42,Evening show,alice,destroy-room
+           */
+          'text/csv': string
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
       503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
@@ -8988,6 +9168,12 @@ export interface operations {
         lateMs?: number
         /** @description Include only routine (true) or non-routine (false) anomalies. An anomaly is routine if the operator owned the room at that time, or sent a command through this service. Default: both. */
         routine?: boolean
+        /** @description `json` (the default) returns one page. `csv` returns all matches as one file. */
+        format?: 'json' | 'csv'
+        /** @description Starts the CSV file with a byte order mark, so that Excel reads it as UTF-8. */
+        bom?: boolean
+        /** @description `spreadsheet` (the default) writes an ID that resembles a number or a date as `="0042"`, so that it opens unchanged. `plain` writes `0042`, for programs. Both guard against formulas. CSV only. */
+        ids?: 'spreadsheet' | 'plain'
       }
       header?: {
         /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
@@ -9069,6 +9255,11 @@ export interface operations {
              */
             inboxBacklog?: number
           }
+          /**
+           * @example knownAt,kind,roomId
+           *     2026-03-26T17:29:16.000Z,owner-gap,live-42
+           */
+          'text/csv': string
         }
       }
       400: components['responses']['invalid-request']

@@ -22,14 +22,18 @@ export interface AnomaliesPage extends Page<Anomaly> {
   readonly total: { readonly [Kind in AnomalyKind]?: number }
 }
 
-export const anomalyConditions = ({ kinds, roomId, reviewed, routine, since, until }: AnomalyFilter): readonly SqlCondition[] => [
+export const anomalyConditions = (
+  { kinds, roomId, reviewed, routine, since, until }: AnomalyFilter,
+  cursor?: string,
+): readonly SqlCondition[] => [
   ...(kinds ? [[`kind IN (${kinds.map(() => '?').join()})`, ...kinds] as const] : []),
   ...optionalCondition(roomId, 'room_id = ?'),
   // The value is written into the SQL text. With a bound parameter, SQLite would not use the partial index of reviewed anomalies.
   ...(reviewed === undefined ? [] : [[`is_reviewed = ${Number(reviewed)}`] as const]),
   ...(routine === undefined ? [] : [[`is_routine = ${Number(routine)}`] as const]),
   ...optionalCondition(packTime(since), 'known_at >= ?'),
-  ...optionalCondition(packTime(until), 'known_at < ?'),
+  // After the first page, the unary `+` makes SQLite start at the cursor instead of the end of the period.
+  ...optionalCondition(packTime(until), cursor === undefined ? 'known_at < ?' : '+known_at < ?'),
 ]
 
 const packers = { known_at: packTime, occurred_at: packTime, event_id: packId }
@@ -48,17 +52,23 @@ export const anomalyTotalsSql = (filter: AnomalyFilter): string => {
     WHERE true ${where.join(' ')} GROUP BY +kind HAVING total > 0`
 }
 
+type AnomalyPageResult = Page<Anomaly> | { readonly refused: 'bad-cursor' }
+
+const readAnomalyPage = (db: DatabaseSync, filter: AnomalyFilter & PageRequest): AnomalyPageResult =>
+  readPage<Anomaly>(db, filter, { table: 'anomalies', where: anomalyConditions(filter, filter.cursor), ...anomalyOrder })
+
 /** Creates the queries that list anomalies. */
 export const createAnomalyReader = (db: DatabaseSync) => ({
   listAnomalies: (filter: AnomalyFilter & PageRequest): AnomaliesPage | { readonly refused: 'bad-cursor' } => {
-    const where = anomalyConditions(filter)
-    const page = readPage<Anomaly>(db, filter, { table: 'anomalies', where, ...anomalyOrder })
+    const page = readAnomalyPage(db, filter)
     if ('refused' in page) {
       return page
     }
-    const totals = db.prepare(anomalyTotalsSql(filter)).all(...where.flatMap(([, ...values]) => values))
+    const totals = db.prepare(anomalyTotalsSql(filter)).all(...anomalyConditions(filter).flatMap(([, ...values]) => values))
     return { ...page, total: Object.fromEntries(totals.map(({ kind, total }) => [kind, total])) }
   },
+  /** Like `listAnomalies`, without `total`. Counting the matches of a period again for each page of a download would take quadratic time. */
+  listAnomaliesWithoutTotal: (filter: AnomalyFilter & PageRequest): AnomalyPageResult => readAnomalyPage(db, filter),
   /** Lists one room's anomalies in primary key order. The cost of a page does not depend on how many anomalies the room has. */
   scanRoomAnomalies: (roomId: string, page: PageRequest): PageResult<Anomaly> =>
     readPage<Anomaly>(db, page, {

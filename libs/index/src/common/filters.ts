@@ -1,7 +1,7 @@
 import { packTime } from '#index/derived'
 import { isOperationOpen, type OperationStatus } from '#room'
 import type { OperationFilter, RoomFilter } from './query-types.js'
-import { anyOfCondition, matchAnyColumn, optionalCondition, type SqlCondition, type PagedQuery } from './paging.js'
+import { anyOfCondition, matchAnyColumn, optionalCondition, type SqlCondition, type PagedQuery, type PageRequest } from './paging.js'
 
 const sortColumns = { updatedAt: 'updated_at', createdAt: 'created_at', roomId: 'room_id' } as const
 /** The name that SQLite gives to the primary key index. */
@@ -60,20 +60,43 @@ export const textSearchCondition = (text: string): SqlCondition => {
 /** The columns that a filter for a requester matches, as `isRequester` does. */
 export const requesterColumns = ['requested_by', 'requester_name']
 
-/** Builds the query for a page of operations, newest first. */
-export const buildOperationsQuery = ({ requestedBy, ...filter }: OperationFilter): PagedQuery => ({
-  table: 'operations',
-  ...(requestedBy !== undefined && { oneOf: matchAnyColumn(requesterColumns, requestedBy) }),
-  where: operationConditions(filter),
-  order: ['requested_at', 'operation_id'],
-  descending: true,
-})
+type OperationsRequest = OperationFilter & Pick<PageRequest, 'cursor'>
 
-const operationConditions = ({ status, roomId, onBehalfOf, since, retries }: OperationFilter): readonly SqlCondition[] => [
+/** The expression of the index `operations_of_kind`. */
+const operationKind = "view ->> 'kind'"
+
+/** Builds the query for a page of operations, newest first. */
+export const buildOperationsQuery = (filter: OperationsRequest): PagedQuery => {
+  const { kind, roomId, requestedBy, onBehalfOf } = filter
+  const query = { table: 'operations', where: operationConditions(filter), order: ['requested_at', 'operation_id'], descending: true }
+  // A room or a person usually has fewer operations than a kind, so their indexes come first.
+  if (kind !== undefined && (roomId ?? requestedBy ?? onBehalfOf) === undefined) {
+    return { ...query, index: 'operations_of_kind', oneOf: [...new Set(kind)].map((value) => [`${operationKind} = ?`, value]) }
+  }
+  return {
+    ...query,
+    ...(requestedBy !== undefined && { oneOf: matchAnyColumn(requesterColumns, requestedBy) }),
+    where: [...query.where, ...anyOfCondition(kind, `+(${operationKind})`)],
+  }
+}
+
+const operationConditions = ({
+  status,
+  roomId,
+  onBehalfOf,
+  since,
+  from,
+  to,
+  cursor,
+  retries,
+}: OperationsRequest): readonly SqlCondition[] => [
   ...(status === undefined ? [] : statusConditions(status)),
   ...optionalCondition(roomId, 'room_id = ?'),
   ...optionalCondition(onBehalfOf, 'on_behalf_of = ?'),
   ...optionalCondition(since, 'requested_at >= ?'),
+  ...optionalCondition(from, 'requested_at >= ?'),
+  // After the first page, the unary `+` makes SQLite start at the cursor instead of the end of the period.
+  ...optionalCondition(to, cursor === undefined ? 'requested_at < ?' : '+requested_at < ?'),
   ...(retries ? [retryCondition(retries)] : []),
 ]
 

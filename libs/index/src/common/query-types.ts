@@ -1,4 +1,4 @@
-import type { OperationStatus, RoomFlag, RoomView } from '#room'
+import type { OperationKind, OperationStatus, RoomFlag, RoomView } from '#room'
 import type { AnyOf } from './paging.js'
 
 export interface RoomFilter {
@@ -20,6 +20,8 @@ export interface RoomFilter {
 export type RoomSort = 'updatedAt' | 'createdAt' | 'roomId' | '-updatedAt' | '-createdAt' | '-roomId'
 
 export interface OperationFilter {
+  /** Matches operations of any of these kinds. */
+  readonly kind?: readonly OperationKind[]
   /** Matches operations with any of these statuses. */
   readonly status?: readonly OperationStatus[]
   readonly roomId?: string
@@ -30,6 +32,10 @@ export interface OperationFilter {
   readonly retries?: { readonly isRetried: boolean; readonly errorCodes: readonly number[] } | undefined
   /** Matches operations that were requested at or after this time (RFC 3339, UTC, with milliseconds). */
   readonly since?: string
+  /** Like `since`. Both apply. */
+  readonly from?: string
+  /** Matches operations that were requested before this time. */
+  readonly to?: string
 }
 
 /** A room as it appears in lists. */

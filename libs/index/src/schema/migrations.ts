@@ -46,12 +46,16 @@ export const migrations: ReadModelSchema['migrations'] = {
   // Versions 0.6.0 to 0.9.0 lack only the table of settled periods, which a broadcast fills with its next event.
   28: {},
   29: {},
+  // Versions 0.10.0 and 0.11.0 lack only the index of operations by kind.
+  30: {},
 }
 
 export const finishMigration = (db: DatabaseSync): void => {
   addRecoveryWarnings(db)
   // Versions up to 0.9.0 did not index denied writes. The indexer reads a watched stream again before it reports that it has caught up.
-  db.prepare('INSERT OR REPLACE INTO watched_streams (stream) VALUES (?)').run(accessLogStream)
+  db.prepare('INSERT OR REPLACE INTO watched_streams (stream) SELECT ? FROM pragma_user_version WHERE user_version < 30').run(
+    accessLogStream,
+  )
 }
 
 /** Adds the warning about an unreported recovery, which versions up to 0.8.0 lack. */

@@ -45,6 +45,7 @@ const tables = `
   CREATE INDEX operations_by_time ON operations (requested_at, operation_id);
   CREATE INDEX operations_of_room ON operations (room_id, requested_at, operation_id);
   CREATE INDEX operations_of_status ON operations (status, requested_at, operation_id);
+  CREATE INDEX operations_of_kind ON operations (view ->> 'kind', requested_at, operation_id, status);
   CREATE INDEX operations_of_requester ON operations (requested_by, requested_at, operation_id);
   CREATE INDEX operations_of_requester_name ON operations (requester_name, requested_at, operation_id) WHERE requester_name IS NOT NULL;
   CREATE INDEX operations_on_behalf_of ON operations (on_behalf_of, requested_at, operation_id) WHERE on_behalf_of IS NOT NULL;
@@ -151,7 +152,7 @@ export const perRoomTables = [
 ]
 
 /** Increment `formatVersion` whenever the tables above or their contents change, and add a migration from the last release. */
-export const roomIndexSchema: ReadModelSchema = { formatVersion: 30, tables, migrations, finishMigration, unmigratableRowsSql }
+export const roomIndexSchema: ReadModelSchema = { formatVersion: 31, tables, migrations, finishMigration, unmigratableRowsSql }
 
 /** Selects the newest `recorded_at`. This value never decreases, because the indexer corrects for clock skew. */
 export const newestRecordedAtSql = 'SELECT max(recorded_at) AS recorded_at FROM room_views'

@@ -160,3 +160,21 @@ describe('the room index of version 0.9.0', () => {
     expect(readTables(file)).toEqual(readTables(currentFile))
   })
 })
+
+describe('the room index of version 0.11.0', () => {
+  it('filters operations by kind without a rebuild, and without reading the access log again', async () => {
+    const store = await openTempStore()
+    await recordMigrationEvents(store)
+    const { file, currentFile } = await copyCurrentIndex(store)
+    const db = new DatabaseSync(file)
+    db.exec('DROP INDEX operations_of_kind; PRAGMA user_version = 30')
+    db.close()
+
+    const roomIndex = await openRoomIndex({ store, file })
+    onTestFinished(() => roomIndex.stop())
+
+    expect(roomIndex.position()).toBe(await store.head())
+    expect(getPageItems(roomIndex.listOperations({ kind: ['change-owner'], limit: 9 }))).toMatchObject([{ operationId: 'op1' }])
+    expect(readTables(file)).toEqual(readTables(currentFile))
+  })
+})

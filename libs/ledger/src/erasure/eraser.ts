@@ -23,6 +23,9 @@ import { toOutline } from '../stored-events/stream-pages.js'
 /** An account ID with fewer bytes than this, such as `1` or `live`, is likely to appear in unrelated text by coincidence. */
 const minDistinctiveBytes = 8
 
+/** The parameters in the access log that can have a signed-in person's name. */
+const personSearchFields = ['query.person', 'query.by', 'query.requestedBy', 'query.subject']
+
 export const getDefaultMentionPolicy = (account: string): MentionPolicy =>
   Buffer.byteLength(account) >= minDistinctiveBytes ? 'replace' : 'keep'
 
@@ -173,7 +176,7 @@ export const createEraser = (options: EraserOptions, newIds = new Map<string, st
       (kind === 'appearance' && isInSoleOwnerLife) || (namesAccount && (kind === 'appearance' || kind === 'free-text'))
 
     const redactField: FieldMapper = (value, kind, field) => {
-      const isPersonSearch = event.stream === accessLogStream && ['query.person', 'query.by', 'query.subject'].includes(field)
+      const isPersonSearch = event.stream === accessLogStream && personSearchFields.includes(field)
       if (isPersonSearch && options.requesterNames?.has(value) && !credentialIds.has(value)) {
         return alias
       }

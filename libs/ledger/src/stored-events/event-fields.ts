@@ -33,10 +33,10 @@ const recordFieldKinds = new Map<string, FieldKind | undefined>([
 const parameterKinds = toKindMap({
   account: ['account', 'subject', 'person', 'owner', 'onBehalfOf'],
   room: ['roomId'],
-  'credential-filter': ['by'],
-  other: `requestedBy name eventId erasureId operationId cursor after minPosition limit size consistentWith from to at knownAt since zone
+  'credential-filter': ['by', 'requestedBy'],
+  other: `name eventId erasureId operationId cursor after minPosition limit size consistentWith from to at knownAt since zone
     format bom types kind reviewed routine lateMs holdId active automatic dryRun status sort order count ids checkpoint
-    minSeconds wholeSeconds recordedSince include scopes mayActFor rotated`.split(/\s+/),
+    minSeconds wholeSeconds recordedSince include scopes mayActFor rotated retried`.split(/\s+/),
 })
 
 /** The access log numbers the further values of a repeated parameter, as in `owner[1]`. */

@@ -104,6 +104,10 @@ export const isOperationOpen = ({ status }: Pick<Operation, 'status'>): boolean 
 export const lacksCallback = ({ confirmation, changedNothing, hasCallback, parameters }: Operation): boolean =>
   confirmation?.source === 'reconciliation' && !changedNothing && !hasCallback && Object.keys(parameters).join() !== 'notice'
 
+/** True for a confirmed destroy for which the vendor did not respond with OK. The room has ended, but its host may have ended it. */
+export const isDoubtfulDestroy = ({ kind, status, vendor }: Operation): boolean =>
+  kind === 'destroy-room' && status === 'confirmed' && vendor?.errorCode !== 0
+
 /** True if the vendor accepted the operation but did not carry it out, or did not report it. */
 export const isAnomalousOperation = (operation: Operation): boolean =>
   operation.cause === notAppliedRejectionCause || lacksCallback(operation)

@@ -114,6 +114,7 @@ const listedRoutes: readonly Route[] = [
   ['GET', '/v1/audit/report', undefined, ['roomId=x', 'roomId=']],
   ['GET', '/v1/audit/anomalies', undefined, [...pageQueries, ...auditQueries]],
   ['GET', '/v1/audit/owner-changes', undefined, [...pageQueries, ...auditQueries]],
+  ['GET', '/v1/audit/operations', undefined, [...pageQueries, ...auditQueries]],
   ['GET', '/v1/audit/activity', undefined, ['person=anna', 'person=', ...pageQueries]],
   ['GET', '/v1/audit/access-log', undefined, pageQueries],
   ['GET', '/schemas/OwnerChanged/1'],

@@ -111,10 +111,11 @@ export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog
 
 const isRead = ({ method }: AuthenticatedRequest): boolean => isReadMethod(method)
 
-/** Returns true if the console sent the request automatically. Requests that filter by room or account are treated as user actions. */
+/** Returns true if the console sent the request automatically. A download or a filter by room or account counts as a user's action. */
 const isAutomaticRead = (request: AuthenticatedRequest): boolean => {
   // An authenticated request without an Authorization header must have used the console's session cookie.
   const isFromConsole = request.headers.authorization === undefined
   const isFiltered = roomAndAccountParameters.some((name) => name in (request.query as object))
-  return isRead(request) && isFromConsole && consolePageRoutes.includes(request.routeOptions.url!) && !isFiltered
+  const isDownload = (request.query as { readonly format?: unknown }).format === 'csv'
+  return isRead(request) && isFromConsole && consolePageRoutes.includes(request.routeOptions.url!) && !isFiltered && !isDownload
 }

@@ -2,7 +2,7 @@ import { ApiProperty, IntersectionType } from '@nestjs/swagger'
 import { Matches } from 'class-validator'
 import { CsvFormatDto } from '../../common/dto/csv.dto.js'
 import { CountDto, PageDto } from '../../common/dto/read.dto.js'
-import { PeriodDto } from '../period.dto.js'
+import { PeriodDto } from '../../common/dto/period.dto.js'
 
 export class ListActivityDto extends IntersectionType(PageDto, CountDto, PeriodDto, CsvFormatDto) {
   @ApiProperty({

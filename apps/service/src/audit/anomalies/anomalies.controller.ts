@@ -1,11 +1,13 @@
-import { Body, Controller, Get, Param, Post, Query } from '@nestjs/common'
+import { Body, Controller, Get, Param, Post, Query, Req, Res } from '@nestjs/common'
 import { CommandBus, QueryBus } from '@nestjs/cqrs'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
-import type { AnomalyListPage } from '#ledger'
-import { CurrentRequester, type Requester, RequireScopes } from '#platform'
+import type { FastifyReply } from 'fastify'
+import { type AuthenticatedRequest, CurrentRequester, type Requester, RequireScopes } from '#platform'
 import type { Review } from '#room'
 import { unwrapOrThrow } from '../../common/errors/refusals.js'
-import type { IndexLag } from '../../infrastructure/read-consistency.service.js'
+import { attachmentHeaders, DownloadSender } from '../../common/streaming/download-sender.js'
+import { nameCsvFile } from '../../common/streaming/file-name.js'
+import { ExportAnomaliesQuery } from './export-anomalies.handler.js'
 import { ReviewAnomaliesCommand } from './review-anomalies.handler.js'
 import { ListAnomaliesDto, RoutineAnomalyFilterDto } from './list-anomalies.dto.js'
 import { ReviewAnomaliesDto } from './review-anomalies.dto.js'
@@ -20,6 +22,7 @@ export class AnomaliesController {
   constructor(
     private readonly queryBus: QueryBus,
     private readonly commandBus: CommandBus,
+    private readonly downloadSender: DownloadSender,
   ) {}
 
   @Get()
@@ -28,8 +31,13 @@ export class AnomaliesController {
     description:
       'An anomaly is an irregularity in the history of a room, such as a late callback. Items are sorted by `knownAt`, newest first, and `total` counts all matches. If you set a custom `lateMs` (other than 60000) without a `roomId`, rooms are scanned one by one in ID order. In that case there is no `total`, and a page may be short or empty even if more results exist. Continue until `nextCursor` is null.',
   })
-  async listAnomalies(@Query() query: ListAnomaliesDto): Promise<AnomalyListPage & IndexLag> {
-    return unwrapOrThrow(await this.queryBus.execute(new ListAnomaliesQuery(query)))
+  async listAnomalies(@Query() query: ListAnomaliesDto, @Req() request: AuthenticatedRequest, @Res() reply: FastifyReply): Promise<void> {
+    if (query.format === 'csv') {
+      const lines = unwrapOrThrow(await this.queryBus.execute(new ExportAnomaliesQuery(query)))
+      const fileName = nameCsvFile('anomalies', { from: query.since, to: query.until })
+      return this.downloadSender.send(request, reply, lines, attachmentHeaders(fileName))
+    }
+    void reply.send(unwrapOrThrow(await this.queryBus.execute(new ListAnomaliesQuery(query))))
   }
 
   @Get('open')

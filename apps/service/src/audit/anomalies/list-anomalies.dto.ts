@@ -1,5 +1,6 @@
 import { IntersectionType } from '@nestjs/swagger'
 import { anomalyKinds, legacyAnomalyKinds } from '#room'
+import { CsvFormatDto } from '../../common/dto/csv.dto.js'
 import { OptionalTime, QueryBoolean, QueryEnumList, QueryInteger } from '../../common/dto/query-fields.js'
 import { PageDto } from '../../common/dto/read.dto.js'
 import { OptionalRoomId } from '../../common/dto/room-id-field.js'
@@ -33,4 +34,4 @@ class AnomalyFilterDto {
   lateMs?: number
 }
 
-export class ListAnomaliesDto extends IntersectionType(PageDto, AnomalyFilterDto, RoutineAnomalyFilterDto) {}
+export class ListAnomaliesDto extends IntersectionType(PageDto, AnomalyFilterDto, RoutineAnomalyFilterDto, CsvFormatDto) {}

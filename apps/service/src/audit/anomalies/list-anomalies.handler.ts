@@ -9,8 +9,12 @@ import type { ListAnomaliesDto } from './list-anomalies.dto.js'
 import { ANOMALY_FINDER } from '../tokens.js'
 import { invalidFieldError } from '../validation.js'
 
-export class ListAnomaliesQuery extends Query<(AnomalyListPage & IndexLag) | ApiErrorResult> {
-  constructor(readonly options: ListAnomaliesDto) {
+/** @inlineSchema */
+export type AnomaliesResponse = AnomalyListPage & IndexLag
+
+export class ListAnomaliesQuery extends Query<AnomaliesResponse | ApiErrorResult> {
+  /** @param options A download passes `count: false`, because it does not need `total`. */
+  constructor(readonly options: ListAnomaliesDto & { readonly count?: false }) {
     super()
   }
 }
@@ -19,7 +23,7 @@ export class ListAnomaliesQuery extends Query<(AnomalyListPage & IndexLag) | Api
 export class ListAnomaliesHandler implements IQueryHandler<ListAnomaliesQuery> {
   constructor(@Inject(ANOMALY_FINDER) private readonly findAnomalies: AnomalyListReader) {}
 
-  async execute({ options }: ListAnomaliesQuery): Promise<(AnomalyListPage & IndexLag) | ApiErrorResult> {
+  async execute({ options }: ListAnomaliesQuery): Promise<AnomaliesResponse | ApiErrorResult> {
     const { kind: kinds, lateMs = defaultLateCallbackMs, limit = defaultPageSize, ...filter } = options
     if (filter.since !== undefined && filter.until !== undefined && filter.until < filter.since) {
       return invalidFieldError('until', 'must not be before since')

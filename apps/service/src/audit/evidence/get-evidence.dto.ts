@@ -1,7 +1,7 @@
 import { OptionalEnum } from '../../common/dto/optional-field.js'
 import { OptionalString, QueryBoolean } from '../../common/dto/query-fields.js'
 import { OptionalRoomId } from '../../common/dto/room-id-field.js'
-import { PeriodDto } from '../period.dto.js'
+import { PeriodDto } from '../../common/dto/period.dto.js'
 
 export class GetEvidenceDto extends PeriodDto {
   @OptionalRoomId('Only events of this room. Returns 404 if the room is not in the ledger.')

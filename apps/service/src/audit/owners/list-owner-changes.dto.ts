@@ -4,7 +4,7 @@ import { OptionalEnum } from '../../common/dto/optional-field.js'
 import { OptionalString } from '../../common/dto/query-fields.js'
 import { CountDto, PageDto } from '../../common/dto/read.dto.js'
 import { OptionalRoomId } from '../../common/dto/room-id-field.js'
-import { PeriodDto } from '../period.dto.js'
+import { PeriodDto } from '../../common/dto/period.dto.js'
 
 export class ListOwnerChangesDto extends IntersectionType(PageDto, CountDto, PeriodDto, CsvFormatDto) {
   @OptionalRoomId('Only changes in this room.')

@@ -1,5 +1,5 @@
 import { IntersectionType } from '@nestjs/swagger'
-import { PeriodDto } from '../../audit/period.dto.js'
+import { PeriodDto } from '../../common/dto/period.dto.js'
 import { QueryBoolean } from '../../common/dto/query-fields.js'
 import { InMemoryPageDto } from '../../common/dto/short-list.js'
 

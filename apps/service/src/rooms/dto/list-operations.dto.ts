@@ -1,5 +1,8 @@
 import { IntersectionType } from '@nestjs/swagger'
-import type { OperationStatus } from '#room'
+import { requestTypes, type OperationKind, type OperationStatus } from '#room'
+import { CsvFormatDto } from '../../common/dto/csv.dto.js'
+import { OptionalEnum } from '../../common/dto/optional-field.js'
+import { PeriodDto } from '../../common/dto/period.dto.js'
 import { OptionalString, OptionalTime, QueryBoolean, QueryEnumList } from '../../common/dto/query-fields.js'
 import { CountDto, PageDto } from '../../common/dto/read.dto.js'
 import { OptionalRoomId } from '../../common/dto/room-id-field.js'
@@ -26,4 +29,20 @@ class OperationFiltersDto {
   retried?: boolean
 }
 
-export class ListOperationsDto extends IntersectionType(PageDto, OperationFiltersDto, CountDto) {}
+class CommandReviewDto {
+  @QueryEnumList(Object.keys(requestTypes), 'Only operations of one of these kinds')
+  kind?: OperationKind[]
+
+  @OptionalEnum(['room'], "`room` adds the room's `owner` and `roomName` just before each command. A CSV file always has them.")
+  include?: 'room'
+}
+
+// Generated clients pass parameters by position, so new parameters come last.
+export class ListOperationsDto extends IntersectionType(
+  PageDto,
+  OperationFiltersDto,
+  CountDto,
+  CommandReviewDto,
+  PeriodDto,
+  CsvFormatDto,
+) {}

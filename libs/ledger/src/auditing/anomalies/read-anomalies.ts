@@ -107,6 +107,7 @@ function* iterateRoomIds(roomIndex: Pick<RoomIndex, 'roomIds'>, from: ScanPositi
   }
 }
 
+/** With `count: false`, the result may lack `total`. */
 type AnomaliesQuery = AnomalyFilter & AnomalyOptions & PageRequest
 /** A page of anomalies. `total` is omitted if only some of the rooms were scanned. */
 export type AnomalyListPage = Page<Anomaly> & Partial<Pick<AnomaliesPage, 'total'>>
@@ -118,7 +119,7 @@ export type AnomalyListPage = Page<Anomaly> & Partial<Pick<AnomaliesPage, 'total
 export const createAnomalyListReader = (
   store: EventStore,
   ledger: AnomalySources['ledger'],
-  roomIndex: Pick<RoomIndex, 'roomIds' | 'listAnomalies' | 'scanRoomAnomalies'>,
+  roomIndex: Pick<RoomIndex, 'roomIds' | 'listAnomalies' | 'listAnomaliesWithoutTotal' | 'scanRoomAnomalies'>,
 ) => {
   const sources = { ledger, roomIndex }
 
@@ -173,7 +174,7 @@ export const createAnomalyListReader = (
     if (!isIndexed) {
       return listFromRoomStream(roomId!, query)
     }
-    const page = roomIndex.listAnomalies(query)
+    const page = query.count === false ? roomIndex.listAnomaliesWithoutTotal(query) : roomIndex.listAnomalies(query)
     const isEmpty = !isRefusal(page) && page.items.length === 0
     return isEmpty && roomId !== undefined && !(await isKnownRoom(roomId)) ? { refused: 'unknown-room', roomId } : page
   }

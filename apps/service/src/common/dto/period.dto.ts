@@ -1,4 +1,4 @@
-import { OptionalTimeOrDate, QueryTimeZone } from '../common/dto/query-fields.js'
+import { OptionalTimeOrDate, QueryTimeZone } from './query-fields.js'
 
 export class PeriodDto {
   @OptionalTimeOrDate('The start of the period, inclusive.')

@@ -1,0 +1,161 @@
+import { forEachConcurrent, yieldIfBusy } from '#async'
+import {
+  addMilliseconds,
+  estimateErrorMs,
+  findSegmentAt,
+  getReportedInfo,
+  getReportedOwners,
+  getRoomStateInSegment,
+  getVendorRequestTime,
+  isCreateEventWithoutMilliseconds,
+  isFact,
+  maxTimestamp,
+  summarizeFact,
+  withPlausibleTime,
+  type Operation,
+  type RecordedFact,
+} from '#room'
+import type { RoomLedger } from './room-ledger.js'
+import type { RoomTimeline } from './timeline/room-timeline.js'
+
+/** A room just before a command took effect, or when it was requested if no callback shows that it did. */
+export interface RoomBeforeOperation {
+  /** The room's owner just before the command. Null if it is uncertain, or if the room did not exist yet. Only with `include=room`. */
+  readonly owner: string | null
+  /** The room's title just before the command. Null if it is uncertain or erased, or did not exist yet. Only with `include=room`. */
+  readonly roomName: string | null
+}
+
+/** The time at which to read the room, on the vendor's clock. */
+interface Moment {
+  readonly at: string
+  /** The facts that may have occurred either before or after the command. */
+  readonly concurrentFacts: readonly RecordedFact[]
+}
+
+const unknownRoom: RoomBeforeOperation = { owner: null, roomName: null }
+
+/** Hides the latency of EventStoreDB, and leaves its connection free for callbacks. */
+const concurrentRooms = 8
+
+/** Returns the room before each operation, in the order of `operations`. It loads each room's timeline once. */
+export const readRoomsBeforeOperations = async (
+  ledger: Pick<RoomLedger, 'queryTimeline'>,
+  operations: readonly Operation[],
+): Promise<readonly RoomBeforeOperation[]> => {
+  const rooms = new Map<Operation, RoomBeforeOperation>()
+  await forEachConcurrent(
+    [...Map.groupBy(operations, ({ roomId }) => roomId)],
+    ([roomId, roomOperations]) =>
+      ledger.queryTimeline(roomId, async (timeline) => {
+        for (const operation of roomOperations) {
+          await yieldIfBusy()
+          rooms.set(operation, await readRoomBeforeOperation(timeline, operation))
+        }
+      }),
+    concurrentRooms,
+  )
+  return operations.map((operation) => rooms.get(operation)!)
+}
+
+const readRoomBeforeOperation = async (timeline: RoomTimeline, operation: Operation): Promise<RoomBeforeOperation> => {
+  const isCreate = operation.kind === 'create-room'
+  const requestRevision = timeline.operations.get(operation.operationId)?.revisions[0]
+  // The stream lacks the request if an erasure or retention has removed it since the room index was read.
+  if (requestRevision === undefined || (isCreate && operation.status !== 'rejected')) {
+    return unknownRoom
+  }
+  const callbackTime = await findCallbackTime(timeline, operation)
+  const { at, concurrentFacts } =
+    callbackTime === undefined
+      ? await findMomentOfRequest(timeline, operation, requestRevision)
+      : await findMomentBeforeCallback(timeline, operation, callbackTime)
+
+  const { roomId, segments, reader } = timeline
+  const index = findSegmentAt(segments, at)
+  const { facts } = await reader.readSegment(roomId, segments[index]!)
+  const { state, uncertain } = getRoomStateInSegment(segments, index, facts, at)
+  if (!state.life) {
+    return unknownRoom
+  }
+
+  // A destroyed room keeps its last values, but they say nothing about a later broadcast with the same room ID.
+  const didRoomExist = callbackTime !== undefined || operation.vendor?.errorCode === 0
+  const mayBeReopened = uncertain.some(({ field, candidates }) => field === 'status' && candidates[0] === 'destroyed')
+  const isAboutLaterLife = mayBeReopened || (state.life.status === 'destroyed' && (isCreate || didRoomExist))
+  const mayPrecedeCreate = !didRoomExist && state.facts.some((fact) => mayBeCreatedAfterRequest(fact, at, requestRevision))
+  if (isAboutLaterLife || mayPrecedeCreate) {
+    return unknownRoom
+  }
+
+  const keepIfCertain = (name: string, value: string | null, getReported: (fact: RecordedFact) => string | null | undefined) => {
+    const isContested = concurrentFacts.map(getReported).some((reported) => reported !== undefined && reported !== value)
+    return isContested || uncertain.some(({ field }) => field === name) ? null : value
+  }
+  return {
+    owner: keepIfCertain('owner', state.life.owner, (fact) => getReportedOwners(fact).to),
+    roomName: keepIfCertain('roomName', state.life.info.roomName ?? null, (fact) => getReportedInfo(fact).roomName),
+  }
+}
+
+/** Returns the time of the operation's first callback. That callback can arrive after a check has confirmed the operation. */
+const findCallbackTime = async (
+  { roomId, operations, reader, revision: lastRevision }: RoomTimeline,
+  { operationId, status, confirmation, hasCallback }: Operation,
+): Promise<string | undefined> => {
+  // If the vendor rejected the request, someone else made the matching change.
+  if (status === 'rejected') {
+    return undefined
+  }
+  if (!hasCallback) {
+    return confirmation?.source === 'callback' ? confirmation.occurredAt : undefined
+  }
+  const revisions = operations.get(operationId)!.revisions.filter((revision) => revision <= lastRevision)
+  const events = await reader.readRevisions(roomId, revisions)
+  const callbacks = events.filter((event) => isFact(event) && event.metadata.source === 'callback')
+  return callbacks.map(({ metadata }) => withPlausibleTime(metadata).occurredAt).toSorted()[0]
+}
+
+const findMomentBeforeCallback = async (timeline: RoomTimeline, { operationId }: Operation, callbackTime: string): Promise<Moment> => {
+  const at = addMilliseconds(callbackTime, -1)
+  const simultaneousFacts = await readFactsBetween(timeline, at, callbackTime)
+  return { at, concurrentFacts: simultaneousFacts.filter(({ metadata }) => metadata.operationId !== operationId) }
+}
+
+/** The request's time on the vendor's clock is an estimate that can be too early, so the order of recording decides where it can. */
+const findMomentOfRequest = async (timeline: RoomTimeline, operation: Operation, requestRevision: number): Promise<Moment> => {
+  const estimate = getVendorRequestTime(operation)
+  const nearbyFacts = await readFactsBetween(timeline, estimate, addMilliseconds(estimate, estimateErrorMs))
+  const at = nearbyFacts
+    .filter(({ revision }) => revision < requestRevision)
+    .reduce((latest, { metadata }) => maxTimestamp(latest, metadata.occurredAt), estimate)
+  if (operation.clockOffsetMs === undefined) {
+    return { at, concurrentFacts: [] }
+  }
+  const laterFacts = nearbyFacts.filter(({ metadata }) => metadata.occurredAt > at)
+  // The effect of this command or of a later one follows the request, and so does every fact after it.
+  const firstEffect = laterFacts.findIndex(
+    ({ metadata }) => (timeline.operations.get(metadata.operationId ?? '')?.revisions[0] ?? -1) >= requestRevision,
+  )
+  return { at, concurrentFacts: firstEffect < 0 ? laterFacts : laterFacts.slice(0, firstEffect) }
+}
+
+/** A `CreateTime` is in whole seconds, so the room can have been created up to a second after the fact's time. */
+const mayBeCreatedAfterRequest = (fact: RecordedFact, at: string, requestRevision: number): boolean =>
+  fact.revision > requestRevision &&
+  isCreateEventWithoutMilliseconds(summarizeFact(fact)) &&
+  at < addMilliseconds(fact.metadata.occurredAt, 1000)
+
+/** Returns the facts that occurred in (`after`, `by`], in order. */
+const readFactsBetween = async (
+  { roomId, segments, reader }: RoomTimeline,
+  after: string,
+  by: string,
+): Promise<readonly RecordedFact[]> => {
+  const found: RecordedFact[] = []
+  for (const segment of segments.slice(findSegmentAt(segments, after), findSegmentAt(segments, by) + 1)) {
+    const { facts } = await reader.readSegment(roomId, segment)
+    found.push(...facts.filter(({ metadata }) => after < metadata.occurredAt && metadata.occurredAt <= by))
+  }
+  return found
+}
