@@ -41,7 +41,6 @@ describe('commands across rooms', () => {
     ['kind=destroy-room,change-owner&roomId=show', ['destroy', 'transfer']],
     [`kind=update-room&onBehalfOf=${staff}`, ['update']],
     ['kind=change-owner&requestedBy=all', ['transfer']],
-    ['kind=&from=&include=&roomId=absent', ['rejected']],
     ['from={update}&to={destroy}', ['transfer', 'update']],
     ['from={update}&since={transfer}&roomId=show', ['destroy', 'transfer']],
     ['from={transfer}&since={update}&roomId=show', ['destroy', 'transfer']],
@@ -98,7 +97,7 @@ describe('commands across rooms', () => {
     expect(headers['content-disposition']).toContain('operations_from-2025-03-01_to-2025-04-01_Asia-Jakarta.csv')
   })
 
-  it.each(['kind=destroy', 'include=owner', 'from=2025-03-02&to=2025-03-01', 'zone=CST', 'bom=true', 'cursor=x&format=csv'])(
+  it.each(['kind=destroy', 'kind=', 'include=owner', 'from=2025-03-02&to=2025-03-01', 'zone=CST', 'bom=true', 'cursor=x&format=csv'])(
     'rejects %s',
     async (query) => {
       for (const path of ['/v1/operations', '/v1/audit/operations', '/v1/rooms/show/operations']) {
