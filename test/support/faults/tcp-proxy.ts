@@ -12,8 +12,12 @@ export interface TcpProxy {
   discardResponses(): void
   /** While the proxy is blocked, it resets each new connection. */
   setBlocked(isBlocked: boolean): void
+  /** Discards the data of all connections from now on, and still accepts new connections, like a process that got SIGSTOP. */
+  freeze(): void
   /** Returns the number of connections opened so far. */
   connectionCount(): number
+  /** Returns the number of connections that their clients have not closed. */
+  openConnectionCount(): number
   close(): Promise<void>
 }
 
@@ -23,10 +27,16 @@ export const startTcpProxy = async (getTargetUrl: () => string): Promise<TcpProx
   const upstreams = new WeakSet<Socket>()
   let connectionCount = 0
   let isBlocked = false
+  let isFrozen = false
   const server = createServer({ noDelay: true }, (client) => {
     connectionCount += 1
     if (isBlocked) {
       client.resetAndDestroy()
+      return
+    }
+    if (isFrozen) {
+      sockets.add(client.resume())
+      client.on('error', () => undefined).once('close', () => sockets.delete(client))
       return
     }
     const { hostname, port } = new URL(getTargetUrl())
@@ -44,13 +54,19 @@ export const startTcpProxy = async (getTargetUrl: () => string): Promise<TcpProx
   }).listen(0, '127.0.0.1')
   await once(server, 'listening')
   const resetConnections = (): void => sockets.forEach((socket) => void socket.resetAndDestroy())
+  const discardTraffic = (): void => sockets.forEach((socket) => void socket.unpipe().resume())
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     resetConnections,
-    discardTraffic: () => sockets.forEach((socket) => void socket.unpipe().resume()),
+    discardTraffic,
     discardResponses: () => [...sockets].filter((socket) => upstreams.has(socket)).forEach((socket) => void socket.unpipe().resume()),
     setBlocked: (value) => void (isBlocked = value),
+    freeze: () => {
+      isFrozen = true
+      discardTraffic()
+    },
     connectionCount: () => connectionCount,
+    openConnectionCount: () => [...sockets].filter((socket) => !upstreams.has(socket)).length,
     close: async () => {
       const closePromise = once(server.close(), 'close')
       resetConnections()

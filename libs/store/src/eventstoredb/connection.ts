@@ -2,6 +2,7 @@ import { EventStoreDBClient } from '@eventstore/db-client'
 import type { Logger } from 'pino'
 import { withTimeout } from '#async'
 import { disableGrpcCompression } from './compression.js'
+import { enableGrpcConnectionTimeouts } from './connection-timeouts.js'
 import { disableGrpcSniForIpAddresses } from './server-name.js'
 import { ServerGuard } from './server-guard.js'
 import { withUtf8CertificateFiles } from './certificate-files.js'
@@ -119,6 +120,7 @@ const createClient = (connectionString: string, logger?: Logger): EventStoreDBCl
     throw createInvalidError('throwOnAppendFailure=false is not supported')
   }
   disableGrpcCompression()
+  enableGrpcConnectionTimeouts()
   if (usesTls(connectionString)) {
     disableGrpcSniForIpAddresses()
   }
