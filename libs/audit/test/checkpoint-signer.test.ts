@@ -73,6 +73,17 @@ describe('the checkpoint signer', () => {
     })
     return store
   }
+  it('appends nothing to confirm the leader while the log matches its checkpoints', async () => {
+    const store = await openEsdbTestStore()
+    const signer = await createTestSigner(store, await registerTestKey(store))
+    await appendToStreams(store, 'room-a')
+
+    await signer.checkpointNow()
+    await signer.checkpointNow()
+
+    expect(await Array.fromAsync(store.readStream('writeCheck'))).toEqual([])
+  })
+
   it.each<[string, () => Promise<EventStore>]>([
     ['in memory', async () => createMemoryStore()],
     ['on EventStoreDB', openEsdbTestStore],

@@ -165,7 +165,8 @@ export interface SharedAccess {
   readonly logReplacements: LogReplacements
 
   /**
-   * Appends a small event, which only the cluster's current leader can commit. Later reads then include every acknowledged event.
+   * Appends a small event, which only the cluster's current leader can commit. Later reads then include every acknowledged event. It
+   * appends at most once a second, so a call can wait that long.
    *
    * @throws StoreUnavailableError
    */

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto'
+import { shareNextCall } from '#async'
 import {
   assertAppendable,
   readMatchingFromLog,
@@ -27,6 +28,8 @@ export type ServerStore = Omit<RawEventStore, 'rewrite'>
 const maxAppendsInFlight = 10_000
 /** `assertWritable` skips its test write if an append succeeded within this many milliseconds. */
 const recentWriteMs = 2_000
+/** Each confirmation is a permanent event, and any client with a read key can cause one by sending a wrong cursor. */
+const minConfirmationIntervalMs = 1_000
 /**
  * The event that `assertWritable` appends. Its ID is fixed, so the server stores it only once, but every append still tests write access.
  */
@@ -121,7 +124,7 @@ export const createEsdbEventStore = (deps: EsdbEventStoreDeps): ServerStore => {
         await append(writeCheckStream, [writeCheckEvent], 'noStream')
       }
     },
-    confirmLeader: async () => {
+    confirmLeader: shareNextCall(minConfirmationIntervalMs, async () => {
       // The ID must be new, because a node acknowledges a duplicate without asking the others.
       await append(writeCheckStream, [{ ...writeCheckEvent, id: randomUUID() }], 'any').catch((error: unknown) => {
         // Otherwise, locking this one stream would keep a real loss from being reported.
@@ -129,7 +132,7 @@ export const createEsdbEventStore = (deps: EsdbEventStoreDeps): ServerStore => {
           throw error
         }
       })
-    },
+    }),
     close: async () => {
       if (closing.aborted) {
         return
