@@ -1,5 +1,8 @@
+import { once } from 'node:events'
+import { createServer } from 'node:https'
 import { AccessDeniedError, EventStoreDBClient, jsonEvent, START, streamNameFilter } from '@eventstore/db-client'
 import { expect, it, onTestFinished } from 'vitest'
+import { createCertificate } from '../../double/certificate.js'
 import { startExternalProgram } from '../../support/programs/documented-programs.js'
 import { readAclCommands, startSecuredDouble } from '../../support/servers/secured-server.js'
 import { startTwoInstances } from '../../support/service/two-instances.js'
@@ -13,17 +16,40 @@ const connect = (url: string): EventStoreDBClient => {
   return client
 }
 
+const expectAclCommandsToSucceed = async (host: string, password: string, caFile: string): Promise<void> => {
+  const script = (await readAclCommands())
+    .replace('admin:PASSWORD', `admin:${password}`)
+    .replace('HOST:2113', host)
+    .replace('ca.crt', caFile)
+  const shell = startExternalProgram('sh', ['-euc', script])
+  expect([await shell.ended, shell.output()]).toEqual([[0, null], expect.any(String)])
+}
+
 /** Runs the manual's commands on a real server, or starts a double. @returns the admin URL */
 const startSecuredServer = async (): Promise<string> => {
   if (!realAdminUrl) {
     return (await startSecuredDouble()).urlAs('admin', 'changeit')
   }
   const { host, password, searchParams } = new URL(realAdminUrl)
-  const script = (await readAclCommands()).replace('admin:PASSWORD', `admin:${password}`).replace('HOST:2113', host)
-  const shell = startExternalProgram('sh', ['-euc', script], { env: { CURL_CA_BUNDLE: searchParams.get('tlsCAFile')! } })
-  expect([await shell.ended, shell.output()]).toEqual([[0, null], expect.any(String)])
+  await expectAclCommandsToSucceed(host, password, searchParams.get('tlsCAFile')!)
   return realAdminUrl
 }
+
+it("runs the manual's ACL commands against a server with a private certificate authority", async () => {
+  const { cert, key, caFile, remove } = await createCertificate()
+  onTestFinished(remove)
+  const paths: string[] = []
+  const server = createServer({ cert, key }, (request, response) => {
+    paths.push(request.url!)
+    request.resume().on('end', () => response.writeHead(201).end())
+  })
+  onTestFinished(() => void server.close())
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+
+  await expectAclCommandsToSucceed(`127.0.0.1:${server.address().port}`, 'changeit', caFile)
+
+  expect(paths).toEqual(['/users/', '/users/', '/streams/%24settings', '/streams/%24all/metadata'])
+})
 
 it("lets a subscriber only read under the manual's ACLs, while two instances record, erase, back up, and restore", async () => {
   const adminUrl = await startSecuredServer()
@@ -54,6 +80,11 @@ it("lets a subscriber only read under the manual's ACLs, while two instances rec
   await subscription.unsubscribe()
   await expect.poll(async () => (await get('/v1/projections')).items.map(({ status }) => status)).toEqual(['Running', 'Running'])
   await steps.backUp()
+  expect(await run(['backup', `${backups}/by-reader`], { EVENT_STORE_URL: toUrl('analytics:ANALYTICS-PASSWORD') })).toMatchObject({
+    code: 0,
+    stderr:
+      'Warning: the other instances will not know of this backup: the user in EVENT_STORE_URL may not write to the ledger. The backup itself is complete.\n',
+  })
   await steps.erase('annabelle')
   await steps.restartBoth(async () => {
     const prefix = `${settings['EVENT_STORE_PREFIX']}b`

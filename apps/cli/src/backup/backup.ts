@@ -6,7 +6,7 @@ import { createDirectoryDurably, syncDirectory } from '#files'
 import { writeLastBackupTime } from '#ledger/checklist'
 import { listUndrainedInstances } from '#ledger/restore'
 import { checkDirectoryWritable, type Settings } from '#platform/settings'
-import { ledgerStreamName, readFirstOwnEvent, type EventLog } from '#store'
+import { ledgerStreamName, readFirstOwnEvent, StreamAccessDeniedError, type EventLog } from '#store'
 import { describeBacklog, tryReadBacklog } from '../local-inbox.js'
 import { formatCount, getErrorCode, print, printError, UserError } from '../run-command.js'
 import { loadServeSettings } from '../settings.js'
@@ -56,9 +56,9 @@ export const backUpLedger = async (directoryArgument: string, { keep }: { readon
 }
 
 const recordBackupTime = async ({ dataDir }: Settings, source: BackupSource, startedAt: Date): Promise<void> => {
-  await source
-    .announce?.(startedAt)
-    .catch((error: Error) => printError(`Warning: the other instances will not know of this backup: ${error.message}`))
+  await source.announce?.(startedAt).catch((error: Error) => {
+    printError(`Warning: the other instances will not know of this backup: ${describeAnnouncementFailure(error)}`)
+  })
   try {
     await writeLastBackupTime(dataDir, startedAt)
   } catch (error) {
@@ -69,6 +69,12 @@ const recordBackupTime = async ({ dataDir }: Settings, source: BackupSource, sta
     }
   }
 }
+
+/** The store's own message suggests a wrong password, but the backup has just been read with that password. */
+const describeAnnouncementFailure = (error: Error): string =>
+  error instanceof StreamAccessDeniedError
+    ? 'the user in EVENT_STORE_URL may not write to the ledger. The backup itself is complete.'
+    : error.message
 
 const warnAboutOtherInboxes = async (backup: EventLog, dataDir: string, takenAt: number): Promise<void> => {
   for (const { name, since } of await listUndrainedInstances(backup, dataDir, takenAt)) {
