@@ -15,10 +15,12 @@ const isRoot = (): boolean => process.geteuid?.() === rootUserId
  * Runs a command and preserves the ownership of the service's files. Files that root creates or replaces would be inaccessible to the
  * service, so they are transferred to the service's user afterward. This happens even if the command fails or is interrupted.
  * @param otherFiles additional files that the command writes, besides the files in the settings
+ * @param keepsFilesOpen true if the command returns while its SQLite files are open, as `serve` does
  */
 export const withPreservedFileOwnership = async <Result>(
   command: () => Promise<Result>,
   otherFiles: readonly string[] = [],
+  { keepsFilesOpen = false } = {},
 ): Promise<Result> => {
   if (!isRoot()) {
     return command()
@@ -36,9 +38,22 @@ export const withPreservedFileOwnership = async <Result>(
     return await command()
   } finally {
     interruptSignals.forEach((signal) => process.off(signal, onSignal))
-    // Only now has the command closed its SQLite files, whose locks a sync would release.
-    restoreOwnership().forEach(syncOwnership)
+    const changedPaths = restoreOwnership()
+    if (keepsFilesOpen) {
+      syncOwnershipOfOpenFiles(changedPaths)
+    } else {
+      changedPaths.forEach(syncOwnership)
+    }
   }
+}
+
+/**
+ * Flushing a SQLite file would release this process's locks on it, so the files wait until the process exits. Their directories are flushed
+ * at once, which on a journaling file system usually commits the new owners too.
+ */
+const syncOwnershipOfOpenFiles = (paths: readonly string[]): void => {
+  new Set(paths.map((path) => dirname(path))).forEach(syncDirectory)
+  process.once('exit', () => paths.forEach(syncOwnership))
 }
 
 /** Flushes a change of owner or mode. Otherwise, a power failure could give the file back to root. See `syncFile` about SQLite files. */

@@ -6,18 +6,25 @@ import { resolveManualPaths } from './help-manual.js'
 import type { VerifyOptions } from './verify.js'
 import type * as Webhooks from './webhooks.js'
 
-/**
- * Imports a command's code only when it runs, because most commands do not need Nest, the store, or the vendor client.
- * @param userErrorExitCode the exit code if the command throws a `UserError`
- */
+interface CommandOptions {
+  /** The exit code if the command throws a `UserError`. */
+  readonly userErrorExitCode?: number
+  /** True if the command returns while its SQLite files are open. */
+  readonly keepsFilesOpen?: boolean
+}
+
+/** Imports a command's code only when it runs, because most commands do not need Nest, the store, or the vendor client. */
 const lazy =
-  <Args extends readonly unknown[]>(load: () => Promise<(...args: Args) => unknown>, userErrorExitCode?: number) =>
+  <Args extends readonly unknown[]>(
+    load: () => Promise<(...args: Args) => unknown>,
+    { userErrorExitCode, keepsFilesOpen }: CommandOptions = {},
+  ) =>
   async (...args: Args): Promise<void> => {
     const { runCommand } = await import('./run-command.js')
     const { withPreservedFileOwnership } = await import('./file-ownership.js')
     const { applyConfiguredProxy } = await import('./settings.js')
     await applyConfiguredProxy()
-    await runCommand(() => withPreservedFileOwnership(async () => (await load())(...args)), userErrorExitCode)
+    await runCommand(() => withPreservedFileOwnership(async () => (await load())(...args), [], { keepsFilesOpen }), userErrorExitCode)
   }
 
 const { version } = JSON.parse(readFileSync(findPackageJSON(import.meta.url)!, 'utf8')) as { readonly version: string }
@@ -54,7 +61,7 @@ export const createProgram = (): Command => {
     .command('serve')
     .description('Run the service. If LIVE_BASE_URL is not set, also run a vendor sandbox. See docs/reference/settings.md')
     .option('--inbox-only', 'accept and forward callbacks without opening the store, as during a restore or a migration')
-    .action(lazy(async () => (await import('./serve/serve.js')).serve))
+    .action(lazy(async () => (await import('./serve/serve.js')).serve, { keepsFilesOpen: true }))
 
   program
     .command('sandbox')
@@ -207,7 +214,7 @@ export const createProgram = (): Command => {
     .option('--consistent-with <checkpoint>', 'add a proof that the log grew from an older checkpoint: its file, or its size (ndjson only)')
     .option('--max-size <size>', 'stop if the export exceeds this size, such as 500M or 2G')
     .exitOverride(({ exitCode }) => process.exit(exitCode && invalidInputExitCode))
-    .action(lazy(async () => (await import('./export/export.js')).exportEvents, invalidInputExitCode))
+    .action(lazy(async () => (await import('./export/export.js')).exportEvents, { userErrorExitCode: invalidInputExitCode }))
 
   program
     .command('verify')
@@ -224,10 +231,14 @@ export const createProgram = (): Command => {
     .option('--language <language>', 'the language of the report: en or zh')
     .exitOverride(({ exitCode }) => process.exit(exitCode && invalidInputExitCode))
     .action(
-      lazy(async () => {
-        const [{ verifyExportFile }, { createProgressReporter }] = await Promise.all([import('./verify.js'), import('./progress.js')])
-        return (file: string, options: VerifyOptions) => verifyExportFile(file, options, createProgressReporter(process.stderr, 'kB', 1024))
-      }, invalidInputExitCode),
+      lazy(
+        async () => {
+          const [{ verifyExportFile }, { createProgressReporter }] = await Promise.all([import('./verify.js'), import('./progress.js')])
+          return (file: string, options: VerifyOptions) =>
+            verifyExportFile(file, options, createProgressReporter(process.stderr, 'kB', 1024))
+        },
+        { userErrorExitCode: invalidInputExitCode },
+      ),
     )
 
   const projections = program
