@@ -15,6 +15,10 @@ export class RecentSignatures {
     }
   }
 
+  clear(): void {
+    this.#signatures = []
+  }
+
   /** Returns each `RequestTime` minus the system clock's time at its arrival, oldest first. */
   listOffsetsMs(): readonly number[] {
     const [now, monotonicNow] = [Date.now(), performance.now()]

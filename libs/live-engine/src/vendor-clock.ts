@@ -29,6 +29,8 @@ export class VendorClock {
   readonly #responses = new OffsetEstimate()
   readonly #callbacks = new OffsetEstimate()
   readonly #signatures = new RecentSignatures()
+  /** The correctly signed callbacks that were rejected since the last accepted one. */
+  readonly #rejections = new RecentSignatures()
   readonly #localNow: () => number
   #lastSignedAt = NaN
 
@@ -49,12 +51,21 @@ export class VendorClock {
   /** @param signedAt The `RequestTime` of a verified callback that has just arrived, in Unix milliseconds. */
   noteCallback(signedAt: number): void {
     this.#signatures.add(signedAt)
+    this.#rejections.clear()
     // The first callback of each second says the most, so the others cost nothing.
     if (signedAt !== this.#lastSignedAt && this.#responses.sampleCount === 0) {
       this.#lastSignedAt = signedAt
       const earliestMs = signedAt - performance.now()
       this.#callbacks.add({ earliestMs, latestMs: earliestMs + precisionMs + maxCallbackDelayMs })
     }
+  }
+
+  /**
+   * Notes a correctly signed callback that was rejected. It moves no estimate, because it may be a replay.
+   * @param signedAt Its `RequestTime`, in Unix milliseconds.
+   */
+  noteRejectedCallback(signedAt: number): void {
+    this.#rejections.add(signedAt)
   }
 
   /** Returns the offset from the local clock. The system clock counts as right unless the vendor's times rule that out. */
@@ -79,7 +90,7 @@ export class VendorClock {
   isSystemClockConfirmed(): boolean {
     const offsetsMs = this.#signatures.listOffsetsMs()
     // A delay can explain an early signature, but not one from the future.
-    if (offsetsMs.length === 0 || offsetsMs.some((offsetMs) => offsetMs > agreementToleranceMs)) {
+    if (offsetsMs.length === 0 || offsetsMs.some((offsetMs) => offsetMs > agreementToleranceMs) || this.#doRejectionsDisagree()) {
       return false
     }
     const agreeingCount = offsetsMs.filter((offsetMs) => offsetMs > -maxHiddenOffsetMs).length
@@ -87,6 +98,23 @@ export class VendorClock {
     const doNewestAgreeWithDate =
       latestMs < -maxHiddenOffsetMs && offsetsMs.slice(-2).every((offsetMs) => offsetMs <= latestMs + agreementToleranceMs)
     return agreeingCount >= Math.min(sufficientSignatureCount, offsetsMs.length) && !doNewestAgreeWithDate
+  }
+
+  /**
+   * True if a callback was rejected for its time. No callback is accepted while the clocks are that far apart, so the accepted ones would
+   * otherwise go on confirming a clock that has since gone wrong.
+   */
+  #doRejectionsDisagree(): boolean {
+    const date = this.#estimateSystemOffset()
+    const matchesDate = (offsetMs: number): boolean =>
+      offsetMs >= date.earliestMs - precisionMs - maxCallbackDelayMs && offsetMs <= date.latestMs + maxDateAgeMs
+    // An old signature may be a replay, which must not give the vote to a wrong `Date`.
+    const isCredible = (offsetMs: number): boolean => offsetMs > 0 || !this.#isDateOff(date) || matchesDate(offsetMs)
+    return this.#rejections.listOffsetsMs().some((offsetMs) => Math.abs(offsetMs) > signatureToleranceMs && isCredible(offsetMs))
+  }
+
+  #isDateOff({ earliestMs, latestMs }: ClockOffset): boolean {
+    return this.#responses.sampleCount > 0 && (earliestMs > maxHiddenOffsetMs || latestMs < -maxHiddenOffsetMs)
   }
 
   /** A cached `Date` looks like a clock that is slightly behind. Raises the upper bound if the system clock or a callback suggests one. */
@@ -106,8 +134,7 @@ export class VendorClock {
 
   #getSystemOffset(): ClockOffset {
     const offset = this.#estimateSystemOffset()
-    const isDateOff = this.#responses.sampleCount > 0 && (offset.earliestMs > maxHiddenOffsetMs || offset.latestMs < -maxHiddenOffsetMs)
-    return isDateOff && this.isSystemClockConfirmed() ? noOffset : offset
+    return this.#isDateOff(offset) && this.isSystemClockConfirmed() ? noOffset : offset
   }
 
   #estimateSystemOffset(): ClockOffset {

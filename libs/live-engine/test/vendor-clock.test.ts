@@ -114,6 +114,31 @@ describe('a Date that differs from the system clock', () => {
     expectCorrected(clock, -jumpMs)
   })
 
+  it.each([-120_000, 120_000])('counts once a callback with the same offset of %i ms is rejected, also among replays', (offsetMs) => {
+    const clock = hear(0, [0, 0, 0])
+    clock.noteRejectedCallback(toWholeSecond(Date.now() + offsetMs))
+    clock.noteRejectedCallback(Date.now() - 900_000)
+    expect([clock.isSystemClockConfirmed(), clock.getSystemLeadMs()]).toEqual([false, 0])
+
+    sources.Date(clock, Date.now() + offsetMs)
+    sources.Date(clock, Date.now() + offsetMs)
+    expectCorrected(clock, offsetMs)
+  })
+
+  it.each([-300_000, -20_000, 20_000])('by %i ms stays outvoted, however many callbacks are replayed', (errorMs) => {
+    const clock = hear(errorMs, [0])
+    for (let second = 0; second < 200; second += 1) {
+      clock.noteRejectedCallback(Date.now() - 61_000 - second * 1000)
+    }
+    expect(clock.getOffset()).toEqual({ earliestMs: 0, latestMs: 0 })
+  })
+
+  it('is outvoted again once a callback is accepted after a rejected one', () => {
+    const clock = hear(20_000, [0, 0, 0])
+    clock.noteRejectedCallback(Date.now() + 120_000)
+    expect(hear(20_000, [0], clock).getOffset()).toEqual({ earliestMs: 0, latestMs: 0 })
+  })
+
   it.each([0, 300, -10_000, 10_000])('leaves a true offset of %i ms within the range if it is cached', (offsetMs) => {
     const { earliestMs, latestMs } = hear(offsetMs - 800, Array(30).fill(offsetMs - 20)).getOffset()
     expect(earliestMs).toBeLessThanOrEqual(offsetMs)

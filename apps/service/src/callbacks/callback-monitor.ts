@@ -127,6 +127,9 @@ export class CallbackMonitor {
     if (isSigned) {
       this.runTracker.recordSignature(readSignedAt(request), { isRefused: !isTest })
     }
+    if (isSigned && !isTest) {
+      this.clock.vendor.noteRejectedCallback(readSignedAt(request))
+    }
     // The probe usually comes from an IP address that is not in LIVE_CALLBACK_ALLOWED_IPS.
     if (isTest && headers['user-agent'] === probeUserAgent && (isSigned || this.settings.live.callbackTokens.length === 0)) {
       callbacksTotal.inc({ result: 'test' })
