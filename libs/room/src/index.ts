@@ -70,6 +70,7 @@ export * from './history/segments/segment-queries.js'
 export * from './state/emptied-lives.js'
 export * from './events/erased-values.js'
 export * from './decisions/recreated-room.js'
+export * from './decisions/reopened-room.js'
 export * from './decisions/expired-lives.js'
 // Recognizing callbacks that ask for permission instead of reporting an event.
 export { isBeforeHook, isBeforeHookCommand } from './events/before-hooks.js'

@@ -1,6 +1,7 @@
 import type { EventStore } from '#store'
 import type { CallbackRoomEvent } from '#live-engine'
 import {
+  decideEarlierLifeStart,
   decideVendorEvents,
   getRequestedFields,
   isRemovedByRetention,
@@ -11,6 +12,7 @@ import {
   type RoomState,
 } from '#room'
 import type { HiddenEventLookup } from '../admission/hidden-events.js'
+import { deriveId } from '../common/envelope.js'
 import type { RoomLedger } from '../rooms/room-ledger.js'
 import type { CallbackReceipt } from '../admission/receipt.js'
 
@@ -56,7 +58,9 @@ export const appendFacts = async (
       }
       const newFacts = facts.filter((fact) => !duplicates.has(fact) && !recordedIds?.has(fact.id))
       const events = decideVendorEvents(current, newFacts)
-      return { events: events.flat(), result: new Map(newFacts.map((fact, index) => [fact, events[index]!])) }
+      const callbackEvents = events.flat()
+      const lifeStarts = decideEarlierLifeStart(current, callbackEvents, (id) => deriveId('life start', id))
+      return { events: [...lifeStarts, ...callbackEvents], result: new Map(newFacts.map((fact, index) => [fact, events[index]!])) }
     },
     {
       // There is no need to check which instance wrote the event, because it is stored only once either way.

@@ -156,7 +156,7 @@ export const createRoomLedger = (
     /** Returns the revision of the room's last event, or -1 if it has none. */
     revisionOf: async (roomId: string): Promise<number> => (await rooms.load(toRoomStreamName(roomId))).revision,
 
-    /** Returns the vendor's `CreateTime` from a stored callback or reconciliation check, if it has one. A room's state omits it. */
+    /** Returns the vendor's `CreateTime` from a stored callback or reconciliation check, if it has one. A room's state omits a callback's. */
     readCreateTime: async (roomId: string, revision: number): Promise<string | undefined> => {
       const [event] = await Array.fromAsync(store.readStream(toRoomStreamName(roomId), { from: revision, limit: 1 }))
       const valueInBody = event && readCallbackValues(event).find(({ field }) => field === 'CreateTime')

@@ -16,6 +16,7 @@ import { computeOccurredAfter, type UnchangedRoomObservation } from './occurred-
 import { isOperationOpen, type Operation } from '../state/operations.js'
 import { needsReconciliation } from './reconciliation-needs.js'
 import { wasRecreated, type CreateTimes } from './recreated-room.js'
+import { decideEarlierLifeStart } from './reopened-room.js'
 import { FullHistoryRequiredError, type Life, type RoomState } from '../state/room-state.js'
 import { foldFacts } from '../state/fold.js'
 import {
@@ -92,7 +93,7 @@ export const decideObservation = (state: RoomState, observation: Observation): r
   if (state.snapshot && (decided.length > 0 || !state.facts.some((fact) => isKnownBeforeRead(observation, fact)))) {
     throw new FullHistoryRequiredError()
   }
-  return decided
+  return [...decideEarlierLifeStart(state, decided, (id) => observation.eventId(`before ${id}`)), ...decided]
 }
 
 /**

@@ -161,7 +161,7 @@ export const foldOperations = (facts: readonly RecordedFact[], calls: readonly R
  * property access.
  */
 export const toInMemoryFact = ({ id, type, data, revision, metadata }: RecordedFact): RecordedFact => {
-  const { source, actor, operationId, attribution, occurredAfter, clockOffsetMs, erasure, callback } = metadata
+  const { source, actor, operationId, attribution, occurredAfter, roomCreatedAt, clockOffsetMs, erasure, callback } = metadata
   const { occurredAt, recordedAt, timeSource, claimedAt } = withPlausibleTime(metadata)
   const { receivedAt, receivedFrom } = callback ?? {}
   const isImported = receivedFrom === 'import'
@@ -176,6 +176,7 @@ export const toInMemoryFact = ({ id, type, data, revision, metadata }: RecordedF
       timeSource,
       claimedAt,
       occurredAfter,
+      roomCreatedAt,
       clockOffsetMs,
       source,
       actor,
