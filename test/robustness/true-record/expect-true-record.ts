@@ -37,7 +37,7 @@ const expectTrueRoom = async ({ read }: Deployment, roomId: string, lives: reado
   expect(operations.items.filter(({ status }) => status !== 'confirmed')).toEqual([])
 }
 
-const describeEvents = async ({ call }: Deployment, roomId: string): Promise<string> => {
+export const describeEvents = async ({ call }: Deployment, roomId: string): Promise<string> => {
   const { text } = await call('GET', '/v1/audit/export')
   const events = text.split('\n').flatMap((line) => (line.includes(`"roomId":"${roomId}"`) ? [JSON.parse(line).content] : []))
   return events

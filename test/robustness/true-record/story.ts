@@ -105,7 +105,7 @@ const playRoom = async ({ vendor, call, read, createRandom }: Deployment, roomId
 }
 
 /** Without `Date`, an instance knows the vendor's clock only once it has had a callback. */
-const warmUp = async ({ vendor, instances }: Deployment): Promise<void> => {
+export const warmUp = async ({ vendor, instances }: Deployment): Promise<void> => {
   for (let count = 0; count < instances.length; count += 1) {
     await vendor.deliver({ CallbackCommand: 'Live.CallbackAfterSendGift' })
   }

@@ -43,6 +43,8 @@ const toSeatList = (life: TrueLife, indexes: number[]) =>
 /** A vendor that loses a callback only if it is told to, and that remembers the truth. */
 export class UntidyVendor {
   readonly lives: TrueLife[] = []
+  /** Includes the lost ones. */
+  readonly sentCallbacks: object[] = []
   readonly lostCallbacks: object[] = []
   /** The next write to these rooms takes effect, and then gets a 502. */
   readonly unclearRooms = new Set<string>()
@@ -50,6 +52,8 @@ export class UntidyVendor {
   readonly requestedChecks = new Set<{ roomId: string }>()
   readonly reads: { roomId: string; at: number; isWrong: boolean }[] = []
   isLosingCallbacks = false
+  /** Selects further callbacks to lose, by their position among those of their room. */
+  isLost: (roomId: string, index: number) => boolean = () => false
   deliver: (body: object) => Promise<void>
   readonly #versions: { at: number; life: TrueLife }[] = []
   readonly #deliveries = new Set<Promise<unknown>>()
@@ -141,11 +145,12 @@ export class UntidyVendor {
   #report(life: TrueLife, time: number, command: string, fields: object): void {
     this.#versions.push({ at: time, life: structuredClone(life) })
     const body = { CallbackCommand: command, RoomId: life.roomId, EventTime: time, ...fields }
-    if (this.isLosingCallbacks) {
+    this.sentCallbacks.push(body)
+    const changeCount = this.#versions.filter((version) => version.life.roomId === life.roomId).length
+    if (this.isLosingCallbacks || this.isLost(life.roomId, changeCount - 1)) {
       this.lostCallbacks.push(body)
     } else {
       // Each delay depends only on the room's own story, so a seed repeats it however the rooms interleave.
-      const changeCount = this.#versions.filter((version) => version.life.roomId === life.roomId).length
       const random = this.createRandom(`delay ${life.roomId} ${changeCount}`)
       this.#deliveries.add(clock.sleep(random() * this.quirks.maxDelayMs).then(() => this.deliver(body)))
     }
