@@ -16,15 +16,19 @@ export const assertUnusedDirectory = (directory: string): void => {
 
 /**
  * Creates a directory for a copy of the ledger and its private key. The directory is accessible only to its owner, and is ignored by Git.
+ * @param markerName the name of an empty file to create before any other
  * @throws UserError
  */
-export const createPrivateDirectory = (directory: string): void => {
+export const createPrivateDirectory = (directory: string, markerName?: string): void => {
   assertUnusedDirectory(directory)
   try {
     // Create parent directories with the default permissions. If root creates them, the ledger's owner must still be able to reach the new
     // directory.
     createDirectoryDurably(join(directory, '..'))
     createDirectoryDurably(directory, 0o700)
+    if (markerName !== undefined) {
+      writeFileDurably(join(directory, markerName), '', 'wx')
+    }
     writeFileDurably(join(directory, '.gitignore'), '*\n', 'wx')
   } catch (error) {
     throw new UserError(`${directory} cannot be written (${getErrorCode(error)}). Choose another directory.`, { cause: error })

@@ -1,4 +1,16 @@
-import { closeSync, cpSync, existsSync, fsyncSync, openSync, readdirSync, realpathSync, renameSync, rmSync, statSync } from 'node:fs'
+import {
+  closeSync,
+  cpSync,
+  existsSync,
+  fsyncSync,
+  openSync,
+  readdirSync,
+  realpathSync,
+  renameSync,
+  rmdirSync,
+  rmSync,
+  statSync,
+} from 'node:fs'
 import { basename, dirname, join, resolve, sep } from 'node:path'
 import { syncDirectory } from '#files'
 import { sqliteContentSuffixes } from '#formats'
@@ -53,26 +65,60 @@ export const chooseOldDataDestination = (
   return destination
 }
 
-/**
- * Moves the ledger and its read models to a new directory, and adds a copy of the signing key. The new directory can be used as a backup.
- * @param getDestination returns the new directory. It is called only if there is something to move.
- * @param isKeyReplaced true if the restore will overwrite the key file. The old key is then saved even if there is no ledger.
- * @returns the directory, or undefined if there was nothing to move
- */
-export const moveDataAside = (
-  { dataDir, audit, eventStore }: Settings,
-  ledgerFile: string,
-  getDestination: () => string,
-  isKeyReplaced: boolean,
-): string | undefined => {
-  const { suffixes, derived } = listExistingData(dataDir, ledgerFile)
-  if (suffixes.length + derived.length === 0 && !(isKeyReplaced && existsSync(audit.signingKeyFile))) {
-    return undefined
+/** Marks a directory that a restore is still filling. A later run never continues or empties a directory without it. */
+const unfinishedMarker = 'unfinished-restore'
+
+export const isUnfinishedDestination = (directory: string): boolean => existsSync(join(directory, unfinishedMarker))
+
+export const finishDestination = (directory: string): void => {
+  if (isUnfinishedDestination(directory)) {
+    rmSync(join(directory, unfinishedMarker))
+    syncDirectory(directory)
   }
-  const destination = getDestination()
+}
+
+/** Deletes what a restore has put in an unfinished directory. Call it only while the ledger itself has not been moved. */
+export const discardDestination = (directory: string): void => {
+  if (!isUnfinishedDestination(directory)) {
+    return
+  }
+  const ownFiles = [...Object.values(getBackupFiles(directory)), join(directory, '.gitignore')]
+  for (const name of readdirSync(directory)) {
+    const path = join(directory, name)
+    if (derivedNames.test(name) || ownFiles.some((file) => path.startsWith(file))) {
+      rmSync(path, { recursive: true })
+    }
+  }
+  finishDestination(directory)
+  try {
+    rmdirSync(directory)
+  } catch {
+    // The directory is a volume, or someone has added a file to it.
+  }
+}
+
+/** @param isKeyReplaced true if the restore will overwrite the key file. The old key is then saved even if there is no ledger. */
+export const hasDataToMove = ({ dataDir, audit }: Settings, ledgerFile: string, isKeyReplaced: boolean): boolean => {
+  const { suffixes, derived } = listExistingData(dataDir, ledgerFile)
+  return suffixes.length + derived.length > 0 || (isKeyReplaced && existsSync(audit.signingKeyFile))
+}
+
+/**
+ * Moves the ledger and its read models to a new or unfinished directory, and adds a copy of the signing key. That directory can be used as a
+ * backup. The ledger's main file is the first to leave, so the ledger is complete for as long as that file is in place.
+ * @throws UserError
+ */
+export const moveDataAside = ({ dataDir, audit, eventStore }: Settings, ledgerFile: string, destination: string): void => {
+  const { suffixes, derived } = listExistingData(dataDir, ledgerFile)
   const files = getBackupFiles(destination)
   const owner = statSync(existsSync(ledgerFile) ? ledgerFile : dataDir)
-  createPrivateDirectory(destination)
+  if (!isUnfinishedDestination(destination)) {
+    createPrivateDirectory(destination, unfinishedMarker)
+  }
+  // An interrupted run may have copied the read models already, and a directory cannot be renamed over its copy.
+  for (const name of derived) {
+    rmSync(join(destination, name), { recursive: true, force: true })
+  }
   const moves = [
     ...suffixes.map((suffix) => ({ from: ledgerFile + suffix, to: files.ledger + suffix })),
     ...derived.map((name) => ({ from: join(dataDir, name), to: join(destination, name) })),
@@ -81,16 +127,13 @@ export const moveDataAside = (
   try {
     assertSpaceForCopy(destination, measurePaths(copiedPaths), { dataDir, eventStore })
   } catch (error) {
-    rmSync(join(destination, '.gitignore'))
     throw new UserError(`The existing data cannot be moved. ${(error as Error).message} Use --move-to to name another directory.`, {
       cause: error,
     })
   }
   copySigningKey(audit.signingKeyFile, files.key)
   moveAll(moves)
-  syncDirectory(destination)
   transferDirectoryOwnership(destination, owner)
-  return destination
 }
 
 /** Returns the total size of files and directories, in bytes. */
@@ -110,10 +153,12 @@ const moveAll = (moves: readonly { readonly from: string; readonly to: string }[
     for (const move of moves) {
       if (renameOrCopy(move.from, move.to) === 'renamed') {
         renamed.push(move)
+        syncDirectory(dirname(move.from))
       }
+      syncDirectory(dirname(move.to))
     }
   } catch (error) {
-    for (const { from, to } of renamed) {
+    for (const { from, to } of renamed.toReversed()) {
       renameSync(to, from)
     }
     throw new UserError(`The existing data could not be moved (${getErrorCode(error)}). Use --move-to to name another directory.`, {
@@ -122,6 +167,7 @@ const moveAll = (moves: readonly { readonly from: string; readonly to: string }[
   }
   for (const { from } of moves) {
     rmSync(from, { recursive: true, force: true })
+    syncDirectory(dirname(from))
   }
 }
 
@@ -140,6 +186,5 @@ const renameOrCopy = (from: string, to: string): 'renamed' | 'copied' => {
     fsyncSync(descriptor)
     closeSync(descriptor)
   }
-  syncDirectory(dirname(to))
   return 'copied'
 }

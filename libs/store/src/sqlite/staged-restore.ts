@@ -4,8 +4,17 @@ import { sqliteFileSuffixes } from '#formats'
 /** Returns the temporary path to which `room-ledger restore` copies a backup before it replaces the store. */
 export const getStagedRestorePath = (storePath: string): string => `${storePath}-restoring`
 
-/** Deletes the temporary copy made by `room-ledger restore`, and its companion files. The caller must hold the store's lock. */
-export const removeStagedRestore = (storePath: string): void => removeStoreFiles(getStagedRestorePath(storePath))
+/** Returns the path of the file from which `room-ledger restore` finishes its work after an interruption. */
+export const getRestorePlanPath = (storePath: string): string => `${getStagedRestorePath(storePath)}.json`
+
+/** Deletes the temporary copy made by `room-ledger restore`, its companion files, and its plan. The caller must hold the store's lock. */
+export const removeStagedRestore = (storePath: string): void => {
+  // The plan goes first, because it vouches for the copy.
+  const planPath = getRestorePlanPath(storePath)
+  rmSync(planPath, { force: true })
+  rmSync(`${planPath}.new`, { force: true })
+  removeStoreFiles(getStagedRestorePath(storePath))
+}
 
 /** Deletes a temporary store and its companion files. */
 export const removeStoreFiles = (path: string): void => {

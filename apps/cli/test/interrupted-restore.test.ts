@@ -1,0 +1,165 @@
+import * as fs from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join, resolve } from 'node:path'
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { findFilesContaining } from '../../../test/support/checks/file-search.js'
+import { callProgram } from '../../../test/support/programs/call-program.js'
+import { runProgram, serve, waitForUrl } from '../../../test/support/programs/program.js'
+import { eventually } from '../../../test/support/runner/eventually.js'
+import { buildTestSettings, createApiCaller, writeKey } from '../../../test/support/service/test-settings.js'
+import { startService } from '../../../test/support/vendors/sandbox.js'
+import { createCallbackClient } from '../../../test/support/vendors/vendor-load.js'
+import { readLedgerFile } from '../src/stores.js'
+
+const account = 'annabelle'
+const directory = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'room-ledger-interrupted-')))
+const pathTo = (...names: string[]): string => join(directory, ...names)
+const ledgerFile = pathTo('data/room-ledger.db')
+const keyFile = pathTo('data/audit-key.pem')
+const env = { ...buildTestSettings(directory), DATA_DIR: pathTo('data'), AUDIT_SIGNING_KEY_FILE: keyFile }
+const restore = ['restore', 'backup', '--reason', 'Drill', '--move-to', 'old']
+const run = (args: readonly string[]) => callProgram(args, env, directory)
+let callApi
+
+const listTypes = (file: string) => readLedgerFile(file, async (log) => (await Array.fromAsync(log.readAll())).map(({ type }) => type))
+const placeHold = (url: string, roomId: string) => callApi(`${url}/v1/legal-holds`, 'POST', { roomId, reason: 'Dispute' })
+
+/** The service is killed, so that the hold is only in the write-ahead log. */
+beforeAll(async () => {
+  callApi = createApiCaller((await writeKey(directory)).secret)
+  const service = serve(directory, env)
+  const url = await waitForUrl(service)
+  const vendor = createCallbackClient(url, 1)
+  for (const [command, fields] of [
+    ['CreateRoom', { RoomInfo: { RoomId: 'hall', Owner_Account: account } }],
+    ['DestroyRoom', { RoomId: 'hall', EventType: 'DestroyByUser' }],
+  ]) {
+    await vendor.send({ CallbackCommand: `Live.CallbackAfter${command}`, EventTime: Date.now(), ...fields })
+  }
+  await vendor.close()
+  await runProgram(['backup', 'backup'], env, directory).ended
+  await callApi(`${url}/v1/erasures`, 'POST', { account, reason: 'Requested' })
+  await eventually(async () => (await callApi(`${url}/v1/erasures`, 'GET')).body.items[0].status === 'done')
+  await placeHold(url, 'disputed')
+  service.kill('SIGKILL')
+  await service.ended
+  fs.renameSync(pathTo('data'), pathTo('original'))
+})
+afterAll(() => fs.rmSync(directory, { recursive: true }))
+
+const resetFiles = (): void => {
+  for (const name of fs.readdirSync(directory).filter((entry) => !['original', 'backup', 'keys.json'].includes(entry))) {
+    fs.rmSync(pathTo(name), { recursive: true })
+  }
+  fs.cpSync(pathTo('original'), pathTo('data'), { recursive: true })
+}
+beforeEach(resetFiles)
+
+/** Returns false if the restore has fewer steps, and has therefore finished. The steps begin with the first that names `firstPath`. */
+const killRestore = async (step: number, firstPath: string, settings = {}): Promise<boolean> => {
+  const NODE_OPTIONS = `--import=${resolve('test/support/programs/kill-before-step.mjs')}`
+  const faults = { NODE_OPTIONS, KILL_BEFORE_STEP: String(step), FIRST_STEP_PATH: firstPath, ...settings }
+  return (await runProgram(restore, { ...env, ...faults }, directory).ended).signal === 'SIGKILL'
+}
+/** The main file has left, but its write-ahead log has not. */
+const killWhileMoving = async (): Promise<void> => {
+  expect(await killRestore(1, 'data/room-ledger.db-wal')).toBe(true)
+  expect([ledgerFile, `${ledgerFile}-wal`].map((file) => fs.existsSync(file))).toEqual([false, true])
+}
+
+const expectDecisionsKept = async ({ holdCount = 1 } = {}): Promise<void> => {
+  expect(findFilesContaining(pathTo('data'), account)).toEqual([])
+  const service = await startService({ ...env, LOG_LEVEL: 'fatal' })
+  const paths = ['legal-holds', 'erasures', 'audit/restores']
+  const lists = await Promise.all(paths.map((path) => callApi(`${service.url}/v1/${path}`, 'GET'))).finally(() => service.stop())
+  expect(lists.map(({ body }) => body.items.length)).toEqual([holdCount, 1, 1])
+  expect(fs.readdirSync(pathTo('data')).filter((name) => name.includes('restoring'))).toEqual([])
+}
+
+describe('a restore that is killed, and then run again', () => {
+  it.each([
+    ['on one file system', {}, false],
+    ['to another file system, with a new signing key', { OTHER_FILE_SYSTEM: pathTo('old') }, true],
+  ])(
+    'keeps the later erasure and hold, and the complete old ledger, at each step %s',
+    async (_, settings, isKeyReplaced) => {
+      let step = 0
+      for (;;) {
+        resetFiles()
+        if (isKeyReplaced) {
+          fs.writeFileSync(keyFile, 'another key')
+        }
+        if (!(await killRestore((step += 1), 'restoring.json', settings))) {
+          break
+        }
+        // Once its plan is deleted, the restore is complete.
+        if (fs.readdirSync(pathTo('data')).some((name) => /restoring(\.json)?$/.test(name))) {
+          expect(await run(restore), `step ${step}`).toMatchObject({ code: 0, stderr: '' })
+        }
+
+        await expectDecisionsKept()
+        expect(await listTypes(pathTo('old/room-ledger.db'))).toContain('LegalHoldPlaced')
+        expect(fs.readFileSync(pathTo('old/audit-key.pem'), 'utf8') === 'another key').toBe(isKeyReplaced)
+        expect(fs.readdirSync(pathTo('old'))).not.toContain('unfinished-restore')
+      }
+      expect(step).toBeGreaterThan(10)
+    },
+    900_000,
+  )
+
+  it('keeps them if someone has deleted the moved directory', async () => {
+    await killWhileMoving()
+    fs.rmSync(pathTo('old'), { recursive: true })
+
+    expect(await run(restore)).toMatchObject({ code: 0 })
+    await expectDecisionsKept()
+  })
+
+  it('keeps them after an attempt to start the service, and keeps the old ledger together if --move-to has changed', async () => {
+    await killWhileMoving()
+    expect(await serve(directory, env).ended).toMatchObject({ code: 78 })
+
+    expect(await run([...restore.slice(0, -1), 'other'])).toMatchObject({ code: 0, stdout: expect.stringContaining(pathTo('old')) })
+    await expectDecisionsKept()
+    expect(await listTypes(pathTo('old/room-ledger.db'))).toContain('LegalHoldPlaced')
+  })
+
+  it('keeps them if the second run restores another backup', async () => {
+    await killWhileMoving()
+    fs.cpSync(pathTo('backup'), pathTo('second-backup'), { recursive: true })
+
+    expect(await run(['restore', 'second-backup'])).toMatchObject({ code: 0 })
+    await expectDecisionsKept()
+  })
+
+  it('keeps them if the ledger is a symbolic link', async () => {
+    fs.mkdirSync(pathTo('disk'))
+    for (const name of fs.readdirSync(pathTo('data')).filter((entry) => entry.startsWith('room-ledger.db'))) {
+      fs.renameSync(pathTo('data', name), pathTo('disk', name))
+    }
+    fs.symlinkSync('../disk/room-ledger.db', ledgerFile)
+    expect(await killRestore(1, 'disk/room-ledger.db-wal')).toBe(true)
+
+    expect(await run(restore)).toMatchObject({ code: 0 })
+    await expectDecisionsKept()
+    expect(fs.lstatSync(ledgerFile).isSymbolicLink()).toBe(true)
+  })
+
+  it('also keeps a hold that the service placed between the two runs', async () => {
+    expect(await killRestore(1, 'unfinished-restore')).toBe(true)
+    const service = await startService({ ...env, LOG_LEVEL: 'fatal' })
+    await placeHold(service.url, 'later').finally(() => service.stop())
+
+    expect(await run(restore)).toMatchObject({ code: 0 })
+    await expectDecisionsKept({ holdCount: 2 })
+  })
+
+  it('does not delete the moved ledger if someone has put another file in its place', async () => {
+    await killWhileMoving()
+    fs.renameSync(`${ledgerFile}-wal`, pathTo('old/room-ledger.db-wal'))
+    fs.copyFileSync(pathTo('backup/room-ledger.db'), ledgerFile)
+
+    expect(await run(restore)).toMatchObject({ code: 1, stderr: expect.stringContaining('already exists') })
+    expect(await listTypes(pathTo('old/room-ledger.db'))).toContain('LegalHoldPlaced')
+  })
+})
