@@ -9,7 +9,7 @@ const only = (name, allowed, exceptFor = '^$') => ({
   from: { path: lib(name), pathNot: exceptFor },
   to: {
     path: '^(libs|apps)/',
-    pathNot: [lib(name), lib('store') + 'event\\.ts$', ...['async', 'files', ...allowed].map((other) => lib(other) + entryPoint)],
+    pathNot: [lib(name), lib('store') + 'port/event\\.ts$', ...['async', 'files', ...allowed].map((other) => lib(other) + entryPoint)],
   },
 })
 

@@ -1,4 +1,4 @@
-import { createMemoryStore } from '../../libs/store/test/memory-store.js'
+import { createMemoryStore } from '../../libs/store/test/support/memory-store.js'
 import { compileProjection, ProjectionFault, type CompiledProjection } from '../../libs/store/src/projections/compile.js'
 import type { ProjectionOutput, EmittedEntry, ProjectionScenario } from './scenario.js'
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { StoreUnavailableError, type EventStore } from '#store'
-import { createMemoryStore } from '../../../libs/store/test/memory-store.js'
+import { createMemoryStore } from '../../../libs/store/test/support/memory-store.js'
 import { migrateLog } from '../src/migrate/migrate-log.js'
 import { readLogContent, withoutProgress } from './migrate-fixture.js'
 import { scaleCaseCount } from '../../../test/support/runner/random-cases.js'

@@ -1,7 +1,7 @@
 import { setImmediate as nextRound } from 'node:timers/promises'
 import { beforeEach, describe, expect, it } from 'vitest'
 import type { EventStore, RecordedEvent } from '#store'
-import { createMemoryStore } from '../../../libs/store/test/memory-store.js'
+import { createMemoryStore } from '../../../libs/store/test/support/memory-store.js'
 import { batchByStream, migrateLog } from '../src/migrate/migrate-log.js'
 import { createTestEvent, readLogContent, withoutProgress, appendToStreams } from './migrate-fixture.js'
 import { withRawView } from '../../../test/support/fixtures/raw-view.js'

@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { createMemoryStore } from '../../store/test/memory-store.js'
+import { createMemoryStore } from '../../store/test/support/memory-store.js'
 import { eventually } from '../../../test/support/runner/eventually.js'
 import type { EventStore } from '#store'
 import { formatCheckpoint, openCheckpointSink, signNote, type CheckpointSink } from '../src/index.js'

@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { createMemoryStore } from '../../store/test/memory-store.js'
+import { createMemoryStore } from '../../store/test/support/memory-store.js'
 import { eventually } from '../../../test/support/runner/eventually.js'
 import { createClock, type EventStore } from '#store'
 import { openEsdbStoreWithoutProjections } from '#store/eventstoredb'

@@ -2,7 +2,7 @@ import { createPublicKey, generateKeyPairSync, type KeyObject } from 'node:crypt
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { createMemoryStore } from '../../store/test/memory-store.js'
+import { createMemoryStore } from '../../store/test/support/memory-store.js'
 import type { EventStore } from '#store'
 import {
   registerSigningKey,

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { createMemoryStore } from '../../store/test/memory-store.js'
+import { createMemoryStore } from '../../store/test/support/memory-store.js'
 import { openAuditLog } from './support/open-audit-log.js'
 import {
   expectCaughtUp,

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { roomEventTypes } from '#room'
-import { createMemoryStore } from '../../store/test/memory-store.js'
+import { createMemoryStore } from '../../store/test/support/memory-store.js'
 import { createFeed } from '../src/index.js'
 import { locateOrThrow, buildEvent, appendEvents } from './fixtures.js'
 import { withRawView } from '../../../test/support/fixtures/raw-view.js'

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { EventStore } from '#store'
-import { createMemoryStore } from '../../store/test/memory-store.js'
+import { createMemoryStore } from '../../store/test/support/memory-store.js'
 import { createConsumerStore, createFeed, type ConsumerStore, type Feed } from '../src/index.js'
 import { locateOrThrow, buildEvent, appendEvents, type ReceivedSseEvent } from './fixtures.js'
 import { scaleCaseCount } from '../../../test/support/runner/random-cases.js'

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { ConcurrencyExhaustedError, type EventStore } from '#store'
-import { createMemoryStore } from '../../store/test/memory-store.js'
+import { createMemoryStore } from '../../store/test/support/memory-store.js'
 import { createConsumerStore, createFeed, maxConsumers, maxConsumersPerOwner, type ConsumerStore, type Feed } from '../src/index.js'
 import { locateOrThrow, buildEvent, appendEvents } from './fixtures.js'
 import { withRawView } from '../../../test/support/fixtures/raw-view.js'

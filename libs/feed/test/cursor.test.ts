@@ -10,7 +10,7 @@ import {
   type EventStore,
   type RecordedEvent,
 } from '#store'
-import { createMemoryStore } from '../../store/test/memory-store.js'
+import { createMemoryStore } from '../../store/test/support/memory-store.js'
 import { createFeed, decodeFeedCursor } from '../src/index.js'
 import { locateOrThrow, buildEvent, appendEvents } from './fixtures.js'
 import { withRawView } from '../../../test/support/fixtures/raw-view.js'

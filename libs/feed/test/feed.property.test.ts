@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { createMemoryStore } from '../../store/test/memory-store.js'
+import { createMemoryStore } from '../../store/test/support/memory-store.js'
 import { feedStart, createFeed, type FeedFilter } from '../src/index.js'
 import { parseStream, locateOrThrow, readPages, buildEvent, appendEvents } from './fixtures.js'
 

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { useEsdbDoubles } from '../../store/test/eventstoredb/support.js'
-import { appendOk, numberedEvents } from '../../store/test/store-fixture.js'
+import { appendOk, numberedEvents } from '../../store/test/support/store-fixture.js'
 import { createFeed } from '../src/feed.js'
 
 const doubles = useEsdbDoubles()

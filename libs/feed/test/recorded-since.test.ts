@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import type { EventStore } from '#store'
-import { createMemoryStore } from '../../store/test/memory-store.js'
+import { createMemoryStore } from '../../store/test/support/memory-store.js'
 import { createFeed } from '../src/index.js'
 import { readPages, buildEvent } from './fixtures.js'
 import { withRawView } from '../../../test/support/fixtures/raw-view.js'

@@ -4,21 +4,21 @@
  *
  * The adapters are in `sqlite/` and `eventstoredb/`. The room history and owner trail projections are in `projections/`.
  */
-export { createDeduplicatingAppender, type DeduplicatingAppender } from './append-once.js'
-export { assertAppendable, checkAppend, chunkForAppend } from './append-rules.js'
-export { createNonRoomEvent } from './non-room-event.js'
-export { filterForeignEvents } from './filter-foreign-events.js'
-export { readMatchingFromLog } from './read-matching.js'
-export { appendPastForeignEvents, isForeignEvent, readFirstOwnEvent, readLastOwnEvent } from './skip-foreign-events.js'
-export { readEventAt, readStreamFromLog, readVisibleEventAt } from './hidden-events.js'
-export { assertReleaseCanRead, minimumReleaseStream, raiseMinimumRelease, withMinimumReleaseChecks } from './minimum-release.js'
-export { getStreamPrefix } from './stream-prefix.js'
-export { waitForRevision } from './wait-for-revision.js'
-export { CacheInvalidation, type OutdatedStreams } from './cache-invalidation.js'
-export { StreamCache, type CacheSource } from './stream-cache.js'
-export { bisectStream } from './bisect.js'
-export { createClock, createThrottle, maxInstanceSkewMs, pauseFor, type Clock } from './time.js'
-export type * from './event.js'
+export { createDeduplicatingAppender, type DeduplicatingAppender } from './aggregates/append-once.js'
+export { assertAppendable, checkAppend, chunkForAppend } from './port/append-rules.js'
+export { createNonRoomEvent } from './port/non-room-event.js'
+export { filterForeignEvents } from './log/filter-foreign-events.js'
+export { readMatchingFromLog } from './log/read-matching.js'
+export { appendPastForeignEvents, isForeignEvent, readFirstOwnEvent, readLastOwnEvent } from './log/skip-foreign-events.js'
+export { readEventAt, readStreamFromLog, readVisibleEventAt } from './log/hidden-events.js'
+export { assertReleaseCanRead, minimumReleaseStream, raiseMinimumRelease, withMinimumReleaseChecks } from './log/minimum-release.js'
+export { getStreamPrefix } from './port/stream-prefix.js'
+export { waitForRevision } from './log/wait-for-revision.js'
+export { CacheInvalidation, type OutdatedStreams } from './port/cache-invalidation.js'
+export { StreamCache, type CacheSource } from './aggregates/stream-cache.js'
+export { bisectStream } from './log/bisect.js'
+export { createClock, createThrottle, maxInstanceSkewMs, pauseFor, type Clock } from './port/time.js'
+export type * from './port/event.js'
 export {
   canHideEvents,
   isSharedStore,
@@ -28,12 +28,12 @@ export {
   StreamAccessDeniedError,
   StreamDeleted,
   UnreadableLedgerError,
-} from './event-store.js'
-export type * from './event-store.js'
-export { createLogGrowthSignal, followLog, type LogGrowthSignal } from './follow-log.js'
-export type { VersionedState } from './aggregate.js'
-export { AggregateStore, ConcurrencyExhaustedError, type AggregateStoreOptions, type CommandOptions } from './aggregate-store.js'
-export { getSaltPrefix } from './salt-prefix.js'
+} from './port/event-store.js'
+export type * from './port/event-store.js'
+export { createLogGrowthSignal, followLog, type LogGrowthSignal } from './log/follow-log.js'
+export type { VersionedState } from './aggregates/aggregate.js'
+export { AggregateStore, ConcurrencyExhaustedError, type AggregateStoreOptions, type CommandOptions } from './aggregates/aggregate-store.js'
+export { getSaltPrefix } from './port/salt-prefix.js'
 export {
   ledgerStreamName,
   decodeListCursor,
@@ -45,7 +45,7 @@ export {
   encryptCursor,
   maskEventIdsInCursor,
   type CursorCipher,
-} from './cursor-codec.js'
-export { markErrorAsSensitive } from './personal-data.js'
-export { missingProjectionReason } from './missing-projection.js'
-export { recheckOnLeader } from './recheck-on-leader.js'
+} from './log/cursor-codec.js'
+export { markErrorAsSensitive } from './port/personal-data.js'
+export { missingProjectionReason } from './port/missing-projection.js'
+export { recheckOnLeader } from './log/recheck-on-leader.js'

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { createFeed } from '#feed'
 import { useEsdbDoubles } from '../../../../libs/store/test/eventstoredb/support.js'
-import { appendOk, numberedEvents } from '../../../../libs/store/test/store-fixture.js'
+import { appendOk, numberedEvents } from '../../../../libs/store/test/support/store-fixture.js'
 import { ListEventsHandler, ListEventsQuery } from '../../src/feed/queries/list-events.handler.js'
 
 const doubles = useEsdbDoubles()

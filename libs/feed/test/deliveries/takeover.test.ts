@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { createConsumerStore, createFeed } from '#feed'
-import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { runDeliveryLoop } from '../../src/deliveries/delivery-loop.js'
 import { createGrowingLog } from './simulation.js'
 import { silentLogger } from '../../../../test/support/service/test-logger.js'

@@ -2,7 +2,7 @@ import { setImmediate as nextRound } from 'node:timers/promises'
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { createClock, StoreUnavailableError, type EventStore } from '#store'
 import { createConsumerStore, createFeed } from '#feed'
-import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { buildEvent, appendEvents } from '../fixtures.js'
 import {
   updateDeliveryState,

@@ -3,7 +3,7 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { buildRoomTimeline, foldRoom, getOwnerTrailItems, summarizeFact, toRoomEvent, type Fact, type RoomState } from '#room'
 import { scaleCaseCount } from '../../../../test/support/runner/random-cases.js'
-import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { createTempDirectory, readAllPages, startTestIndex, waitUntilCaughtUp } from '../support/open.js'
 import * as fixtures from '../support/room-events.js'
 

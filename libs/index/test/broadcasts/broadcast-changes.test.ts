@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { EventStore } from '#store'
-import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import type { RoomIndex } from '../../src/index.js'
 import { getPageItems, startTestIndex, waitUntilCaughtUp } from '../support/open.js'
 import { at, created, destroyed, createDeterministicId, record, roomEvent } from '../support/room-events.js'

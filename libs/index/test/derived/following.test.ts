@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { EventStore } from '#store'
-import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { openRoomIndex } from '../../src/index.js'
 import { eventually } from '../../../../test/support/runner/eventually.js'
 import { waitUntilCaughtUp, createTempDirectory, startTestIndex, getPageItems, openTempStore } from '../support/open.js'

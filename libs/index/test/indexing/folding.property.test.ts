@@ -23,7 +23,7 @@ import {
   type RoomState,
   toBroadcastView,
 } from '#room'
-import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { openRoomIndex, type RoomIndex } from '../../src/index.js'
 import { waitUntilCaughtUp, readAllPages, createTempDirectory, getPageItems } from '../support/open.js'
 import * as fixtures from '../support/room-events.js'

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import { StreamAccessDeniedError, type EventStore, type JsonObject } from '#store'
-import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { eventually } from '../../../../test/support/runner/eventually.js'
 import { getPageItems, startTestIndex, waitUntilCaughtUp } from '../support/open.js'
 import { created, record, roomEvent } from '../support/room-events.js'

@@ -4,7 +4,7 @@ import { createNonRoomEvent } from '#store'
 import { openErasureFixture, serializeEvents } from '../../../../test/support/fixtures/erasure-fixture.js'
 import { buildCreateCallback, buildDestroyCallback } from '../../../../test/support/steps/on-air-steps.js'
 import { createInstance, request } from '../../../../test/support/fixtures/rewrite-fixture.js'
-import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { createTestReceiver } from '../callbacks/receiver.js'
 import { withRawView } from '../../../../test/support/fixtures/raw-view.js'
 

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import type { EventStore } from '#store'
-import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { createAccessLog, type AccessFilter, type AccessLog } from '../../src/index.js'
 
 const atMinute = (count: number): string => new Date(Date.UTC(2026, 2, 26) + count * 60_000).toISOString()

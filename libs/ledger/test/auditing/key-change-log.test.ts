@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import type { EventStore } from '#store'
 import { withWriteFault } from '../../../../test/support/faults/faulty-store.js'
-import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { createAccessLog } from '../../src/index.js'
 import { KeyChangeLog } from '../../src/auditing/key-change-log.js'
 

@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { JsonObject } from '#store'
 import { defaultLateCallbackMs, type Anomaly } from '#room'
-import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { createAnomalyListReader } from '../../src/auditing/anomalies/read-anomalies.js'
 import { isRefusal } from '../../src/common/refusal.js'
 import { createRoomLedger, type RoomLedger } from '../../src/rooms/room-ledger.js'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { createTestReceiver } from './receiver.js'
 
 const names = ['Live.CallbackAfterMemberStateChanged', 'Live.CallbackMemberStateChanged']

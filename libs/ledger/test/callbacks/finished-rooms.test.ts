@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest'
 import { buildCreateCallback, buildDestroyCallback } from '../../../../test/support/steps/on-air-steps.js'
-import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { createTestReceiver, today } from './receiver.js'
 
 it.each([

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { createImportTracker } from '../../src/index.js'
 
 it('reports on all instances that an import is in progress, until the import has been idle for more than ten seconds', async () => {

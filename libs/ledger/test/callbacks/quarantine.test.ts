@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { createQuarantine, isRefusal } from '../../src/index.js'
 import { createTestReceiver, today } from './receiver.js'
 import { createMemoryEventIndex } from '../../../audit/test/support/memory-event-index.js'

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { onTestFinished, vi } from 'vitest'
 import { callbackCommands, type CallbackConfigReading } from '#live-engine'
 import { silentLogger as logger } from '../../../../test/support/service/test-logger.js'
-import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { CallbackArrival, Coverage, RunTracker } from '../../src/coverage/index.js'
 
 export const publicUrl = 'https://ledger.test'

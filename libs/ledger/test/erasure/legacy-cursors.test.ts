@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { createNonRoomEvent, decryptCursor, encryptCursor, type JsonObject } from '#store'
-import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { planLegacyCursorRewrites } from '../../src/erasure/legacy-cursors.js'
 
 const encodeLegacyCursor = (text: string): string => Buffer.from(text).toString('base64url')

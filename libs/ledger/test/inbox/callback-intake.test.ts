@@ -7,7 +7,7 @@ import { getInboxPath } from '#ledger/inbox'
 import { createNonRoomEvent, StoreUnavailableError, StreamAccessDeniedError, StreamDeleted, type EventStore } from '#store'
 import { openSqliteEventStore } from '#store/sqlite'
 import { buildCreateCallback, buildMemberCallback, buildSeatsCallback } from '../../../../test/support/steps/on-air-steps.js'
-import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { createDataDir, giftHook, now, openIntake } from './intake-fixture.js'
 import { withRawView } from '../../../../test/support/fixtures/raw-view.js'
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { createCallbackReader } from '#live-engine'
 import { createNonRoomEvent, type EventStore } from '#store'
 import { buildCreateCallback, buildMemberCallback, buildSeatsCallback } from '../../../../test/support/steps/on-air-steps.js'
-import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { createDataDir, giftHook, now, openIntake } from './intake-fixture.js'
 import { withRawView } from '../../../../test/support/fixtures/raw-view.js'
 

@@ -6,7 +6,7 @@ import { getInboxPath, Inbox, InboxInUseError, listDamagedInboxFiles, readInboxB
 import { findFilesContaining } from '../../../../test/support/checks/file-search.js'
 import { buildCreateCallback } from '../../../../test/support/steps/on-air-steps.js'
 import { collectMessages } from '../../../../test/support/service/test-logger.js'
-import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { addUnevenEntries, findOldestTrace } from './inbox-traces.js'
 import { createDataDir, openIntake } from './intake-fixture.js'
 

@@ -6,7 +6,7 @@ import { createCallbackReader } from '#live-engine'
 import { isPlausibleTime } from '#room'
 import type { EventStore } from '#store'
 import { buildMemberCallback, buildSeatsCallback } from '../../../../test/support/steps/on-air-steps.js'
-import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { createDataDir, now } from '../inbox/intake-fixture.js'
 import { withRawView } from '../../../../test/support/fixtures/raw-view.js'
 

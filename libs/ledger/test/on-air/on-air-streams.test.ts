@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { PresenceCallback } from '#live-engine'
 import type { EventStore } from '#store'
-import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { decideOnAirEvents, OnAirStreamStore } from '../../src/on-air/on-air-streams.js'
 import { createRoomLedger } from '../../src/rooms/room-ledger.js'
 import { withRawView } from '../../../../test/support/fixtures/raw-view.js'

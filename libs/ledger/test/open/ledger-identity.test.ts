@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { expect, it } from 'vitest'
-import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { initializeLedger, merkleTreeStreams, readLedgerIdentity } from '../../src/index.js'
 
 const now = () => '2026-03-26T17:29:16.000Z'

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { createNonRoomEvent, filterForeignEvents } from '#store'
-import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { createMassDeletionHold } from '../../src/reconciliation/drift-hold.js'
 import { findEventDefect } from '../../src/open/find-defect.js'
 

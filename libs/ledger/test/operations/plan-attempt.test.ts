@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { createNonRoomEvent } from '#store'
 import { at, requestedBy } from '../../../room/test/support/fixtures.js'
-import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { markRestored } from '../../src/common/history-marks.js'
 import { claimIdempotencyKey } from '../../src/operations/idempotency.js'
 import { planAttempt } from '../../src/operations/plan-attempt.js'

@@ -1,7 +1,7 @@
 import { hash, randomUUID } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import { KeyedMutex } from '#async'
-import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { createNonRoomEvent, StoreUnavailableError, type EventStore } from '#store'
 import type { CallPermitResult, LiveEngineClient } from '#live-engine'
 import { decideRequest, type Operation } from '#room'

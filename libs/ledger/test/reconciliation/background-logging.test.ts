@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { createErasuresAlone } from '../../../../test/support/fixtures/rewrite-fixture.js'
 import { createTestLogger, type LogEntry } from '../../../../test/support/service/test-logger.js'
-import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { createReconciler, type ReconcilerDeps } from '../../src/reconciliation/reconciler.js'
 import { withRawView } from '../../../../test/support/fixtures/raw-view.js'
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { createNonRoomEvent } from '#store'
-import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { CheckFile } from '../../src/reconciliation/check-file.js'
 import { UnchangedRoomCache } from '../../src/rooms/unchanged-checks.js'
 

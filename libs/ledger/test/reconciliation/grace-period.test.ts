@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { createNonRoomEvent } from '#store'
-import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { GracePeriod } from '../../src/reconciliation/grace-period.js'
 import { erasureJournalStream } from '../../src/rewrite/erasure-journal.js'
 

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { KeyedMutex } from '#async'
-import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { GracePeriod } from '../../src/reconciliation/grace-period.js'
 import { PublicRoomScan } from '../../src/reconciliation/public-rooms.js'
 import { createRoomLedger } from '../../src/rooms/room-ledger.js'

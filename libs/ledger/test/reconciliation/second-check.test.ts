@@ -11,7 +11,7 @@ import {
   type OperationKind,
   type OperationParameters,
 } from '#room'
-import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { createRoomLedger } from '../../src/rooms/room-ledger.js'
 import { createOperationReconciler } from '../../src/reconciliation/operation-reconciler.js'
 import { eventually } from '../../../../test/support/runner/eventually.js'

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { createNonRoomEvent } from '#store'
-import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { compareLedgers } from '../../src/restore/compare-ledgers.js'
 
 it('finds the shared events of two ledgers although a scavenge and other streams have shifted their positions', async () => {

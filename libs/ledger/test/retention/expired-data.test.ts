@@ -12,7 +12,7 @@ import {
   requested,
   roomId as fixtureRoomId,
 } from '../../../room/test/support/fixtures.js'
-import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { createApiClientEventMetadata } from '../../src/common/envelope.js'
 import { planRoomExpiry, readExpiredCallbacks } from '../../src/retention/expired-data.js'
 import { findEventDefect } from '../../src/open/find-defect.js'

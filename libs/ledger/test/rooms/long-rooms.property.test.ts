@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { callbackAt, type CallbackSeries } from '../../../../test/bench/generator/series.js'
-import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import type { EventStore } from '#store'
 import { foldRoom, isFact, toRoomEvent, toRoomView } from '#room'
 import { createTestReceiver } from '../callbacks/receiver.js'

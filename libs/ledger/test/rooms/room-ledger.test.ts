@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import type { EventStore } from '#store'
 import { decideObservation, decideRequest, type OperationCommand } from '#room'
 import { deriveId } from '../../src/common/envelope.js'

@@ -2,7 +2,7 @@ import { ANY, EventStoreDBClient, isCommandError, jsonEvent } from '@eventstore/
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { StoreUnavailableError } from '#store'
 import { startDouble, type Double } from '../../../../test/double/index.js'
-import { appendOk, collect, numberedEvent, expectWithin } from '../store-fixture.js'
+import { appendOk, collect, numberedEvent, expectWithin } from '../support/store-fixture.js'
 import { openEsdbStoreWithoutProjections } from '../../src/eventstoredb/index.js'
 
 const users = {

@@ -1,5 +1,5 @@
 import { describe } from 'vitest'
-import { describeEventStoreConformance } from '../conformance.js'
+import { describeEventStoreConformance } from '../port/conformance.js'
 import { openEsdbStoreWithoutProjections } from '../../src/eventstoredb/index.js'
 import { esdbTestServers, logTestedServers } from './test-servers.js'
 import { describeConnectionDrops } from './connection-drops.js'

@@ -2,7 +2,15 @@ import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
 import { describe, expect, it } from 'vitest'
 import type { EventStore } from '#store'
-import { appendOk, collect, numberedEvent, isCaughtUp, createUniqueCategory, expectWithin, flattenBatches } from '../store-fixture.js'
+import {
+  appendOk,
+  collect,
+  numberedEvent,
+  isCaughtUp,
+  createUniqueCategory,
+  expectWithin,
+  flattenBatches,
+} from '../support/store-fixture.js'
 import { openEsdbStoreWithoutProjections } from '../../src/eventstoredb/index.js'
 
 /** Starts a TCP proxy whose connections can be cut while responses are in flight. */

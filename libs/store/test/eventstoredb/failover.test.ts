@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { validateProjection, type Projections } from '#store/projections'
 import type { EventStore } from '#store'
 import { startCluster, type Cluster } from '../../../../test/double/index.js'
-import { appendOk, collect, numberedEvent, getEventNumbers, expectWithin } from '../store-fixture.js'
+import { appendOk, collect, numberedEvent, getEventNumbers, expectWithin } from '../support/store-fixture.js'
 import { openEventStoreDb } from '../../src/eventstoredb/index.js'
 import { createCountingProjection } from './projections/workbench.js'
 

@@ -5,7 +5,7 @@ import type { Double } from '../../../../test/double/index.js'
 import { startTcpProxy } from '../../../../test/support/faults/tcp-proxy.js'
 import { openEsdbConnection } from '../../src/eventstoredb/connection.js'
 import { openEventStoreDb } from '../../src/eventstoredb/index.js'
-import { appendOk, collect, expectWithin, getEventNumbers, numberedEvent } from '../store-fixture.js'
+import { appendOk, collect, expectWithin, getEventNumbers, numberedEvent } from '../support/store-fixture.js'
 import { useEsdbDoubles } from './support.js'
 
 const { start, openStore } = useEsdbDoubles()

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { StoreUnavailableError } from '#store'
-import { numberedEvent } from '../store-fixture.js'
+import { numberedEvent } from '../support/store-fixture.js'
 import { useEsdbDoubles } from './support.js'
 
 const { start, openStore } = useEsdbDoubles()

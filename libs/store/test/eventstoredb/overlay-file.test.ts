@@ -9,8 +9,8 @@ import { collectMessages } from '../../../../test/support/service/test-logger.js
 import { overlayStream } from '../../src/eventstoredb/rewriting/overlay-loader.js'
 import { splitRewriteIntoChunks } from '../../src/eventstoredb/rewriting/overlay.js'
 import { createRewritableStore } from '../../src/eventstoredb/rewriting/rewritable-store.js'
-import { createMemoryStore } from '../memory-store.js'
-import { appendOk, collect } from '../store-fixture.js'
+import { createMemoryStore } from '../support/memory-store.js'
+import { appendOk, collect } from '../support/store-fixture.js'
 
 const recordedAt = '2026-03-01T00:00:00.000Z'
 let directory: string

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
 import { expect, it, onTestFinished } from 'vitest'
-import { appendOk, collect, numberedEvent, getEventNumbers, expectWithin } from '../store-fixture.js'
+import { appendOk, collect, numberedEvent, getEventNumbers, expectWithin } from '../support/store-fixture.js'
 import { useEsdbDoubles } from './support.js'
 
 const { openStore } = useEsdbDoubles()

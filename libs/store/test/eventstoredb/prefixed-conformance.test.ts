@@ -1,6 +1,6 @@
 import { describe } from 'vitest'
 import { openEsdbStoreWithoutProjections } from '../../src/eventstoredb/index.js'
-import { describeEventStoreConformance } from '../conformance.js'
+import { describeEventStoreConformance } from '../port/conformance.js'
 import { esdbTestServers } from './test-servers.js'
 
 describe.each(esdbTestServers)('on $name', (engine) => {

@@ -4,7 +4,15 @@ import { describe, expect, it } from 'vitest'
 import type { EventStore, ExpectedRevision, RecordedEvent } from '#store'
 import type { Double, Fault } from '../../../../test/double/index.js'
 import { scaleCaseCount } from '../../../../test/support/runner/random-cases.js'
-import { appendOk, collect, numberedEvent, isCaughtUp, createUniqueCategory, expectWithin, flattenBatches } from '../store-fixture.js'
+import {
+  appendOk,
+  collect,
+  numberedEvent,
+  isCaughtUp,
+  createUniqueCategory,
+  expectWithin,
+  flattenBatches,
+} from '../support/store-fixture.js'
 import { useEsdbDoubles } from './support.js'
 
 const { start, openStore } = useEsdbDoubles()

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest'
 import { AggregateStore, type ReadStreamOptions } from '#store'
-import { appendOk, numberedEvent } from '../store-fixture.js'
+import { appendOk, numberedEvent } from '../support/store-fixture.js'
 import { useEsdbDoubles } from './support.js'
 
 const doubles = useEsdbDoubles()

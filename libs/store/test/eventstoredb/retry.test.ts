@@ -2,7 +2,15 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { describe, expect, it } from 'vitest'
 import { StoreUnavailableError, type ExpectedRevision } from '#store'
 import { startCluster, type FaultKind } from '../../../../test/double/index.js'
-import { appendOk, collect, numberedEvent, numberedEvents, getEventNumbers, expectWithin, flattenBatches } from '../store-fixture.js'
+import {
+  appendOk,
+  collect,
+  numberedEvent,
+  numberedEvents,
+  getEventNumbers,
+  expectWithin,
+  flattenBatches,
+} from '../support/store-fixture.js'
 import { openEsdbStoreWithoutProjections } from '../../src/eventstoredb/index.js'
 import { useEsdbDoubles } from './support.js'
 

@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto'
 import { describe, expect, it, vi } from 'vitest'
 import type { EventStore, LogBatch, RecordedEvent, EventReplacement } from '#store'
-import { describeEventStoreConformance } from '../conformance.js'
-import { createMemoryStore } from '../memory-store.js'
-import { appendOk, collect, numberedEvent, numberedEvents, getEventNumbers } from '../store-fixture.js'
+import { describeEventStoreConformance } from '../port/conformance.js'
+import { createMemoryStore } from '../support/memory-store.js'
+import { appendOk, collect, numberedEvent, numberedEvents, getEventNumbers } from '../support/store-fixture.js'
 import { createRewritableStore } from '../../src/eventstoredb/rewriting/rewritable-store.js'
 import { useEsdbDoubles } from './support.js'
 

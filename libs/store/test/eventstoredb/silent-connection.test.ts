@@ -1,6 +1,6 @@
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
 import { expect, it, onTestFinished } from 'vitest'
-import { appendOk, collect, numberedEvent, isCaughtUp, getEventNumbers, expectWithin, flattenBatches } from '../store-fixture.js'
+import { appendOk, collect, numberedEvent, isCaughtUp, getEventNumbers, expectWithin, flattenBatches } from '../support/store-fixture.js'
 import { useEsdbDoubles } from './support.js'
 
 const { start, openStore } = useEsdbDoubles()

@@ -4,7 +4,7 @@ import { validateProjection } from '#store/projections'
 import type { Double } from '../../../../test/double/index.js'
 import { startSecuredDouble } from '../../../../test/support/servers/secured-server.js'
 import { openEventStoreDb, type EsdbEventStoreOptions } from '../../src/eventstoredb/index.js'
-import { appendOk, collect, numberedEvent } from '../store-fixture.js'
+import { appendOk, collect, numberedEvent } from '../support/store-fixture.js'
 import { createCountingProjection } from './projections/workbench.js'
 
 const open = async (double: Double, options: Partial<EsdbEventStoreOptions> = {}) => {

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto'
 import { EventStoreDBClient } from '@eventstore/db-client'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import type { EventStore, ReadStreamOptions } from '#store'
-import { appendOk, numberedEvent } from '../store-fixture.js'
+import { appendOk, numberedEvent } from '../support/store-fixture.js'
 import { useEsdbDoubles } from './support.js'
 import { esdbTestServers } from './test-servers.js'
 

@@ -1,7 +1,7 @@
 import { ANY, EventStoreDBClient } from '@eventstore/db-client'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { maxEventsPerBatch } from '../../src/eventstoredb/shared-reads.js'
-import { appendOk, collect, numberedEvent, getEventNumbers, createUniqueCategory } from '../store-fixture.js'
+import { appendOk, collect, numberedEvent, getEventNumbers, createUniqueCategory } from '../support/store-fixture.js'
 import { esdbTestServers } from './test-servers.js'
 import { useEsdbDoubles } from './support.js'
 

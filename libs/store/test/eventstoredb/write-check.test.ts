@@ -1,7 +1,7 @@
 import { EventStoreDBClient } from '@eventstore/db-client'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { StoreUnavailableError } from '#store'
-import { appendOk, numberedEvent } from '../store-fixture.js'
+import { appendOk, numberedEvent } from '../support/store-fixture.js'
 import { useEsdbDoubles } from './support.js'
 
 const { start, openStore } = useEsdbDoubles()

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import type { EventStore } from '#store'
 import { createEmbeddedProjections, type ProjectionDefinition, type Projections } from '#store/projections'
-import { createMemoryStore } from '../memory-store.js'
+import { createMemoryStore } from '../support/memory-store.js'
 
 /** Defines a projection that emits one entry per event to a stream for the event's room. */
 const defineCountingProjection = (extraSource = ''): ProjectionDefinition => ({

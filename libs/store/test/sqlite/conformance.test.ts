@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { describeEventStoreConformance } from '../conformance.js'
+import { describeEventStoreConformance } from '../port/conformance.js'
 import { openSqliteEventStore } from '../../src/sqlite/index.js'
 import { removeDirectory, createTemporaryDirectory } from './temporary-directory.js'
 

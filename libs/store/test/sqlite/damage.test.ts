@@ -2,7 +2,7 @@ import { copyFileSync, existsSync, readFileSync, rmSync, statSync, truncateSync,
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { appendOk, collect, numberedEvent, numberedEvents } from '../store-fixture.js'
+import { appendOk, collect, numberedEvent, numberedEvents } from '../support/store-fixture.js'
 import { openStoreFile } from '../../src/sqlite/open-file.js'
 import { openSqliteEventLog, openSqliteEventStore } from '../../src/sqlite/index.js'
 import { createSqliteEventStore } from '../../src/sqlite/sqlite-event-store.js'

@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { appendOk, numberedEvent, numberedEvents } from '../store-fixture.js'
+import { appendOk, numberedEvent, numberedEvents } from '../support/store-fixture.js'
 import { openSqliteEventStore } from '../../src/sqlite/index.js'
 import { createDirectoryForTest } from './temporary-directory.js'
 

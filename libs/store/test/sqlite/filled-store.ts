@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { openSqliteEventStore, type SqliteEventStoreOptions } from '../../src/sqlite/index.js'
-import { appendOk, numberedEvents } from '../store-fixture.js'
+import { appendOk, numberedEvents } from '../support/store-fixture.js'
 import { createDirectoryForTest } from './temporary-directory.js'
 
 const streams = ['room-1', 'room-2'] as const

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { expect, it, onTestFinished } from 'vitest'
 import { openSqliteEventStore } from '../../src/sqlite/index.js'
-import { appendOk, collect, numberedEvent } from '../store-fixture.js'
+import { appendOk, collect, numberedEvent } from '../support/store-fixture.js'
 import { createDirectoryForTest } from './temporary-directory.js'
 
 /** The tests find the unlinked file among the open descriptors. On macOS, `stat` fails for some entries of /dev/fd. */

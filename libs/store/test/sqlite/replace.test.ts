@@ -9,7 +9,7 @@ import { createCompactedCopy } from '#store/sqlite-file'
 import { openSqliteEventLog, openSqliteEventStore } from '../../src/sqlite/index.js'
 import { copyNewEvents, openStoreFile } from '../../src/sqlite/open-file.js'
 import { checkIntegrity } from '../../src/sqlite/integrity.js'
-import { appendOk, collect, numberedEvents } from '../store-fixture.js'
+import { appendOk, collect, numberedEvents } from '../support/store-fixture.js'
 import { createFilledStore } from './filled-store.js'
 import { createDirectoryForTest } from './temporary-directory.js'
 

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { EventStore, RecordedEvent, EventReplacement } from '#store'
-import { appendOk, collect, numberedEvent } from '../store-fixture.js'
+import { appendOk, collect, numberedEvent } from '../support/store-fixture.js'
 import { openSqliteEventLog, openSqliteEventStore } from '../../src/sqlite/index.js'
 import { createDirectoryForTest } from './temporary-directory.js'
 

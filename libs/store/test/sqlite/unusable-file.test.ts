@@ -2,7 +2,7 @@ import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, symlink
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { describe, expect, it } from 'vitest'
-import { numberedEvent } from '../store-fixture.js'
+import { numberedEvent } from '../support/store-fixture.js'
 import { openSqliteEventStore } from '../../src/sqlite/index.js'
 import { sqliteApplicationId, storeFormatVersion } from '../../src/sqlite/schema.js'
 import { createDirectoryForTest } from './temporary-directory.js'

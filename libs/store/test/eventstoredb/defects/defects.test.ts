@@ -15,7 +15,7 @@ import {
   getEventNumbers,
   expectWithin,
   flattenBatches,
-} from '../../store-fixture.js'
+} from '../../support/store-fixture.js'
 import { openEsdbStoreWithoutProjections } from '../../../src/eventstoredb/index.js'
 import { useEsdbDoubles } from '../support.js'
 import { collectMessages } from '../../../../../test/support/service/test-logger.js'

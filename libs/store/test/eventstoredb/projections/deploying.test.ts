@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { appendOk, numberedEvent } from '../../store-fixture.js'
+import { appendOk, numberedEvent } from '../../support/store-fixture.js'
 import { esdbTestServers } from '../test-servers.js'
 import {
   createCountingProjection,

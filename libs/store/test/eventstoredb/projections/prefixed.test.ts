@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { validateProjection } from '#store/projections'
 import { openEventStoreDb } from '../../../src/eventstoredb/index.js'
-import { appendOk, numberedEvent } from '../../store-fixture.js'
+import { appendOk, numberedEvent } from '../../support/store-fixture.js'
 import { esdbTestServers } from '../test-servers.js'
 
 const source = `fromCategory('input').when({ Happened: (_state, event) => { emit('echo-1', 'Echoed', event) } })`
