@@ -4,8 +4,17 @@ import { StoreUnavailableError } from '#store'
 import type { EsdbConnection } from '../connection.js'
 import { iterateStreamingCall } from '../iterate-call.js'
 import { createJitteredBackoff, withRetry } from '../retry.js'
-import type { ProjectionRecord } from './plan.js'
 import { ProjectionRequestRejectedError, rethrowProjectionError } from './errors.js'
+
+/** A snapshot of a projection's definition, read from a `$ProjectionUpdated` event in the server's `$projections-{name}` stream. */
+export interface ProjectionRecord {
+  readonly query: string
+  /** Changes each time the projection is reset. It is -1 before the first reset. */
+  readonly epoch: number
+  readonly enabled: boolean
+  readonly emitEnabled: boolean
+  readonly deleted: boolean
+}
 
 const readTimeoutMs = 3_000
 /** The server drops status requests that arrive while it is starting its projections, so time out quickly and retry. */

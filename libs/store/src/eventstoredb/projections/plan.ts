@@ -1,4 +1,5 @@
 import type { ProjectionDefinition } from '#store/projections'
+import type { ProjectionRecord } from './admin-client.js'
 
 /**
  * Prepends a header with the projection's name and version to its source. The server thus stores the version together with the source,
@@ -10,16 +11,6 @@ export const addVersionHeader = ({ name, version, source }: ProjectionDefinition
 /** Reads the version from the header of a deployed source. Returns 0 if there is no header, as in a projection written by hand. */
 export const parseProjectionVersion = (query: string): number =>
   Number(/^\/\/ room-ledger projection \S+, version (\d+)\n/.exec(query)?.[1] ?? 0)
-
-/** A snapshot of a projection's definition, read from a `$ProjectionUpdated` event in the server's `$projections-{name}` stream. */
-export interface ProjectionRecord {
-  readonly query: string
-  /** Changes each time the projection is reset. It is -1 before the first reset. */
-  readonly epoch: number
-  readonly enabled: boolean
-  readonly emitEnabled: boolean
-  readonly deleted: boolean
-}
 
 /** The next action needed to reach a `DeploymentTarget`. `leave` means that there is nothing to do. */
 export type DeploymentStep = 'create' | 'disable' | 'update' | 'reset' | 'enable' | 'leave'

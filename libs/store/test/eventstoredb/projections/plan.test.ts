@@ -5,10 +5,10 @@ import {
   addVersionHeader,
   planDeploymentStep,
   parseProjectionVersion,
-  type ProjectionRecord,
   type DeploymentStep,
   type DeploymentTarget,
 } from '../../../src/eventstoredb/projections/plan.js'
+import type { ProjectionRecord } from '../../../src/eventstoredb/projections/admin-client.js'
 
 const createQuery = (version: number, source = 'text') => addVersionHeader({ name: 'p', version, source, emits: true })
 const createTarget = (version: number, source?: string): DeploymentTarget => ({ query: createQuery(version, source), version, emits: true })
