@@ -10,16 +10,16 @@ import {
   type RawEventStore,
   type EventToAppend,
 } from '#store'
-import { createRevisionGapAppender, skipPlaceholdersInBatches, isRealEvent } from './append-after-gap.js'
-import { createRetryingAppender } from './append.js'
-import type { EsdbConnection } from './connection.js'
-import { createStreamInspector } from './inspect-stream.js'
-import type { EsdbReader } from './read.js'
-import { toMetadataStream } from './recorded-event.js'
-import { createStoreClosedError } from './retry.js'
-import { readLastScavenge } from './scavenges.js'
-import { createLogFollower, type LogFollowerOptions } from './log-follower.js'
-import { LogReplacementDetector } from './log-replacement.js'
+import { createRevisionGapAppender, skipPlaceholdersInBatches, isRealEvent } from './appending/append-after-gap.js'
+import { createRetryingAppender } from './appending/append.js'
+import type { EsdbConnection } from './client/connection.js'
+import { createStreamInspector } from './reading/inspect-stream.js'
+import type { EsdbReader } from './reading/read.js'
+import { toMetadataStream } from './reading/recorded-event.js'
+import { createStoreClosedError } from './client/retry.js'
+import { readLastScavenge } from './reading/scavenges.js'
+import { createLogFollower, type LogFollowerOptions } from './reading/log-follower.js'
+import { LogReplacementDetector } from './reading/log-replacement.js'
 
 /** The server cannot rewrite events. `createRewritableStore` adds that method. */
 export type ServerStore = Omit<RawEventStore, 'rewrite'>

@@ -2,12 +2,12 @@ import { randomUUID } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Logger } from 'pino'
 import type { RawEventStore } from '#store'
-import type { EsdbConnection } from '../connection.js'
-import { isTransient } from '../client-errors.js'
-import { withRetry } from '../retry.js'
+import type { EsdbConnection } from '../client/connection.js'
+import { isTransient } from '../client/client-errors.js'
+import { withRetry } from '../client/retry.js'
 import { planDeploymentStep, type DeploymentStep, type DeploymentTarget } from './plan.js'
-import { isProjectionRejection, ProjectionRequestRejectedError, type ProjectionErrorReason } from './errors.js'
-import type { ProjectionAdminClient } from './admin-client.js'
+import { isProjectionRejection, ProjectionRequestRejectedError, type ProjectionErrorReason } from '../client/projection-errors.js'
+import type { ProjectionAdminClient } from '../client/projection-admin-client.js'
 
 /** How long the deployment of one projection is retried. */
 const retryForMs = 10_000

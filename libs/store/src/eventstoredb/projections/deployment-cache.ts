@@ -1,5 +1,5 @@
 import { countEpochs, getRecordsSinceCreation, parseProjectionVersion } from './plan.js'
-import type { ProjectionAdminClient } from './admin-client.js'
+import type { ProjectionAdminClient } from '../client/projection-admin-client.js'
 
 /** Entries expire quickly, because another instance may reset a projection at any time. */
 const cacheTtlMs = 200

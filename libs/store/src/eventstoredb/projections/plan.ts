@@ -1,5 +1,5 @@
 import type { ProjectionDefinition } from '#store/projections'
-import type { ProjectionRecord } from './admin-client.js'
+import type { ProjectionRecord } from '../client/projection-admin-client.js'
 
 /**
  * Prepends a header with the projection's name and version to its source. The server thus stores the version together with the source,

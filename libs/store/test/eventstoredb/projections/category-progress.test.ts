@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto'
 import { expect, it, onTestFinished } from 'vitest'
-import { createCategoryReader } from '../../../src/eventstoredb/categories.js'
-import { openEsdbConnection } from '../../../src/eventstoredb/connection.js'
-import { fetchCategoryProgress } from '../../../src/eventstoredb/projections/system-projections.js'
+import { createCategoryReader } from '../../../src/eventstoredb/reading/categories.js'
+import { openEsdbConnection } from '../../../src/eventstoredb/client/connection.js'
+import { fetchCategoryProgress } from '../../../src/eventstoredb/client/system-projections.js'
 import { useEsdbDoubles } from '../support.js'
 
 const doubles = useEsdbDoubles()

@@ -8,7 +8,7 @@ import {
   type DeploymentStep,
   type DeploymentTarget,
 } from '../../../src/eventstoredb/projections/plan.js'
-import type { ProjectionRecord } from '../../../src/eventstoredb/projections/admin-client.js'
+import type { ProjectionRecord } from '../../../src/eventstoredb/client/projection-admin-client.js'
 
 const createQuery = (version: number, source = 'text') => addVersionHeader({ name: 'p', version, source, emits: true })
 const createTarget = (version: number, source?: string): DeploymentTarget => ({ query: createQuery(version, source), version, emits: true })

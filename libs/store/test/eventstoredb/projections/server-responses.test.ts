@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest'
 import { StoreUnavailableError, type EventLog, type RecordedEvent } from '#store'
 import type { EmittedEvent, ServerProjections, ReadEmittedOptions } from '#store/projections'
-import { translateClientError } from '../../../src/eventstoredb/client-errors.js'
+import { translateClientError } from '../../../src/eventstoredb/client/client-errors.js'
 import { parseEpochMarker, readEmitted, readEmittedFor } from '../../../src/eventstoredb/projections/read-emitted.js'
 import {
   getProjectionErrorReason,
   ProjectionRequestRejectedError,
   rethrowProjectionError,
-} from '../../../src/eventstoredb/projections/errors.js'
-import { parseLastHandledRevision, formatStateReason, parseProjectionStatus } from '../../../src/eventstoredb/projections/status.js'
+} from '../../../src/eventstoredb/client/projection-errors.js'
+import { parseLastHandledRevision, formatStateReason, parseProjectionStatus } from '../../../src/eventstoredb/client/projection-status.js'
 
 const grpcError = (code: number, message: string): Error => Object.assign(new Error(message), { code })
 

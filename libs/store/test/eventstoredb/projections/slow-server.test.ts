@@ -1,6 +1,6 @@
 import { EventStoreDBClient } from '@eventstore/db-client'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { waitForRebuild } from '../../../src/eventstoredb/projections/status.js'
+import { waitForRebuild } from '../../../src/eventstoredb/client/projection-status.js'
 import { esdbTestServers } from '../test-servers.js'
 import { createCountingProjection, useProjectionWorkbench } from './workbench.js'
 
