@@ -1,16 +1,21 @@
 // Pushes feed events to webhooks and forwards vendor callbacks to other backends, at least once and in order for each room.
 // Start reading at `webhook-dispatcher.ts` or `callback-forwarder.ts`. Both run `delivery-loop.ts`, which drives `pusher.ts`.
-export { validateTargetUrl } from './target-allowlist.js'
-export { BeforeHookRelay, type HookResponse } from './before-hook-relay.js'
-export type { ForwardedCallback } from './callback-source.js'
-export { updateDeliveryState, getDeliveryState, listDeliveryAttempts, type DeliveryAttempt } from './delivery-loop.js'
-export { createCallbackForwarder, forwardingStreamNames, maxForwardDelaySeconds, type CallbackForwarder } from './callback-forwarder.js'
-export type { StartHistory } from './register-targets.js'
-export { createDeliveryClient } from './delivery-client.js'
-export { InboxForwarder } from './inbox-forwarder.js'
-export { listManualErasureSteps } from './unerased-copies.js'
-export { generateWebhookSecret, validateWebhookSecret } from './signature.js'
-export { maxPendingStreamsWhenSkipping, skipDelivery, type SkipFailureReason } from './skip.js'
-export { listFailingStreams, resetRetries } from './delivery-state.js'
-export { createWebhookDispatcher, getWebhookSettings, getActiveSecrets, webhookStreamNames } from './webhook-dispatcher.js'
-export { getForwardingTargetName } from './forward-target.js'
+export { validateTargetUrl } from './engine/target-allowlist.js'
+export { BeforeHookRelay, type HookResponse } from './forwarding/before-hook-relay.js'
+export type { ForwardedCallback } from './forwarding/callback-source.js'
+export { updateDeliveryState, getDeliveryState, listDeliveryAttempts, type DeliveryAttempt } from './engine/delivery-loop.js'
+export {
+  createCallbackForwarder,
+  forwardingStreamNames,
+  maxForwardDelaySeconds,
+  type CallbackForwarder,
+} from './forwarding/callback-forwarder.js'
+export type { StartHistory } from './forwarding/register-targets.js'
+export { createDeliveryClient } from './engine/delivery-client.js'
+export { InboxForwarder } from './forwarding/inbox-forwarder.js'
+export { listManualErasureSteps } from './webhooks/unerased-copies.js'
+export { generateWebhookSecret, validateWebhookSecret } from './webhooks/signature.js'
+export { maxPendingStreamsWhenSkipping, skipDelivery, type SkipFailureReason } from './engine/skip.js'
+export { listFailingStreams, resetRetries } from './engine/delivery-state.js'
+export { createWebhookDispatcher, getWebhookSettings, getActiveSecrets, webhookStreamNames } from './webhooks/webhook-dispatcher.js'
+export { getForwardingTargetName } from './forwarding/forward-target.js'

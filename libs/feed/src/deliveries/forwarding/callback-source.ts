@@ -1,9 +1,9 @@
 import { maxInstanceSkewMs, readEventAt, type EventStore, type RecordedEvent } from '#store'
 import { getForwardingKey, isBeforeHook, type CallbackEvidence, type CallbackRequest } from '#room'
-import { readStreamsAfter, type StreamReadStart } from '../read-streams.js'
-import type { DeliveryItem, DeliverySource } from './delivery-source.js'
+import { readStreamsAfter, type StreamReadStart } from '../../read-streams.js'
+import type { DeliveryItem, DeliverySource } from '../engine/delivery-source.js'
 import { listTargetNames, type TargetIdentity } from './forward-target.js'
-import { getStreamsOfLane, toLanePosition } from './lanes.js'
+import { getStreamsOfLane, toLanePosition } from '../engine/lanes.js'
 
 /** The parts of a vendor callback that are sent to a forwarding target. */
 export interface ForwardedCallback extends Pick<CallbackRequest, 'query' | 'headers' | 'isVerified'> {

@@ -3,10 +3,10 @@ import { once } from 'node:events'
 import { BlockList, createServer, type AddressInfo } from 'node:net'
 import { expect, it, onTestFinished } from 'vitest'
 import { createDispatcher } from '#outbound'
-import { startHttpProxy } from '../../../../test/support/servers/http-proxy.js'
-import { startReceiver } from '../../../../test/support/servers/receiver.js'
-import { BeforeHookRelay } from '../../src/deliveries/before-hook-relay.js'
-import { createDeliveryClient } from '../../src/deliveries/delivery-client.js'
+import { startHttpProxy } from '../../../../../test/support/servers/http-proxy.js'
+import { startReceiver } from '../../../../../test/support/servers/receiver.js'
+import { BeforeHookRelay } from '../../../src/deliveries/forwarding/before-hook-relay.js'
+import { createDeliveryClient } from '../../../src/deliveries/engine/delivery-client.js'
 
 /** Posts to a receiver on loopback under another host name. DNS returns `addresses`, and the allowlist contains only 127.0.0.1. */
 const postThroughProxy = async (host: string, addresses: readonly string[], noProxy = '') => {

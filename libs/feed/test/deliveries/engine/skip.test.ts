@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { maxPendingStreamsWhenSkipping, skipDelivery } from '../../src/deliveries/skip.js'
-import { createDeliveryState, type DeliveryState } from '../../src/deliveries/delivery-state.js'
+import { maxPendingStreamsWhenSkipping, skipDelivery } from '../../../src/deliveries/engine/skip.js'
+import { createDeliveryState, type DeliveryState } from '../../../src/deliveries/engine/delivery-state.js'
 
 const now = '2026-03-26T17:29:16.000Z'
 /** Builds a log with one event for each entry in `rooms`. An event's cursor is its position as a string. */

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { runPusher } from '../../src/deliveries/pusher.js'
-import { createDeliveryState, resetRetries } from '../../src/deliveries/delivery-state.js'
-import { createInstances, type InstanceFailure } from './instances.js'
-import { createGrowingLog, createFlakyTarget } from './simulation.js'
-import { scaleCaseCount } from '../../../../test/support/runner/random-cases.js'
+import { runPusher } from '../../../src/deliveries/engine/pusher.js'
+import { createDeliveryState, resetRetries } from '../../../src/deliveries/engine/delivery-state.js'
+import { createInstances, type InstanceFailure } from '../support/instances.js'
+import { createGrowingLog, createFlakyTarget } from '../support/simulation.js'
+import { scaleCaseCount } from '../../../../../test/support/runner/random-cases.js'
 
 const logArbitrary = fc.constantFrom(2, 12, 300).chain((rooms) =>
   fc.record({

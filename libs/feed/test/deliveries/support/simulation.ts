@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { skipDelivery } from '../../src/deliveries/skip.js'
-import type { DeliveryItem, DeliveryOutcome, DeliverySource } from '../../src/deliveries/delivery-source.js'
-import type { DeliveryState } from '../../src/deliveries/delivery-state.js'
+import { skipDelivery } from '../../../src/deliveries/engine/skip.js'
+import type { DeliveryItem, DeliveryOutcome, DeliverySource } from '../../../src/deliveries/engine/delivery-source.js'
+import type { DeliveryState } from '../../../src/deliveries/engine/delivery-state.js'
 
 /** An event in the simulated log. Its cursor and its payload are both its position. */
 export type SimulatedEvent = DeliveryItem<number>

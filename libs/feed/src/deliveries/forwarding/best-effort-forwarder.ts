@@ -1,6 +1,6 @@
 import { pauseFor } from '#store'
 import type { ForwardedCallback } from './callback-source.js'
-import { isSuccessResponse, type HttpPostResult } from './delivery-client.js'
+import { isSuccessResponse, type HttpPostResult } from '../engine/delivery-client.js'
 
 /** The start time of each attempt, relative to the first. An attempt times out when the next one is due. */
 const attemptOffsetsMs = [0, 3_000, 6_500]

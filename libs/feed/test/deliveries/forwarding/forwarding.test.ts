@@ -4,10 +4,10 @@ import type { AddressInfo } from 'node:net'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { createClock } from '#store'
 import { createConsumerStore, createFeed } from '#feed'
-import { createMemoryStore } from '../../../store/test/support/memory-store.js'
-import { buildEvent, appendEvents } from '../fixtures.js'
-import { createCallbackForwarder, forwardingStreamNames } from '../../src/deliveries/index.js'
-import { silentLogger } from '../../../../test/support/service/test-logger.js'
+import { createMemoryStore } from '../../../../store/test/support/memory-store.js'
+import { buildEvent, appendEvents } from '../../fixtures.js'
+import { createCallbackForwarder, forwardingStreamNames } from '../../../src/deliveries/index.js'
+import { silentLogger } from '../../../../../test/support/service/test-logger.js'
 
 const cleanups: (() => Promise<unknown>)[] = []
 afterEach(async () => {

@@ -1,4 +1,4 @@
 import { BlockList } from 'node:net'
-import type { DeliveryAllowlist } from '../../src/deliveries/target-allowlist.js'
+import type { DeliveryAllowlist } from '../../../src/deliveries/engine/target-allowlist.js'
 
 export const emptyAllowlist: DeliveryAllowlist = { hosts: new Set(), networks: new BlockList() }

@@ -1,6 +1,6 @@
 import type { CloudEvent, Feed, FeedFilter, FeedLocation } from '#feed'
 import { isOnAirEventType, parseRoomStreamName, toRoomStreamName } from '#room'
-import type { DeliveryItem, DeliverySource } from './delivery-source.js'
+import type { DeliveryItem, DeliverySource } from '../engine/delivery-source.js'
 
 /** A serialized feed event. The ID is a separate field so that the JSON does not have to be parsed again. */
 export interface SerializedFeedEvent {

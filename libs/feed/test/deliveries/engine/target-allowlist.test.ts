@@ -1,7 +1,7 @@
 import { BlockList } from 'node:net'
 import { describe, expect, it } from 'vitest'
-import { validateTargetUrl } from '../../src/deliveries/target-allowlist.js'
-import { emptyAllowlist } from './empty-allowlist.js'
+import { validateTargetUrl } from '../../../src/deliveries/engine/target-allowlist.js'
+import { emptyAllowlist } from '../support/empty-allowlist.js'
 
 const networks = new BlockList()
 networks.addSubnet('10.0.0.0', 8, 'ipv4')

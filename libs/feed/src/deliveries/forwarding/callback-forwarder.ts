@@ -13,17 +13,17 @@ import {
   type CallbackSourceDeps,
   type StoredCallback,
 } from './callback-source.js'
-import { createDeliveryClient } from './delivery-client.js'
-import { updateDeliveryState, runDeliveryLoop, getDeliveryState, listDeliveryAttempts } from './delivery-loop.js'
-import type { DeliveryItem } from './delivery-source.js'
-import { listFailingStreams } from './delivery-state.js'
+import { createDeliveryClient } from '../engine/delivery-client.js'
+import { updateDeliveryState, runDeliveryLoop, getDeliveryState, listDeliveryAttempts } from '../engine/delivery-loop.js'
+import type { DeliveryItem } from '../engine/delivery-source.js'
+import { listFailingStreams } from '../engine/delivery-state.js'
 import { getForwardingTargetName, type TargetIdentity } from './forward-target.js'
 import type { InboxForwarder } from './inbox-forwarder.js'
-import { DeliveryPauseController, type LaneFilter } from './shared-pause.js'
-import { readStreamsAfter } from '../read-streams.js'
-import { getStreamsOfLane, toLanePosition } from './lanes.js'
+import { DeliveryPauseController, type LaneFilter } from '../engine/shared-pause.js'
+import { readStreamsAfter } from '../../read-streams.js'
+import { getStreamsOfLane, toLanePosition } from '../engine/lanes.js'
 import { getTargetSettings, registerTargets, type StartHistory } from './register-targets.js'
-import { skipDelivery, type SkipFailureReason } from './skip.js'
+import { skipDelivery, type SkipFailureReason } from '../engine/skip.js'
 
 /** The event streams that store the delivery progress of each URL in LIVE_CALLBACK_FORWARD_URL. */
 export const forwardingStreamNames = { registry: 'forwards', progress: 'forward-' }

@@ -2,12 +2,12 @@ import { randomUUID } from 'node:crypto'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { createConsumerStore, createFeed } from '#feed'
 import { forwardingStreamNames, getDeliveryState, updateDeliveryState } from '#feed/deliveries'
-import { createTestLogger } from '../../../../test/support/service/test-logger.js'
-import { createMemoryStore } from '../../../store/test/support/memory-store.js'
-import { createCallbackSource } from '../../src/deliveries/callback-source.js'
-import { createStreamRetryState } from '../../src/deliveries/delivery-state.js'
-import { getTargetSettings, registerTargets } from '../../src/deliveries/register-targets.js'
-import { appendEvents, buildEvent } from '../fixtures.js'
+import { createTestLogger } from '../../../../../test/support/service/test-logger.js'
+import { createMemoryStore } from '../../../../store/test/support/memory-store.js'
+import { createCallbackSource } from '../../../src/deliveries/forwarding/callback-source.js'
+import { createStreamRetryState } from '../../../src/deliveries/engine/delivery-state.js'
+import { getTargetSettings, registerTargets } from '../../../src/deliveries/forwarding/register-targets.js'
+import { appendEvents, buildEvent } from '../../fixtures.js'
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['Date'] }))
 afterEach(() => void vi.useRealTimers())

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { openErasureFixture } from '../../../../test/support/fixtures/erasure-fixture.js'
-import { runRetention } from '../../../../test/support/fixtures/rewrite-fixture.js'
-import { resolveCallbackCursor, toCallbackCursor } from '../../src/deliveries/callback-source.js'
+import { openErasureFixture } from '../../../../../test/support/fixtures/erasure-fixture.js'
+import { runRetention } from '../../../../../test/support/fixtures/rewrite-fixture.js'
+import { resolveCallbackCursor, toCallbackCursor } from '../../../src/deliveries/forwarding/callback-source.js'
 
 it('finds the callback of a cursor after its room has moved, even if the room ID is used again', async () => {
   const fixture = await openErasureFixture()

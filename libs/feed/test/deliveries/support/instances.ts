@@ -1,5 +1,5 @@
-import { runPusher } from '../../src/deliveries/pusher.js'
-import { createDeliveryState, type DeliveryState } from '../../src/deliveries/delivery-state.js'
+import { runPusher } from '../../../src/deliveries/engine/pusher.js'
+import { createDeliveryState, type DeliveryState } from '../../../src/deliveries/engine/delivery-state.js'
 import type { SimulatedEvent, createGrowingLog, createFlakyTarget } from './simulation.js'
 
 /** `replaced` means that another instance has taken over. `storeless` means that the store can no longer be written. */

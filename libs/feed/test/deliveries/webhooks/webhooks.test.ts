@@ -2,8 +2,8 @@ import { setImmediate as nextRound } from 'node:timers/promises'
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { createClock, StoreUnavailableError, type EventStore } from '#store'
 import { createConsumerStore, createFeed } from '#feed'
-import { createMemoryStore } from '../../../store/test/support/memory-store.js'
-import { buildEvent, appendEvents } from '../fixtures.js'
+import { createMemoryStore } from '../../../../store/test/support/memory-store.js'
+import { buildEvent, appendEvents } from '../../fixtures.js'
 import {
   updateDeliveryState,
   createWebhookDispatcher,
@@ -11,8 +11,8 @@ import {
   resetRetries,
   getWebhookSettings,
   webhookStreamNames,
-} from '../../src/deliveries/index.js'
-import { silentLogger } from '../../../../test/support/service/test-logger.js'
+} from '../../../src/deliveries/index.js'
+import { silentLogger } from '../../../../../test/support/service/test-logger.js'
 
 /** Registers a webhook for all events in the store, with short retry delays. */
 const createFixture = async (

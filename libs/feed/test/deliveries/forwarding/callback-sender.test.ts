@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { startReceiver } from '../../../../test/support/servers/receiver.js'
-import { createCallbackSender } from '../../src/deliveries/callback-sender.js'
-import { createDeliveryClient } from '../../src/deliveries/delivery-client.js'
+import { startReceiver } from '../../../../../test/support/servers/receiver.js'
+import { createCallbackSender } from '../../../src/deliveries/forwarding/callback-sender.js'
+import { createDeliveryClient } from '../../../src/deliveries/engine/delivery-client.js'
 
 it.each([
   ['renewed', 200],

@@ -1,9 +1,9 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { InboxForwarder } from '#feed/deliveries'
-import { buildSeatsCallback } from '../../../../test/support/steps/on-air-steps.js'
-import { startReceiver } from '../../../../test/support/servers/receiver.js'
-import { silentLogger } from '../../../../test/support/service/test-logger.js'
-import { createDataDir, openIntake } from '../../../ledger/test/inbox/intake-fixture.js'
+import { buildSeatsCallback } from '../../../../../test/support/steps/on-air-steps.js'
+import { startReceiver } from '../../../../../test/support/servers/receiver.js'
+import { silentLogger } from '../../../../../test/support/service/test-logger.js'
+import { createDataDir, openIntake } from '../../../../ledger/test/inbox/intake-fixture.js'
 
 const setUp = async (respond?: Parameters<typeof startReceiver>[0]) => {
   const target = await startReceiver(respond)

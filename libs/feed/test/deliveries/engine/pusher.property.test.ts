@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { runPusher } from '../../src/deliveries/pusher.js'
-import type { DeliveryItem, DeliverySource } from '../../src/deliveries/delivery-source.js'
-import { createDeliveryState, type DeliveryState } from '../../src/deliveries/delivery-state.js'
+import { runPusher } from '../../../src/deliveries/engine/pusher.js'
+import type { DeliveryItem, DeliverySource } from '../../../src/deliveries/engine/delivery-source.js'
+import { createDeliveryState, type DeliveryState } from '../../../src/deliveries/engine/delivery-state.js'
 
 /** Creates a source with one event for each entry in `lanes`. An event's cursor is its number, counting from 1. */
 const createLog = (lanes: readonly string[]): DeliverySource<number> => {

@@ -1,9 +1,9 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { createConsumerStore, createFeed } from '#feed'
-import { createMemoryStore } from '../../../store/test/support/memory-store.js'
-import { runDeliveryLoop } from '../../src/deliveries/delivery-loop.js'
-import { createGrowingLog } from './simulation.js'
-import { silentLogger } from '../../../../test/support/service/test-logger.js'
+import { createMemoryStore } from '../../../../store/test/support/memory-store.js'
+import { runDeliveryLoop } from '../../../src/deliveries/engine/delivery-loop.js'
+import { createGrowingLog } from '../support/simulation.js'
+import { silentLogger } from '../../../../../test/support/service/test-logger.js'
 
 it('does not start the failover timeout until the active instance has events to deliver', async () => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date', 'performance'], fakeNodeBuiltins: true })

@@ -1,7 +1,7 @@
 import type { Logger } from 'pino'
 import type { ConsumerRecord, ConsumerRegistration, ConsumerStore } from '#feed'
 import type { JsonObject } from '#store'
-import { maxConsumersPerOwner, type ConsumerRegistrationRequest } from '../consumers/registry.js'
+import { maxConsumersPerOwner, type ConsumerRegistrationRequest } from '../../consumers/registry.js'
 import {
   callbackStartCursor,
   createCallbackSource,
@@ -9,8 +9,8 @@ import {
   toCallbackCursor,
   type CallbackSourceDeps,
 } from './callback-source.js'
-import { getDeliveryState } from './delivery-loop.js'
-import { getStreamsWithBacklog } from './delivery-state.js'
+import { getDeliveryState } from '../engine/delivery-loop.js'
+import { getStreamsWithBacklog } from '../engine/delivery-state.js'
 import type { Predecessor } from './forward-target.js'
 
 /** Stored as the push settings of a target's registration, which older releases ignore. */

@@ -1,5 +1,5 @@
 import type { ForwardedCallback } from './callback-source.js'
-import type { DeliveryClient, HttpPostResult } from './delivery-client.js'
+import type { DeliveryClient, HttpPostResult } from '../engine/delivery-client.js'
 import { appendQueryString } from './forward-target.js'
 
 /** Returns the callback's query string with a current signature, or undefined if the callback needs none or must not get one. */

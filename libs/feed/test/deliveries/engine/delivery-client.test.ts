@@ -4,10 +4,10 @@ import { once } from 'node:events'
 import { createServer as createTlsServer } from 'node:https'
 import { BlockList, createServer, type AddressInfo, type Server, type Socket } from 'node:net'
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest'
-import { createCertificate } from '../../../../test/double/certificate.js'
-import type { DeliveryAllowlist } from '../../src/deliveries/target-allowlist.js'
-import { createDeliveryClient, type DeliveryNetworkOptions } from '../../src/deliveries/delivery-client.js'
-import { emptyAllowlist } from './empty-allowlist.js'
+import { createCertificate } from '../../../../../test/double/certificate.js'
+import type { DeliveryAllowlist } from '../../../src/deliveries/engine/target-allowlist.js'
+import { createDeliveryClient, type DeliveryNetworkOptions } from '../../../src/deliveries/engine/delivery-client.js'
+import { emptyAllowlist } from '../support/empty-allowlist.js'
 
 const networks = new BlockList()
 networks.addAddress('127.0.0.1')

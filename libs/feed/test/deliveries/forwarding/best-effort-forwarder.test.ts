@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { createBestEffortForwarder } from '../../src/deliveries/best-effort-forwarder.js'
+import { createBestEffortForwarder } from '../../../src/deliveries/forwarding/best-effort-forwarder.js'
 
 const callback = { query: '', headers: {}, body: '{}' }
 const forwardWithResponses = async (statuses: readonly number[], retryAfter?: number) => {

@@ -8,8 +8,8 @@ import { pauseFor } from '#store'
 import { createBestEffortForwarder, type ForwardResult } from './best-effort-forwarder.js'
 import { createCallbackSender, type CallbackSender, type SignatureRenewer } from './callback-sender.js'
 import { toForwardedCallback, type ForwardedCallback, type StoredCallback } from './callback-source.js'
-import { createDeliveryClient, isSuccessResponse, type DeliveryClient, type HttpPostResult } from './delivery-client.js'
-import type { DeliveryItem } from './delivery-source.js'
+import { createDeliveryClient, isSuccessResponse, type DeliveryClient, type HttpPostResult } from '../engine/delivery-client.js'
+import type { DeliveryItem } from '../engine/delivery-source.js'
 import { getForwardingTargetName, listTargetNames, type Predecessor } from './forward-target.js'
 
 interface InboxEntry {
