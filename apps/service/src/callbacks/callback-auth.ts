@@ -15,7 +15,7 @@ import {
   type Settings,
 } from '#platform'
 import { isBeforeHookCommand } from '#room'
-import type { CallbackMonitor } from './callback-monitor.js'
+import type { CallbackMonitor } from './monitoring/callback-monitor.js'
 import { readQueryAndHeaders, type QueryAndHeaders } from './forwarding/original-request.js'
 import { createSenderVerifier, type SenderVerifier } from './verify-sender.js'
 

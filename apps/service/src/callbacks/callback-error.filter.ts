@@ -1,7 +1,7 @@
 import { Catch, Inject, type ArgumentsHost } from '@nestjs/common'
 import type { FastifyRequest } from 'fastify'
 import { LOGGER, ProblemFilter, toProblem, type Logger } from '#platform'
-import { CallbackMonitor } from './callback-monitor.js'
+import { CallbackMonitor } from './monitoring/callback-monitor.js'
 
 /** Records a failed callback in the statistics and metrics, then sends the standard error response. */
 @Catch()

@@ -6,9 +6,9 @@ import { INBOX_FORWARDERS } from '../deliveries/tokens.js'
 import { BeforeHookService } from './before-hooks/before-hook.service.js'
 import { CallbackAuth } from './callback-auth.js'
 import { CallbackGateway } from './callback-gateway.js'
-import { CallbackMonitor } from './callback-monitor.js'
+import { CallbackMonitor } from './monitoring/callback-monitor.js'
 import { ForwardingIntake } from './forwarding/forwarding-intake.js'
-import { ReceivedCallbackLog } from './received-callback-log.js'
+import { ReceivedCallbackLog } from './monitoring/received-callback-log.js'
 import { CALLBACK_READER } from './tokens.js'
 
 /** Makes the services of the `CallbackGateway` injectable. */

@@ -9,10 +9,10 @@ import { recordForwardingAttempt } from '../deliveries/deliveries.metrics.js'
 import { Clock } from '../infrastructure/clock.js'
 import { BeforeHookService } from './before-hooks/before-hook.service.js'
 import { CallbackAuth } from './callback-auth.js'
-import { CallbackMonitor } from './callback-monitor.js'
+import { CallbackMonitor } from './monitoring/callback-monitor.js'
 import { ForwardingIntake } from './forwarding/forwarding-intake.js'
-import { countDrainedCallback, registerInboxGauges } from './inbox.metrics.js'
-import { ReceivedCallbackLog } from './received-callback-log.js'
+import { countDrainedCallback, registerInboxGauges } from './monitoring/inbox.metrics.js'
+import { ReceivedCallbackLog } from './monitoring/received-callback-log.js'
 
 /** Creates the services that accept and forward callbacks without the store. They exist before Nest starts, and the application shares them. */
 export class CallbackGateway {

@@ -8,7 +8,7 @@ import { pauseRetention } from '#ledger'
 import { Coverage } from '#ledger/coverage'
 import { LOGGER, type Logger } from '#platform'
 import { isSharedStore, markErrorAsSensitive, StoreUnavailableError, type EventStore } from '#store'
-import { ReceivedCallbackLog } from '../callbacks/received-callback-log.js'
+import { ReceivedCallbackLog } from '../callbacks/monitoring/received-callback-log.js'
 import { Clock } from '../infrastructure/clock.js'
 import { AUDIT_LOG, EVENT_STORE, ROOM_INDEX } from '../infrastructure/tokens.js'
 

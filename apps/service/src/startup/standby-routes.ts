@@ -21,7 +21,7 @@ import { buildCredentialResolver } from '../auth/auth.providers.js'
 import { callbackRouteSettings, readVerifiedCallback } from '../callbacks/callback-auth.js'
 import type { CallbackGateway } from '../callbacks/callback-gateway.js'
 import { callbacksUnavailableProblem, sendCallbackResponse } from '../callbacks/callback-responses.js'
-import type { UnreportedChanges } from '../callbacks/missing-callbacks.service.js'
+import type { UnreportedChanges } from '../callbacks/monitoring/missing-callbacks.service.js'
 import { RecordCallbackCommand, RecordCallbackHandler } from '../callbacks/record-callback.handler.js'
 import type { ClosingNotice } from './closing-notice.js'
 

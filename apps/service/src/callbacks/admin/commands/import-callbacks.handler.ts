@@ -2,7 +2,7 @@ import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import type { CallbackImporter, ImportResult } from '#ledger'
 import { invalidFieldProblem } from '#platform'
-import { CALLBACK_IMPORTER } from '../tokens.js'
+import { CALLBACK_IMPORTER } from '../../tokens.js'
 
 export class ImportCallbacksCommand extends Command<readonly ImportResult[]> {
   constructor(

@@ -4,10 +4,10 @@ import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { FastifyRequest } from 'fastify'
 import type { ImportResult } from '#ledger'
 import { CurrentRequester, RequireScopes, type Requester } from '#platform'
-import { CallbackMonitor } from './callback-monitor.js'
+import { CallbackMonitor } from '../monitoring/callback-monitor.js'
 import { ImportCallbacksCommand } from './commands/import-callbacks.handler.js'
 import { ImportCallbacksDto } from './dto/import-callbacks.dto.js'
-import { MissingCallbacksService } from './missing-callbacks.service.js'
+import { MissingCallbacksService } from '../monitoring/missing-callbacks.service.js'
 
 /** Admin endpoints for monitoring and importing callbacks. The callbacks themselves are received by `VendorCallbackController`. */
 @ApiTags('operating')

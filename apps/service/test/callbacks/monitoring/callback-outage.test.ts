@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { findLossOutage, isCallbackOutage } from '../../src/callbacks/callback-outage.js'
+import { findLossOutage, isCallbackOutage } from '../../../src/callbacks/monitoring/callback-outage.js'
 
 it.each([
   ['an idle application', 0, 0, false, false],

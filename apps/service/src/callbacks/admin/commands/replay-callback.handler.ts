@@ -2,7 +2,7 @@ import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import type { Quarantine, Refusal, ReplayResult } from '#ledger'
 import type { Requester } from '#platform'
-import { QUARANTINE } from '../tokens.js'
+import { QUARANTINE } from '../../tokens.js'
 
 export class ReplayCallbackCommand extends Command<ReplayResult | Refusal> {
   constructor(

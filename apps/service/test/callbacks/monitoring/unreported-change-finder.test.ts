@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { UnreportedChangeFinder } from '../../src/callbacks/unreported-change-finder.js'
+import { UnreportedChangeFinder } from '../../../src/callbacks/monitoring/unreported-change-finder.js'
 
 const toTime = (minute) => new Date(minute * 60_000).toISOString()
 

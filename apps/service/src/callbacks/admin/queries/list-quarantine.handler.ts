@@ -1,7 +1,7 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import type { Page, Quarantine, QuarantinedCallback, Refusal } from '#ledger'
-import { QUARANTINE } from '../tokens.js'
+import { QUARANTINE } from '../../tokens.js'
 
 export class ListQuarantineQuery extends Query<Page<QuarantinedCallback> | Refusal> {
   constructor(

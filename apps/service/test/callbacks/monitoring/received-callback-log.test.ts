@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { ReceivedCallbackLog } from '../../src/callbacks/received-callback-log.js'
+import { ReceivedCallbackLog } from '../../../src/callbacks/monitoring/received-callback-log.js'
 
 const createArrival = (time: string, delayMs: number | null, result = 'recorded') => ({
   at: `2026-03-26T${time}.000Z`,

@@ -3,7 +3,7 @@ import type { RunTracker } from '#ledger/coverage'
 import type { Inbox } from '#ledger/inbox'
 import { buildCallbackUrl, toCanonicalCommand, listRequiredCommands, testCallbackCommand, verifyCallbackSignature } from '#live-engine'
 import { registerCounter, registerHistogram, createThrottledReporter, type Logger, type Problem, type Settings } from '#platform'
-import type { Clock } from '../infrastructure/clock.js'
+import type { Clock } from '../../infrastructure/clock.js'
 import type { ReceivedCallbackLog } from './received-callback-log.js'
 import { probeUserAgent } from './send-probe.js'
 
