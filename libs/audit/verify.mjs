@@ -159,7 +159,7 @@ var unsafeCharacters = /[^\P{Cc}\n]|[\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu;
 var escapeCodeUnits = (text) => Array.from({ length: text.length }, (_, index) => `\\u${text.charCodeAt(index).toString(16).padStart(4, "0")}`).join("");
 /** Makes untrusted text safe to print to a terminal, using escapes such as `\u202e`. Escaped JSON still parses to the same value. */
 var escapeControlCharacters = (text) => text.replace(unsafeCharacters, escapeCodeUnits);
-// apps/cli/src/run-command.ts
+// apps/cli/src/common/run-command.ts
 /** An error that the user can fix. Its message is shown to the user and must not contain secrets. */
 var UserError = class extends Error {
 	name = "UserError";
@@ -5583,7 +5583,7 @@ var writeFileDurably = (path, content, flag) => {
 	});
 	syncDirectory(dirname(realpathSync(path)));
 };
-// apps/cli/src/service-client.ts
+// apps/cli/src/common/service-client.ts
 /**
 * Reads the text file that an option refers to.
 * @throws UserError that names the option if the file cannot be read

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { readRoomIds } from '../../apps/cli/src/adopt/read-room-ids.js'
-import { readAccounts } from '../../apps/cli/src/read-accounts.js'
+import { readAccounts } from '../../apps/cli/src/erase/read-accounts.js'
 import { adoptFiles, eraseFiles } from './manual-inputs.js'
 
 const writeList = (content: string): string => {

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { findPackageJSON } from 'node:module'
 import { Command, Option } from 'commander'
-import { groupCommands } from './help-groups.js'
-import { resolveManualPaths } from './help-manual.js'
+import { groupCommands } from './common/help-groups.js'
+import { resolveManualPaths } from './common/help-manual.js'
 import type { VerifyOptions } from './verify.js'
 import type * as Webhooks from './webhooks.js'
 
@@ -20,9 +20,9 @@ const lazy =
     { userErrorExitCode, keepsFilesOpen }: CommandOptions = {},
   ) =>
   async (...args: Args): Promise<void> => {
-    const { runCommand } = await import('./run-command.js')
-    const { withPreservedFileOwnership } = await import('./file-ownership.js')
-    const { applyConfiguredProxy } = await import('./settings.js')
+    const { runCommand } = await import('./common/run-command.js')
+    const { withPreservedFileOwnership } = await import('./common/file-ownership.js')
+    const { applyConfiguredProxy } = await import('./common/settings.js')
     await applyConfiguredProxy()
     await runCommand(() => withPreservedFileOwnership(async () => (await load())(...args), [], { keepsFilesOpen }), userErrorExitCode)
   }
@@ -37,7 +37,7 @@ export const createProgram = (): Command => {
     guardHostCommand(command, program.args)
     // `doctor` reports these warnings among its findings.
     if (command.name() !== 'doctor') {
-      const [{ readEnvWarnings }, { printError }] = await Promise.all([import('./settings.js'), import('./run-command.js')])
+      const [{ readEnvWarnings }, { printError }] = await Promise.all([import('./common/settings.js'), import('./common/run-command.js')])
       readEnvWarnings().forEach((warning) => printError(`Warning: ${warning}`))
     }
   })
@@ -130,7 +130,7 @@ export const createProgram = (): Command => {
       ).choices(['replace', 'keep']),
     )
     .option('--dry-run', 'show the counts, mentions, and blockers without erasing anything')
-    .action(lazy(async () => (await import('./erase.js')).eraseAccounts))
+    .action(lazy(async () => (await import('./erase/erase.js')).eraseAccounts))
 
   program
     .command('backup')
@@ -233,7 +233,10 @@ export const createProgram = (): Command => {
     .action(
       lazy(
         async () => {
-          const [{ verifyExportFile }, { createProgressReporter }] = await Promise.all([import('./verify.js'), import('./progress.js')])
+          const [{ verifyExportFile }, { createProgressReporter }] = await Promise.all([
+            import('./verify.js'),
+            import('./common/progress.js'),
+          ])
           return (file: string, options: VerifyOptions) =>
             verifyExportFile(file, options, createProgressReporter(process.stderr, 'kB', 1024))
         },

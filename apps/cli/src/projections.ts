@@ -2,10 +2,10 @@ import { openStore } from '#ledger/open'
 import { readSettings } from '#platform/settings'
 import type { EventStore } from '#store'
 import { projectionDefinitions, type Projections, type ProjectionStatus } from '#store/projections'
-import { logger } from './logger.js'
-import { print, UserError, formatTable } from './run-command.js'
-import { readEnv } from './settings.js'
-import { createStoreErrorHandler, checkStoreExists } from './stores.js'
+import { logger } from './common/logger.js'
+import { print, UserError, formatTable } from './common/run-command.js'
+import { readEnv } from './common/settings.js'
+import { createStoreErrorHandler, checkStoreExists } from './common/stores.js'
 
 const projectionNames = projectionDefinitions.map(({ name }) => name)
 

@@ -1,7 +1,7 @@
 import { rotateKeyFile } from '#audit'
-import { withPreservedFileOwnership } from './file-ownership.js'
-import { print, UserError } from './run-command.js'
-import { loadServeSettings } from './settings.js'
+import { withPreservedFileOwnership } from './common/file-ownership.js'
+import { print, UserError } from './common/run-command.js'
+import { loadServeSettings } from './common/settings.js'
 
 /**
  * Runs `room-ledger rotate-key`. The command does not open the store, so it is safe while the service is running. The service keeps

@@ -1,7 +1,7 @@
 import { createSettingsReader, getStartupExitCode, SettingsError } from '#platform/settings'
-import { reportFailure } from './run-command.js'
+import { reportFailure } from './common/run-command.js'
 import { exitWhenNpmExits } from './serve/exit-with-npm.js'
-import { readEnv } from './settings.js'
+import { readEnv } from './common/settings.js'
 
 /** The sandbox is a separate app, so it is loaded by URL. It reads the process environment and handles signals itself. */
 const sandboxEntry = new URL('../../sandbox/src/main.js', import.meta.url).href

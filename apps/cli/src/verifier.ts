@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util'
-import { UserError, runCommand } from './run-command.js'
+import { UserError, runCommand } from './common/run-command.js'
 import { verifyExportFile } from './verify.js'
 
 // The standalone version of `room-ledger verify`. `npm run verifier` bundles it into one file that needs only Node.

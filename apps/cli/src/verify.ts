@@ -14,9 +14,9 @@ import {
   type TrustOptions,
 } from '#audit/export/verify'
 import { writeFileDurably } from '#files'
-import type { ProgressRunner } from './progress.js'
-import { toSingleLine, print, getErrorCode, UserError } from './run-command.js'
-import { readFileOption } from './service-client.js'
+import type { ProgressRunner } from './common/progress.js'
+import { toSingleLine, print, getErrorCode, UserError } from './common/run-command.js'
+import { readFileOption } from './common/service-client.js'
 
 export interface VerifyOptions {
   readonly key?: string | undefined

@@ -1,6 +1,6 @@
 import type { DeliveryAttempt } from '#feed/deliveries'
-import { toSingleLine, formatTable, print, UserError } from './run-command.js'
-import { createServiceClient } from './service-client.js'
+import { toSingleLine, formatTable, print, UserError } from './common/run-command.js'
+import { createServiceClient } from './common/service-client.js'
 
 /** The fields of a webhook in the `GET /v1/webhooks` response that the CLI displays. */
 interface Webhook {

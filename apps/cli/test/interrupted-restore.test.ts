@@ -9,7 +9,7 @@ import { eventually } from '../../../test/support/runner/eventually.js'
 import { buildTestSettings, createApiCaller, writeKey } from '../../../test/support/service/test-settings.js'
 import { startService } from '../../../test/support/vendors/sandbox.js'
 import { createCallbackClient } from '../../../test/support/vendors/vendor-load.js'
-import { readLedgerFile } from '../src/stores.js'
+import { readLedgerFile } from '../src/common/stores.js'
 
 const account = 'annabelle'
 const directory = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'room-ledger-interrupted-')))

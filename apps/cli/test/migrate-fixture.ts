@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import type { EventStore, EventToAppend, RecordedEvent } from '#store'
-import type { ProgressRunner } from '../src/progress.js'
+import type { ProgressRunner } from '../src/common/progress.js'
 
 export const withoutProgress: ProgressRunner = (_name, _total, task) => task(() => undefined)
 

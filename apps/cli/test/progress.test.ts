@@ -1,6 +1,6 @@
 import { Writable } from 'node:stream'
 import { describe, expect, it } from 'vitest'
-import { createProgressReporter } from '../src/progress.js'
+import { createProgressReporter } from '../src/common/progress.js'
 
 /** Creates a fake standard error stream that may or may not be a terminal. */
 const createOutput = (isTTY: boolean) => {

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { sendJsonRequest } from '../src/service-client.js'
+import { sendJsonRequest } from '../src/common/service-client.js'
 
 const startRequest = async () => {
   const server = createServer().listen(0, '127.0.0.1')

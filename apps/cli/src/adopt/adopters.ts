@@ -3,9 +3,9 @@ import { KeyedMutex } from '#async'
 import { reconcileRoom } from '#ledger'
 import { createLiveEngine, getProblemTypeForVendorCode, VendorClock, type VendorFailure } from '#live-engine'
 import { loadSettings, type Environment } from '#platform/settings'
-import { UserError } from '../run-command.js'
-import type { ServiceFailure, ServiceClient } from '../service-client.js'
-import { openLocalLedger } from '../stores.js'
+import { UserError } from '../common/run-command.js'
+import type { ServiceFailure, ServiceClient } from '../common/service-client.js'
+import { openLocalLedger } from '../common/stores.js'
 
 /** A failure to add a room to the ledger. `failed` affects only this room, `transient` can be retried, and `fatal` affects all rooms. */
 interface AdoptionFailure {

@@ -1,8 +1,8 @@
 import { existsSync, lchownSync, readdirSync, statSync, type Stats } from 'node:fs'
 import { join } from 'node:path'
 import { createDirectoryDurably, writeFileDurably } from '#files'
-import { syncOwnership } from '../file-ownership.js'
-import { getErrorCode, UserError } from '../run-command.js'
+import { syncOwnership } from '../common/file-ownership.js'
+import { getErrorCode, UserError } from '../common/run-command.js'
 
 /** Returns the paths of the files in a backup. The names do not depend on the settings, so a backup can be restored anywhere. */
 export const getBackupFiles = (directory: string) => ({ ledger: join(directory, 'room-ledger.db'), key: join(directory, 'audit-key.pem') })

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, rmdirSync, rmSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { syncDirectory, writeFileDurably } from '#files'
 import { sqliteFileSuffixes } from '#formats'
-import { formatCount, getErrorCode, print, printError, UserError } from '../run-command.js'
+import { formatCount, getErrorCode, print, printError, UserError } from '../common/run-command.js'
 import { removeInterruptedBackup } from './partial-backup.js'
 
 /** Marks a directory as one that pruning may delete. */

@@ -2,7 +2,7 @@ import { inspectAuditLog, readRegisteredSigningKeys, type NoteVerifier } from '#
 import { listUnfinishedRewrites, merkleTreeStreams, readLedgerIdentity } from '#ledger'
 import { findVendorAppMismatch, type Settings } from '#platform/settings'
 import type { EventLog } from '#store'
-import { UserError } from '../run-command.js'
+import { UserError } from '../common/run-command.js'
 
 /** Compares every event with the log's signed checkpoints. Returns the problem, or undefined if there is none. */
 export const findCheckpointConflict = async (log: EventLog): Promise<string | undefined> => {

@@ -3,7 +3,7 @@ import { getWebhookSettings, webhookStreamNames } from '#feed/deliveries'
 import type { CarryOverReport } from '#ledger/restore'
 import type { TimeSpan } from '#room'
 import type { EventLog, RecordedEvent } from '#store'
-import { formatCount, toSingleLine } from '../run-command.js'
+import { formatCount, toSingleLine } from '../common/run-command.js'
 
 const formatList = (heading: string, items: readonly string[]): readonly string[] =>
   items.length === 0 ? [] : [heading, ...items.map((item) => `  ${toSingleLine(item)}`)]

@@ -3,7 +3,7 @@ import { readConsumerRegistry } from '#feed'
 import { getWebhookSettings, webhookStreamNames } from '#feed/deliveries'
 import type { Settings } from '#platform/settings'
 import type { EventLog } from '#store'
-import { toSingleLine } from '../run-command.js'
+import { toSingleLine } from '../common/run-command.js'
 
 /** The rest of a URL may contain a secret. */
 const describeHost = (name: string, url: string | undefined): string | undefined => url && `${name} (${URL.parse(url)?.origin})`

@@ -2,9 +2,9 @@ import { dirname } from 'node:path'
 import { isBackedUpStream, openStore } from '#ledger/open'
 import type { Settings } from '#platform/settings'
 import { LogReplacedError, type EventLog, type EventStore, type RecordedEvent } from '#store'
-import { groupIntoBatches } from '../batches.js'
+import { groupIntoBatches } from '../common/batches.js'
 import { selectEvents } from '../migrate/migrate-log.js'
-import { runWithTerminalProgress } from '../progress.js'
+import { runWithTerminalProgress } from '../common/progress.js'
 import { assertSpaceForCopy } from './copy-space.js'
 
 const pageLimits = {

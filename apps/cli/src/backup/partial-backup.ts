@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { isSqliteBusyError, lockSqliteFile } from '#store/sqlite-file'
-import { UserError } from '../run-command.js'
+import { UserError } from '../common/run-command.js'
 import { getBackupFiles } from './backup-directory.js'
 
 const partialFileName = /^room-ledger\.db\.part/

@@ -11,7 +11,7 @@ import {
 import { createApiClientEventMetadata, merkleTreeStreams } from '#ledger'
 import type { Settings } from '#platform/settings'
 import type { EventStore } from '#store'
-import { printError } from '../run-command.js'
+import { printError } from '../common/run-command.js'
 import type { ReplacedLedger } from './replaced-ledger.js'
 
 /**

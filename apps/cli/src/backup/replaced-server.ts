@@ -3,8 +3,8 @@ import { isBackedUpStream, markLedgerReplaced, readReplacement, RestoreMarkError
 import { findRunningInstances, readLatestRuns } from '#ledger/restore'
 import type { Settings } from '#platform/settings'
 import type { EventStore } from '#store'
-import { print, printError, UserError } from '../run-command.js'
-import { openSourceForCopy } from '../stores.js'
+import { print, printError, UserError } from '../common/run-command.js'
+import { openSourceForCopy } from '../common/stores.js'
 import { downloadLedger } from './download-ledger.js'
 
 /** The state in which a restore has read the configured ledger on EventStoreDB. */

@@ -5,7 +5,7 @@ import { syncDirectory } from '#files'
 import { forgetOwnLedger } from '#ledger/open'
 import type { Settings } from '#platform/settings'
 import { getStagedRestorePath, removeStagedRestore } from '#store/sqlite'
-import { formatCount, print } from '../run-command.js'
+import { formatCount, print } from '../common/run-command.js'
 import { getBackupFiles } from './backup-directory.js'
 import {
   chooseOldDataDestination,

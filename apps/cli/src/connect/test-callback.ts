@@ -1,7 +1,7 @@
 import { postTestCallback } from '#live-engine'
 import type { Settings } from '#platform/settings'
 import { createErrorFinding, createNoteFinding, createOkFinding, type DoctorFinding } from '../doctor/finding.js'
-import { getErrorCode } from '../run-command.js'
+import { getErrorCode } from '../common/run-command.js'
 
 const helpPage = 'docs/how-to/find-a-missing-callback.md'
 

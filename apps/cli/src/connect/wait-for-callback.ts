@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type DoctorFinding, createNoteFinding, createOkFinding } from '../doctor/finding.js'
-import { printError } from '../run-command.js'
+import { printError } from '../common/run-command.js'
 
 const pollIntervalMs = 1_000
 

@@ -1,7 +1,7 @@
 import { readArrivalReport, type ArrivalReport } from '#ledger/coverage'
 import { openEventLog } from '#ledger/open'
 import type { Settings } from '#platform/settings'
-import { logger } from '../logger.js'
+import { logger } from '../common/logger.js'
 import { createErrorFinding, createNoteFinding, type DoctorFinding } from './finding.js'
 
 const hourMs = 3_600_000

@@ -1,5 +1,5 @@
 import type { OpenedStore } from '#ledger/open'
-import { formatCount } from '../run-command.js'
+import { formatCount } from '../common/run-command.js'
 import { createNoteFinding, type DoctorFinding } from './finding.js'
 
 const maxListedErasures = 10

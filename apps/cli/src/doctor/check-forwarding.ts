@@ -3,7 +3,7 @@ import { forwardingStreamNames, getDeliveryState, getForwardingTargetName, maxFo
 import { openEventLog } from '#ledger/open'
 import type { Settings } from '#platform/settings'
 import type { EventLog } from '#store'
-import { logger } from '../logger.js'
+import { logger } from '../common/logger.js'
 import { createErrorFinding, type DoctorFinding } from './finding.js'
 
 /** Names the backends for which callbacks have waited too long. A store that cannot be read is reported by the other checks. */

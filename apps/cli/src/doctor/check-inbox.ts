@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { listDamagedInboxFiles } from '#ledger/inbox'
 import type { Settings } from '#platform/settings'
-import { describeBacklog, tryReadBacklog } from '../local-inbox.js'
+import { describeBacklog, tryReadBacklog } from '../common/local-inbox.js'
 import { createErrorFinding, createNoteFinding, type DoctorFinding } from './finding.js'
 
 export function* checkInbox({ dataDir, live }: Settings): Generator<DoctorFinding> {

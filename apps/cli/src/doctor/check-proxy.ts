@@ -1,7 +1,7 @@
 import { getBucketUrl } from '#audit'
 import { findInvalidNoProxyEntries, probeTunnel, selectProxy, type ProxySettings } from '#outbound'
 import type { Settings } from '#platform/settings'
-import { getErrorCode } from '../run-command.js'
+import { getErrorCode } from '../common/run-command.js'
 import { createErrorFinding, createOkFinding, type DoctorFinding } from './finding.js'
 
 /** Checks that the proxy opens a tunnel to each configured target. It prints only origins, because the URLs may contain passwords. */

@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs'
 import { getRetentionCutoff, previewRetention, type RetentionPreview } from '#ledger'
 import { openEventLog } from '#ledger/open'
 import type { Settings } from '#platform/settings'
-import { logger } from '../logger.js'
-import { formatCount } from '../run-command.js'
+import { logger } from '../common/logger.js'
+import { formatCount } from '../common/run-command.js'
 import { createNoteFinding, createOkFinding, createSkippedFinding, type DoctorFinding } from './finding.js'
 
 /** The time limit for finding expired data. The search reads every stored callback, so it can be slow on a large ledger. */

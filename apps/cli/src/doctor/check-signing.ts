@@ -20,7 +20,7 @@ import {
 import { merkleTreeStreams } from '#ledger'
 import type { EventLog } from '#store'
 import { checkSinkDirectory, type Settings } from '#platform/settings'
-import { runWithTerminalProgress } from '../progress.js'
+import { runWithTerminalProgress } from '../common/progress.js'
 import { createErrorFinding, createNoteFinding, createOkFinding, type DoctorFinding } from './finding.js'
 
 type SigningSettings = Pick<Settings, 'audit' | 'ledgerOrigin'>

@@ -3,7 +3,7 @@ import { projectionStreamPrefixes } from '#ledger'
 import { isExpiringStream, isLedgerStream, ledgerStreams, stateStreams } from '#ledger/open'
 import { currentSchemaVersion, onAirStreamPrefix, roomStreamPrefix } from '#room'
 import type { EventStore } from '#store'
-import { runWithTerminalProgress, type ProgressCallback } from '../progress.js'
+import { runWithTerminalProgress, type ProgressCallback } from '../common/progress.js'
 import { createErrorFinding, createNoteFinding, type DoctorFinding } from './finding.js'
 
 /** The time limit for reading the ledger's events, so that `doctor` also finishes on a large ledger. */

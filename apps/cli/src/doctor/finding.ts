@@ -1,4 +1,4 @@
-import { toSingleLine } from '../run-command.js'
+import { toSingleLine } from '../common/run-command.js'
 
 /** The result of one diagnostic check. The verdict is `fix` for an error, `note` for advice, and `skip` if the check could not run. */
 export interface DoctorFinding {

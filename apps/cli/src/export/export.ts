@@ -5,9 +5,9 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { normalizeNote, type ExportFilter } from '#audit/export'
 import { parseUnverifiedCheckpoint } from '#audit/proofs'
 import { syncDirectory, syncFile } from '#files'
-import { createProgressReporter, type ProgressCallback } from '../progress.js'
-import { print, UserError, withResumeHint, getErrorCode } from '../run-command.js'
-import { createServiceClient, readFileOption, type NamedOptionValue, type ServiceClient } from '../service-client.js'
+import { createProgressReporter, type ProgressCallback } from '../common/progress.js'
+import { print, UserError, withResumeHint, getErrorCode } from '../common/run-command.js'
+import { createServiceClient, readFileOption, type NamedOptionValue, type ServiceClient } from '../common/service-client.js'
 import { createPartialFile, openPartialFile, readPartialFile, type PartialExport } from './part-file.js'
 
 interface ExportOptions {

@@ -4,7 +4,7 @@ import { open, type FileHandle } from 'node:fs/promises'
 import { isDeepStrictEqual } from 'node:util'
 import { tryParseJson } from '#formats'
 import { splitLines, type ExportFooter, type ExportHeader, type ExportRow } from '#audit/export'
-import { UserError } from '../run-command.js'
+import { UserError } from '../common/run-command.js'
 
 /** Only the file's owner may read an export. */
 const mode = 0o600

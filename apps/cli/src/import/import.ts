@@ -1,8 +1,8 @@
-import { groupIntoBatches } from '../batches.js'
-import { createProgressReporter } from '../progress.js'
-import { printError, print, formatCount } from '../run-command.js'
-import { connectToService, type ServiceOptions } from '../service-client.js'
-import { readEnv } from '../settings.js'
+import { groupIntoBatches } from '../common/batches.js'
+import { createProgressReporter } from '../common/progress.js'
+import { printError, print, formatCount } from '../common/run-command.js'
+import { connectToService, type ServiceOptions } from '../common/service-client.js'
+import { readEnv } from '../common/settings.js'
 import { createLocalImporter, createRemoteImporter, type Importer } from './importers.js'
 import {
   openRejectedLinesFile,

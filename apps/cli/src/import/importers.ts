@@ -1,11 +1,11 @@
 import { createCallbackImporter, createImportTracker, type ImportResult } from '#ledger'
 import { loadSettings, isVendorConfigured, describeEventStore, type Environment } from '#platform/settings'
-import { retryRequest } from '../retry.js'
-import { UserError } from '../run-command.js'
-import type { ServiceClient } from '../service-client.js'
-import { withSandboxDefaults } from '../settings.js'
-import { createLocalReceiver } from '../local-receiver.js'
-import { openLocalLedger } from '../stores.js'
+import { retryRequest } from '../common/retry.js'
+import { UserError } from '../common/run-command.js'
+import type { ServiceClient } from '../common/service-client.js'
+import { withSandboxDefaults } from '../common/settings.js'
+import { createLocalReceiver } from '../common/local-receiver.js'
+import { openLocalLedger } from '../common/stores.js'
 
 export interface Importer {
   /** The ledger's URL or file, without secrets. */

@@ -4,7 +4,7 @@ import { replaceFileAtomicallySync, syncDirectory, writeFileDurably } from '#fil
 import { tryParseJson } from '#formats'
 import type { ImportResult } from '#ledger'
 import type { TimeWarning } from '#live-engine'
-import { UserError } from '../run-command.js'
+import { UserError } from '../common/run-command.js'
 import type { Importer } from './importers.js'
 
 export type ImportCounts = Readonly<Record<ImportResult['result'] | TimeWarning | 'expired', number>>

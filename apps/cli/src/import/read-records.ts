@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer'
 import { tryParseJson } from '#formats'
-import { UserError } from '../run-command.js'
+import { UserError } from '../common/run-command.js'
 import { readTextChunks } from './read-text.js'
 
 export interface InputRecord {

@@ -1,8 +1,8 @@
 // With Docker Compose and EventStoreDB, the signing key and the store's certificates are in one directory that every instance mounts.
 import { chownSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { syncOwnership } from '../file-ownership.js'
-import { getErrorCode, printError, UserError } from '../run-command.js'
+import { syncOwnership } from '../common/file-ownership.js'
+import { getErrorCode, printError, UserError } from '../common/run-command.js'
 
 export const secretsDirectory = 'secrets'
 const containerUserId = 1000

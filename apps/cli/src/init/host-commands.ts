@@ -3,8 +3,8 @@ import { existsSync, readFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import type { Command } from 'commander'
 import { escapeControlCharacters, isVariableSet, readSettings, SettingsError, type Environment } from '#platform/settings'
-import { printError } from '../run-command.js'
-import { readEnv } from '../settings.js'
+import { printError } from '../common/run-command.js'
+import { readEnv } from '../common/settings.js'
 
 /** The variable that `init --compose` sets if it puts the ledger in a volume. */
 export const volumeMarker = 'CONTAINER_HAS_LEDGER'

@@ -12,8 +12,8 @@ import {
   type Environment,
   type Settings,
 } from '#platform/settings'
-import { withPreservedFileOwnership } from '../file-ownership.js'
-import { print, printError, UserError } from '../run-command.js'
+import { withPreservedFileOwnership } from '../common/file-ownership.js'
+import { print, printError, UserError } from '../common/run-command.js'
 import { giveSecretsToContainer, readCertificateFiles, secretsDirectory, useCertificateCopies } from './container-secrets.js'
 import { envFileHeading, volumeMarker } from './host-commands.js'
 import { readAnswers, type AnswerOptions } from './read-answers.js'

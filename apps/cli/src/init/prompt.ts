@@ -1,6 +1,6 @@
 import { createInterface } from 'node:readline/promises'
 import { Writable } from 'node:stream'
-import { UserError } from '../run-command.js'
+import { UserError } from '../common/run-command.js'
 
 /** Asks questions on the terminal. */
 export class Prompt implements Disposable {

@@ -1,6 +1,6 @@
 import { vendorUrlsByRegion } from '#live-engine'
 import { createSettingsReader, parseEventStoreUrl, readSettings, type Environment } from '#platform/settings'
-import { printError, UserError } from '../run-command.js'
+import { printError, UserError } from '../common/run-command.js'
 import { Prompt } from './prompt.js'
 
 export interface AnswerOptions {

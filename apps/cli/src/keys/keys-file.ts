@@ -18,7 +18,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { createDirectoryDurably, syncDirectory } from '#files'
 import { decodeText } from '#formats'
 import { checkDirectoryWritable, checkFileAccess, openApiKeys, parseApiKeys } from '#platform/settings'
-import { getErrorCode, printError, UserError } from '../run-command.js'
+import { getErrorCode, printError, UserError } from '../common/run-command.js'
 
 export interface KeyEntry {
   readonly id: string

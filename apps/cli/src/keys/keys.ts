@@ -1,9 +1,9 @@
 import { hash, randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { createSettingsReader, isVendorConfigured, scopes as knownScopes, SettingsError, type Environment } from '#platform/settings'
-import { withPreservedFileOwnership } from '../file-ownership.js'
-import { formatTable, print, printError, UserError } from '../run-command.js'
-import { readEnv, withSandboxDefaults } from '../settings.js'
+import { withPreservedFileOwnership } from '../common/file-ownership.js'
+import { formatTable, print, printError, UserError } from '../common/run-command.js'
+import { readEnv, withSandboxDefaults } from '../common/settings.js'
 import { readKeyEntries, updateKeyEntries, warnIfServiceRejects, type KeyEntry } from './keys-file.js'
 
 interface KeysOptions {

@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 import { decodeText } from '#formats'
 import { readTextChunks } from '../import/read-text.js'
-import { getErrorCode, UserError } from '../run-command.js'
+import { getErrorCode, UserError } from '../common/run-command.js'
 import { quoteId, UnclearListError, type IdCandidate, type IdKind } from './id-candidate.js'
 import { readJsonIds } from './read-json-ids.js'
 import { readTableIds } from './read-table-ids.js'

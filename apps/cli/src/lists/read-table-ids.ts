@@ -1,6 +1,6 @@
 import { parse } from 'csv-parse/sync'
 import { decodeCsvCell } from '#formats'
-import { printError } from '../run-command.js'
+import { printError } from '../common/run-command.js'
 import { findIdColumn, isIdHeader, quoteId, UnclearListError, type IdCandidate, type IdKind } from './id-candidate.js'
 
 interface Row {

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import type { RecordedEvent } from '#store'
 import { toCanonicalJson } from '#audit'
-import type { ProgressCallback } from '../progress.js'
+import type { ProgressCallback } from '../common/progress.js'
 
 /**
  * Serializes an event for hashing. The position is omitted because each store assigns its own. Canonical JSON is used because stores

@@ -10,10 +10,10 @@ import {
   invalidEventStoreUrlMessage,
   type EventStoreSettings,
 } from '#platform/settings'
-import { withPreservedFileOwnership } from '../file-ownership.js'
-import { createProgressReporter } from '../progress.js'
-import { formatCount, print, UserError, withResumeHint } from '../run-command.js'
-import { checkStoreExists, openSourceForCopy, openStoreForCopy } from '../stores.js'
+import { withPreservedFileOwnership } from '../common/file-ownership.js'
+import { createProgressReporter } from '../common/progress.js'
+import { formatCount, print, UserError, withResumeHint } from '../common/run-command.js'
+import { checkStoreExists, openSourceForCopy, openStoreForCopy } from '../common/stores.js'
 import { migrateLog } from './migrate-log.js'
 import { selectStreamsToCopy } from './select-streams.js'
 

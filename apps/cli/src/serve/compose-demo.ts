@@ -3,7 +3,7 @@ import { accessSync, constants, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { readSettings, type Environment } from '#platform/settings'
-import { getErrorCode, printError } from '../run-command.js'
+import { getErrorCode, printError } from '../common/run-command.js'
 import { seedDemo } from './demo.js'
 import { createDemoKeyEntry } from './sandbox-mode.js'
 

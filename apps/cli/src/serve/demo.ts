@@ -1,5 +1,5 @@
-import { retryRequest } from '../retry.js'
-import { sendJsonRequest } from '../service-client.js'
+import { retryRequest } from '../common/retry.js'
+import { sendJsonRequest } from '../common/service-client.js'
 import { createDemoCallbacks } from './demo-broadcasts.js'
 import { createDemoMonth } from './demo-month.js'
 

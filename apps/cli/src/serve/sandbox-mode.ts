@@ -16,7 +16,7 @@ import {
   type Settings,
 } from '#platform/settings'
 import { updateKeyEntries } from '../keys/keys-file.js'
-import { withSandboxDefaults } from '../settings.js'
+import { withSandboxDefaults } from '../common/settings.js'
 
 const sandboxEntry = fileURLToPath(new URL('../../../sandbox/src/main.js', import.meta.url))
 

@@ -1,12 +1,12 @@
 import { setImmediate } from 'node:timers/promises'
 import { makeOutputNonBlocking, isVendorConfigured, getStartupExitCode, type Environment } from '#platform/settings'
-import { snapshotFileOwnership } from '../file-ownership.js'
-import { readEnv } from '../settings.js'
+import { snapshotFileOwnership } from '../common/file-ownership.js'
+import { readEnv } from '../common/settings.js'
 import { prepareComposeDemo } from './compose-demo.js'
 import { seedDemo } from './demo.js'
 import { exitWhenNpmExits } from './exit-with-npm.js'
 import { enterSandboxMode, type SettingsValidator } from './sandbox-mode.js'
-import { reportFailure, print } from '../run-command.js'
+import { reportFailure, print } from '../common/run-command.js'
 
 /**
  * The service's entry point. It runs in this process, so that it handles signals and sets exit codes itself. It is a separate app, so

@@ -2,7 +2,7 @@ import { userInfo } from 'node:os'
 import { getCACertificates } from 'node:tls'
 import { Client } from 'pg'
 import { withTimeout } from '#async'
-import { UserError } from '../run-command.js'
+import { UserError } from '../common/run-command.js'
 
 const defaultConnectTimeoutSeconds = 10
 const disconnectTimeoutMs = 2_000

@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream'
 import { isDeepStrictEqual } from 'node:util'
 import type { FeedEvent } from '#client'
-import type { ProgressCallback } from '../progress.js'
+import type { ProgressCallback } from '../common/progress.js'
 import type { Database } from './database.js'
 import type { Lease } from './lease.js'
 import type { LedgerSource, ListFilter } from './ledger-source.js'

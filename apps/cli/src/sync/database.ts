@@ -1,5 +1,5 @@
 import { DatabaseError, escapeIdentifier, escapeLiteral, type Client } from 'pg'
-import { getErrorCode } from '../run-command.js'
+import { getErrorCode } from '../common/run-command.js'
 import { connectToPostgres, disconnectFromPostgres } from './connect-postgres.js'
 import { createAlreadyRunningError, SyncError } from './sync-error.js'
 import { selectTransaction, watchStatement, type ServerTransaction, type WatchOptions } from './watch-statement.js'

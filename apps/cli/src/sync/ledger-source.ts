@@ -8,8 +8,8 @@ import {
   type Schemas,
 } from '#client'
 import { onAirEventTypes, roomEventTypes } from '#room'
-import { getErrorCode } from '../run-command.js'
-import { assertValidProxySettings, parseUrlOption, readSecret } from '../service-client.js'
+import { getErrorCode } from '../common/run-command.js'
+import { assertValidProxySettings, parseUrlOption, readSecret } from '../common/service-client.js'
 import { SyncError } from './sync-error.js'
 
 const types = [...roomEventTypes, ...onAirEventTypes]

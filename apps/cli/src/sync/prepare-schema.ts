@@ -1,5 +1,5 @@
 import { escapeIdentifier } from 'pg'
-import { getErrorCode } from '../run-command.js'
+import { getErrorCode } from '../common/run-command.js'
 import { addMissingComments } from './comments.js'
 import { lockNotAvailable, type Database } from './database.js'
 import { migrations } from './migrations.js'

@@ -2,7 +2,7 @@ import type { Duplex } from 'node:stream'
 import { DatabaseError, escapeLiteral } from 'pg'
 import { withTimeout } from '#async'
 import { pauseFor } from '#store'
-import { printError } from '../run-command.js'
+import { printError } from '../common/run-command.js'
 import { connectToPostgres, disconnectFromPostgres } from './connect-postgres.js'
 
 const defaultCheckIntervalMs = 20_000

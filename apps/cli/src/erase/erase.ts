@@ -11,13 +11,13 @@ import {
   type RecordedErasure,
 } from '#ledger'
 import { removeReadModelFile } from '#index/derived'
-import { describeLocalInboxRemainder, drainLocalInbox } from './local-inbox.js'
-import { openLocalRewrites, type LocalRewrites } from './local-rewrites.js'
-import { createProgressReporter } from './progress.js'
+import { describeLocalInboxRemainder, drainLocalInbox } from '../common/local-inbox.js'
+import { openLocalRewrites, type LocalRewrites } from '../common/local-rewrites.js'
+import { createProgressReporter } from '../common/progress.js'
 import { validateAccountId, readAccounts, type AccountFileEntry } from './read-accounts.js'
-import { print, printError, UserError } from './run-command.js'
-import { loadServeSettings } from './settings.js'
-import { openLocalLedger, checkStoreExists } from './stores.js'
+import { print, printError, UserError } from '../common/run-command.js'
+import { loadServeSettings } from '../common/settings.js'
+import { openLocalLedger, checkStoreExists } from '../common/stores.js'
 
 interface EraseOptions {
   readonly reason: string

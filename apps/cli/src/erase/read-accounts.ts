@@ -1,4 +1,4 @@
-import { readIdList } from './lists/read-id-list.js'
+import { readIdList } from '../lists/read-id-list.js'
 
 /** The maximum length of an account ID in bytes. `POST /v1/erasures` has the same limit. */
 const maxAccountBytes = 1024
