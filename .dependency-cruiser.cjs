@@ -31,7 +31,7 @@ const ledgerLayers = [
 /** The same for `libs/room`. */
 const roomLayers = [['anomalies'], ['validation'], ['broadcasts'], ['on-air'], ['history'], ['decisions'], ['state'], ['time'], ['events']]
 /** The same for `libs/index`. */
-const indexLayers = [['indexing'], ['schema'], ['broadcasts'], ['on-air'], ['owners'], ['anomalies'], ['activity'], ['common'], ['derived']]
+const indexLayers = [['indexing'], ['schema'], ['broadcasts'], ['on-air'], ['owners'], ['anomalies'], ['activity'], ['common'], ['projectors']]
 
 const inDirectories = (library, directories) => `${lib(library)}(${directories.join('|')})/`
 

@@ -19,7 +19,7 @@ const plantedViolations = [
   ['rewrite-imports-no-higher-layer', 'libs/ledger/src/rewrite/planted.ts', '../erasure/eraser.js'],
   ['on-air-imports-no-higher-layer', 'libs/ledger/src/on-air/planted.ts', '../callbacks/append-facts.js'],
   ['ledger-directories-have-a-layer', 'libs/ledger/src/unlisted/planted.ts', '../common/streams.js'],
-  ['state-imports-no-higher-layer', 'libs/room/src/state/planted.ts', '../decisions/decide.js'],
+  ['state-imports-no-higher-layer', 'libs/room/src/state/planted.ts', '../decisions/decide-vendor-event.js'],
   ['room-directories-have-a-layer', 'libs/room/src/unlisted/planted.ts', '../events/events.js'],
   ['owners-imports-no-higher-layer', 'libs/index/src/owners/planted.ts', '../indexing/indexer.js'],
   ['index-directories-have-a-layer', 'libs/index/src/unlisted/planted.ts', '../common/paging.js'],

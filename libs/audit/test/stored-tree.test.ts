@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { createReadModelFile } from '#index/derived'
+import { createReadModelFile } from '#index/projectors'
 import { type RecordedEvent } from '#store'
 import { hashLeaf, toMerkleLeaf, computeRoot } from '../src/index.js'
 import { getStoredNodeIndex } from '../src/merkle/tree.js'

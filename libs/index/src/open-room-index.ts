@@ -1,5 +1,5 @@
 import { yieldIfBusy } from '#async'
-import { openProjector, openReadModelReader, type ReadModelFileOptions, type Projector, type ProjectorOptions } from '#index/derived'
+import { openProjector, openReadModelReader, type ReadModelFileOptions, type Projector, type ProjectorOptions } from '#index/projectors'
 import { toRoomStreamName } from '#room'
 import type { RoomStateBuilderOptions } from './indexing/room-state-builder.js'
 import { createIndexer, indexedStreamPrefixes } from './indexing/indexer.js'

@@ -1,5 +1,5 @@
 import type { DatabaseSync, SQLOutputValue } from 'node:sqlite'
-import { packId, packTime } from '#index/derived'
+import { packId, packTime } from '#index/projectors'
 import type { Operation, Ownership, PointInTimeFilter } from '#room'
 import type { IndexedRoom, OperationFilter, RoomFilter, UnreportedChangeSummary, UnreportedChange } from './common/query-types.js'
 import { buildActivityQuery, toActivityItem, type ActivityFilter } from './activity/activity.js'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { createReadModelFile } from '#index/derived'
+import { createReadModelFile } from '#index/projectors'
 import { join } from 'node:path'
 import { activeRoomsSql, roomIdsSql } from '../src/queries.js'
 import { roomIndexSchema } from '../src/schema/schema.js'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { createReadModelFile } from '#index/derived'
+import { createReadModelFile } from '#index/projectors'
 import type { OperationStatus } from '#room'
 import type { AnomalyFilter, OperationFilter, RoomFilter, RoomSort } from '../src/index.js'
 import { anomalyConditions, anomalyOrder } from '../src/anomalies/anomalies.js'

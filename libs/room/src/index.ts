@@ -2,7 +2,7 @@
  * The domain model of a room: pure functions over plain data, with no I/O and no dependencies.
  *
  * Start with `events/events.ts` (what a room's stream contains), then read `time/timeline.ts` (how facts are ordered), `state/fold.ts`
- * (how events are folded into state), and `decisions/decide.ts` (which events to append).
+ * (how events are folded into state), and `decisions/decide-vendor-event.ts` (which events to append).
  *
  * Terms used throughout:
  * - A *fact* is an event that records a room's state or a change to it. Only facts change a room.
@@ -31,7 +31,7 @@ export * from './state/fold.js'
 export * from './state/operations.js'
 export * from './state/compare-reports.js'
 // Deciding which events to append for a callback, a command, a vendor response, or a reconciliation check.
-export * from './decisions/decide.js'
+export * from './decisions/decide-vendor-event.js'
 export * from './decisions/decide-request.js'
 export * from './decisions/observation.js'
 export type { UnchangedRoomObservation } from './decisions/occurred-after.js'

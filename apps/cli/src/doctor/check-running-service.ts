@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import { getReadModelFilePath } from '#index/derived'
+import { getReadModelFilePath } from '#index/projectors'
 import { fingerprintCredentials, getLocalUrl, type Settings } from '#platform/settings'
 import { isSqliteBusyError, lockSqliteFile } from '#store/sqlite-file'
 import { createErrorFinding, createOkFinding, createSkippedFinding, type DoctorFinding } from './finding.js'

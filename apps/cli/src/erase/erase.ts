@@ -10,7 +10,7 @@ import {
   type MentionPolicy,
   type RecordedErasure,
 } from '#ledger'
-import { removeReadModelFile } from '#index/derived'
+import { removeReadModelFile } from '#index/projectors'
 import { describeLocalInboxRemainder, drainLocalInbox } from '../common/local-inbox.js'
 import { openLocalRewrites, type LocalRewrites } from '../common/local-rewrites.js'
 import { createProgressReporter } from '../common/progress.js'

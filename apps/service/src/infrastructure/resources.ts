@@ -1,6 +1,6 @@
 import type { AuditLog } from '#audit'
 import type { RoomIndex } from '#index'
-import { getReadModelFilePath, moveLegacyReadModelFiles, removeReadModelFile } from '#index/derived'
+import { getReadModelFilePath, moveLegacyReadModelFiles, removeReadModelFile } from '#index/projectors'
 import type { LogTaskRunner } from '#ledger'
 import {
   addSettingNameToStoreError,

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { createReadModelFile } from '#index/derived'
+import { createReadModelFile } from '#index/projectors'
 import { foldRoom, type RecordedFact } from '#room'
 import { BroadcastCalendar } from '../../../../libs/index/src/broadcasts/broadcast-calendar.js'
 import { createBroadcastsWriter } from '../../../../libs/index/src/broadcasts/broadcasts-writer.js'

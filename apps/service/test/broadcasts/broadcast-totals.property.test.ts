@@ -7,7 +7,7 @@ import { arbitraryLedgers, withStatistics } from '../../../../libs/room/test/sup
 import { arbitraryOnAirEvents } from '../../../../libs/room/test/on-air/on-air-events.js'
 import { referenceBroadcasts, referenceTotals } from '../../../../libs/room/test/reference/broadcasts.js'
 import { scaleCaseCount, isFullTestRun, testSeed } from '../../../../test/support/runner/random-cases.js'
-import { createReadModelFile } from '#index/derived'
+import { createReadModelFile } from '#index/projectors'
 import type { BroadcastTotals, RoomIndex } from '#index'
 import { replayOnAirEvents, foldRoom, getKnownOnAirInterval, maxVendorClockLeadMs, type RecordedFact } from '#room'
 import {

@@ -1,6 +1,6 @@
 import type { DatabaseSync } from 'node:sqlite'
 import type { BroadcastTotals, RoomOnAirPeriod, TimeBucket, TotalsGrouping } from '#index'
-import { createReadModelFile } from '#index/derived'
+import { createReadModelFile } from '#index/projectors'
 import { foldRoom, type Broadcast, type OnAirEvent, type RoomEvent } from '#room'
 import type { EventLog, RecordedEvent } from '#store'
 import { createActivityWriter } from '../../../../libs/index/src/activity/activity-writer.js'

@@ -1,5 +1,5 @@
 import type { Logger } from 'pino'
-import { getErrorMessage } from '#index/derived'
+import { getErrorMessage } from '#index/projectors'
 import { parseUnverifiedCheckpoint, verifyCheckpoint } from '../notes/checkpoint.js'
 import type { NoteVerifier } from '../notes/verifier.js'
 import type { RestoreRecord } from '../restores/restore-record.js'

@@ -1,6 +1,6 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { crc32 } from 'node:zlib'
-import { packJson, packTime, unknownTime, unpackJson } from '#index/derived'
+import { packJson, packTime, unknownTime, unpackJson } from '#index/projectors'
 import type { RecordedEvent } from '#store'
 import { getOccurredAt, listEventKeys, listQueryKeys, type EventQuery } from './event-query.js'
 

@@ -1,4 +1,4 @@
-import { openProjector, openReadModelReader, type Projector, type ProjectorOptions } from '#index/derived'
+import { openProjector, openReadModelReader, type Projector, type ProjectorOptions } from '#index/projectors'
 import { buildConsistencyProof, buildInclusionProof } from '../merkle/proofs.js'
 import { computeRoot, getStoredNodeIndex } from '../merkle/tree.js'
 import { auditTables, createStoredTreeWriter, createStoredTreeReader } from './stored-tree.js'

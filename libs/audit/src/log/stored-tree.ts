@@ -1,6 +1,6 @@
 import type { DatabaseSync } from 'node:sqlite'
 import type { RecordedEvent, RewriteSummary } from '#store'
-import { createLogCheckpointWriter, packId, type ReadModelSchema } from '#index/derived'
+import { createLogCheckpointWriter, packId, type ReadModelSchema } from '#index/projectors'
 import { inTransaction } from '#store/sqlite-file'
 import { isAuditedStream, toMerkleLeaf } from '../leaf.js'
 import { createIncrementalTree, hashLeaf, hashSize, isNonNegativeInteger, countStoredNodes } from '../merkle/tree.js'

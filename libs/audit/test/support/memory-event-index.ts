@@ -1,4 +1,4 @@
-import { createReadModelFile } from '../../../index/src/derived/derived-file.js'
+import { createReadModelFile } from '../../../index/src/projectors/derived-file.js'
 import { createEventIndexReader } from '../../src/event-index/event-tables.js'
 import { readMatchingEvents } from '../../src/event-index/read-events.js'
 import { auditTables, createStoredTreeReader, createStoredTreeWriter } from '../../src/log/stored-tree.js'

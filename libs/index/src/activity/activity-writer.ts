@@ -1,5 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
-import { packJson, packTime } from '#index/derived'
+import { packJson, packTime } from '#index/projectors'
 import {
   buildRoomTimeline,
   getInitialLifecycle,

@@ -1,4 +1,4 @@
-import { packTime, unpackColumn } from '#index/derived'
+import { packTime, unpackColumn } from '#index/projectors'
 import type { Fact, Operation, OperationStatus, Request, Requester, StatedReason } from '#room'
 import { parseViewColumn, periodConditions, type PagedQuery, type PageRequest, type Row } from '../common/paging.js'
 

@@ -1,5 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
-import { packJson, packTime } from '#index/derived'
+import { packJson, packTime } from '#index/projectors'
 import { accessEventType, accessLogStream, findRoomIdInPath, isDeniedWrite, unknownIdPlaceholder, type Requester } from '#room'
 import type { EventLog, RecordedEvent } from '#store'
 import { inTransaction } from '#store/sqlite-file'

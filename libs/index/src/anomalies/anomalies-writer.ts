@@ -1,5 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
-import { packId, packJson, packTime, unpackColumn } from '#index/derived'
+import { packId, packJson, packTime, unpackColumn } from '#index/projectors'
 import { findNewAnomalies, findRoomAnomalies, defaultLateCallbackMs, type Anomaly } from '#room'
 import type { RoomChange, TableWriter } from '../common/room-change.js'
 

@@ -1,5 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
-import { packId, packTime } from '#index/derived'
+import { packId, packTime } from '#index/projectors'
 import type { Anomaly, AnomalyKind } from '#room'
 import { readPage, optionalCondition, type SqlCondition, type Page, type PageRequest, type PageResult } from '../common/paging.js'
 

@@ -1,5 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
-import { unpackJson } from '#index/derived'
+import { unpackJson } from '#index/projectors'
 import { getKnownOnAirInterval, type KnownOwnerPeriod } from '#room'
 import { BroadcastCalendar } from './broadcast-calendar.js'
 import type { AnyOf } from '../common/paging.js'

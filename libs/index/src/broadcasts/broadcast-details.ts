@@ -1,5 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
-import { packTime } from '#index/derived'
+import { packTime } from '#index/projectors'
 import type { AccountOwnership, OnAirPeriod, Ownership } from '#room'
 import { ownerChangeView, toOwnerChange, type IndexedOwnerChange } from '../owners/owner-changes.js'
 import { parseViewColumn } from '../common/paging.js'

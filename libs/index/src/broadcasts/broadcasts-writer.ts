@@ -1,5 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
-import { packJson } from '#index/derived'
+import { packJson } from '#index/projectors'
 import {
   buildBroadcasts,
   getKnownOnAirInterval,

@@ -1,4 +1,4 @@
-import { packTime } from '#index/derived'
+import { packTime } from '#index/projectors'
 import { isOperationOpen, type OperationStatus } from '#room'
 import type { OperationFilter, RoomFilter } from './query-types.js'
 import { anyOfCondition, matchAnyColumn, optionalCondition, type SqlCondition, type PagedQuery, type PageRequest } from './paging.js'

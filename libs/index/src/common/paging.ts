@@ -1,5 +1,5 @@
 import type { DatabaseSync, SQLInputValue, SQLOutputValue } from 'node:sqlite'
-import { packTime, unpackColumn, unpackJson } from '#index/derived'
+import { packTime, unpackColumn, unpackJson } from '#index/projectors'
 import { decodeListCursor, encodeListCursor } from '#store'
 
 export interface PageRequest {

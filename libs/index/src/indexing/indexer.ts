@@ -1,6 +1,6 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { StreamAccessDeniedError, type RecordedEvent } from '#store'
-import { createLogCheckpointWriter, readLogCheckpoint, type ReadModelWriter, type ProjectorOptions } from '#index/derived'
+import { createLogCheckpointWriter, readLogCheckpoint, type ReadModelWriter, type ProjectorOptions } from '#index/projectors'
 import { accessLogStream, getRoomIdOfStream, maxTimestamp, parseRoomStreamName, perRoomStreamPrefixes, roomStreamPrefix } from '#room'
 import { inTransaction } from '#store/sqlite-file'
 import { createBroadcastsWriter } from '../broadcasts/broadcasts-writer.js'

@@ -1,5 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
-import { packTime } from '#index/derived'
+import { packTime } from '#index/projectors'
 import { computeRoomFlags, isOperationOpen, needsReconciliation, maxTimestamp, findUnreportedChanges, toRoomView } from '#room'
 import { createActivityWriter } from '../activity/activity-writer.js'
 import { createAnomaliesWriter } from '../anomalies/anomalies-writer.js'

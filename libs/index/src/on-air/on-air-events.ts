@@ -1,5 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
-import { packId, packJson, packTime } from '#index/derived'
+import { packId, packJson, packTime } from '#index/projectors'
 import { getOnAirRetryKey, getTimeRangeOfLife, parseOnAirStreamName, type RoomLifeBounds, type OnAirEvent } from '#room'
 import type { RecordedEvent } from '#store'
 import type { IndexedOnAirEvent } from './on-air-history.js'

@@ -1,5 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
-import { packTime } from '#index/derived'
+import { packTime } from '#index/projectors'
 import type { OnAirEvent, RoomEventMetadata } from '#room'
 import { parseViewColumn } from '../common/paging.js'
 

@@ -1,5 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
-import { packTime } from '#index/derived'
+import { packTime } from '#index/projectors'
 import type { ActionLookup } from '#room'
 import type { StoredAction } from '../activity/activity.js'
 import { endOfTime } from './on-air-events.js'

@@ -1,5 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
-import { packJson, packTime } from '#index/derived'
+import { packJson, packTime } from '#index/projectors'
 import { selectOwnerChanges, type Operation, type OwnerChange, type OwnerTrailItem } from '#room'
 import { parseViewColumn } from '../common/paging.js'
 import type { RoomChange } from '../common/room-change.js'

@@ -1,4 +1,4 @@
-import { packTime } from '#index/derived'
+import { packTime } from '#index/projectors'
 import type { OwnerChange, StatedReason } from '#room'
 import { requesterColumns } from '../common/filters.js'
 import {

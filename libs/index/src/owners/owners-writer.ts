@@ -1,5 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
-import { packId, packJson, packTime } from '#index/derived'
+import { packId, packJson, packTime } from '#index/projectors'
 import { getOwnerTrailItems, getReportedOwners, toAccountOwnership, ownerFactTypes, type OwnerTrailItem, type RoomState } from '#room'
 import { createOwnerChangesWriter, isSameOwnership } from './owner-changes-writer.js'
 import type { TableWriter } from '../common/room-change.js'

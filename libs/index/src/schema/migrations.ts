@@ -1,5 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
-import type { ReadModelSchema } from '#index/derived'
+import type { ReadModelSchema } from '#index/projectors'
 import { accessLogStream, isLostHeartbeat, type OnAirEvent } from '#room'
 import { createBroadcastsWriter } from '../broadcasts/broadcasts-writer.js'
 import { parseViewColumn } from '../common/paging.js'

@@ -1,4 +1,4 @@
-import type { ReadModelSchema } from '#index/derived'
+import type { ReadModelSchema } from '#index/projectors'
 import { finishMigration, migrations, unmigratableRowsSql } from './migrations.js'
 
 /**

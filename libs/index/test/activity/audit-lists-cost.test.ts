@@ -1,6 +1,6 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { describe, expect, it } from 'vitest'
-import { createReadModelFile, packJson } from '#index/derived'
+import { createReadModelFile, packJson } from '#index/projectors'
 import { buildActivityQuery } from '../../src/activity/activity.js'
 import { buildOwnerChangesQuery } from '../../src/owners/owner-changes.js'
 import { readPage, type PagedQuery } from '../../src/common/paging.js'

@@ -1,7 +1,7 @@
 import { StatementSync } from 'node:sqlite'
 import fc from 'fast-check'
 import { describe, expect, it, vi } from 'vitest'
-import { createReadModelFile } from '#index/derived'
+import { createReadModelFile } from '#index/projectors'
 import { replayOnAirEvents } from '#room'
 import { scaleCaseCount } from '../../../../test/support/runner/random-cases.js'
 import { createMemoryStore } from '../../../store/test/support/memory-store.js'

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { StatementSync } from 'node:sqlite'
 import { describe, expect, it, vi } from 'vitest'
-import { createReadModelFile } from '#index/derived'
+import { createReadModelFile } from '#index/projectors'
 import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { createIndexer } from '../../src/indexing/indexer.js'
 import { perRoomTables, roomIndexSchema } from '../../src/schema/schema.js'

@@ -1,5 +1,5 @@
 import { existsSync, statSync } from 'node:fs'
-import { getReadModelFilePath } from '#index/derived'
+import { getReadModelFilePath } from '#index/projectors'
 import type { ChecklistItem, Settings } from '#platform/settings'
 import { readDiskSpace } from '#store/sqlite-file'
 

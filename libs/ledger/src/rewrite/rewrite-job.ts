@@ -1,5 +1,5 @@
 import { isAuditedStream } from '#audit'
-import type { Projector } from '#index/derived'
+import type { Projector } from '#index/projectors'
 import { getRoomIdOfStream } from '#room'
 import { StoreUnavailableError, type EventReplacement, type EventStore, type RecordedEvent } from '#store'
 import type { EnvelopeContext } from '../common/envelope.js'

@@ -1,5 +1,5 @@
 /** Decides whether to record a client's command. */
-import type { UncommittedRoomEvent } from './decide.js'
+import type { UncommittedRoomEvent } from './decide-vendor-event.js'
 import type { OperationKind, RecordedFact, Request } from '../events/events.js'
 import { getSharedFields, isSameValue, type RequestedChange } from '../state/compare-reports.js'
 import { isOperationOpen, requestTypes, type Operation } from '../state/operations.js'

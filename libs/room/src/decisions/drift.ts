@@ -2,7 +2,7 @@
  * Decides what a read of the drift scan shows. The read can lag, and a callback can be on its way, each by up to the grace period. A value
  * that a fact reports within that time before or after the read is therefore not compared.
  */
-import type { UncommittedRoomEvent } from './decide.js'
+import type { UncommittedRoomEvent } from './decide-vendor-event.js'
 import type { Fact, RecordedFact, RoomEventMetadata, RoomInfo } from '../events/events.js'
 import { contradicts, isEmptyValue } from '../state/compare-reports.js'
 import {

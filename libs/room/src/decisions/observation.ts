@@ -1,5 +1,5 @@
 /** Decides what to record after a reconciliation check. */
-import { decideVendorEvent, ledgerActor, toProvisionalFact, type UncommittedRoomEvent } from './decide.js'
+import { decideVendorEvent, ledgerActor, toProvisionalFact, type UncommittedRoomEvent } from './decide-vendor-event.js'
 import { matchesErasedValue } from '../events/erased-values.js'
 import type { Fact, RecordedFact, RoomInfo } from '../events/events.js'
 import {

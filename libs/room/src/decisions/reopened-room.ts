@@ -2,7 +2,7 @@
  * If the create callback of a reused room ID is lost, a reconciliation check begins the new life. The callbacks that are dated before that
  * check would then count as changes to the destroyed room, although its `CreateTime` shows that they belong to the new one.
  */
-import { decideVendorEvent, ledgerActor, toProvisionalFact, type UncommittedRoomEvent } from './decide.js'
+import { decideVendorEvent, ledgerActor, toProvisionalFact, type UncommittedRoomEvent } from './decide-vendor-event.js'
 import { computeOccurredAfter } from './occurred-after.js'
 import type { RecordedFact } from '../events/events.js'
 import { isFact } from '../events/fact-types.js'

@@ -4,7 +4,7 @@ import { createLocalTaskRunner, erasuresStream, merkleTreeStreams } from '#ledge
 import { isRoomNotFound } from '#live-engine'
 import { createLogger, type Logger } from '#platform/logging'
 import type { Settings } from '#platform/settings'
-import { getReadModelFilePath, serveProjectors, type ProjectorHostFactory } from '#index/derived'
+import { getReadModelFilePath, serveProjectors, type ProjectorHostFactory } from '#index/projectors'
 import { isExpiringStream, nonRoomStreams, openEventLog } from '#ledger/open'
 import { openAuditLogWriter } from '#audit'
 import type { RawEventLog } from '#store'

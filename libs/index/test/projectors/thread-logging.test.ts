@@ -1,6 +1,6 @@
 import { MessageChannel } from 'node:worker_threads'
 import { expect, it } from 'vitest'
-import { serveProjectors, startProjectorThread } from '#index/derived'
+import { serveProjectors, startProjectorThread } from '#index/projectors'
 import { createLogger } from '#platform/logging'
 import { CacheInvalidation } from '#store'
 import { createTestLogger, type LogEntry } from '../../../../test/support/service/test-logger.js'

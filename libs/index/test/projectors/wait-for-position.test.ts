@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { MessageChannel } from 'node:worker_threads'
 import { expect, it, onTestFinished } from 'vitest'
-import { serveProjectors, startProjectorThread } from '#index/derived'
+import { serveProjectors, startProjectorThread } from '#index/projectors'
 import { createLogGrowthSignal, followLog, type EventLog } from '#store'
 import { openIndexWriter } from '../../src/index.js'
 import { createTempDirectory, openTempStore } from '../support/open.js'

@@ -2,8 +2,8 @@ import { hash } from 'node:crypto'
 import { DatabaseSync } from 'node:sqlite'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { packId, packJson, packTime, unpackColumn, unpackJson } from '#index/derived'
-import { vocabulary } from '../../src/derived/vocabulary.js'
+import { packId, packJson, packTime, unpackColumn, unpackJson } from '#index/projectors'
+import { vocabulary } from '../../src/projectors/vocabulary.js'
 
 const time = fc.date({ min: new Date('0000-01-01'), max: new Date('9999-12-31'), noInvalidDate: true }).map((date) => date.toISOString())
 const oddText = fc.constantFrom('', '__proto__', '\ud800', '\ufeffa', 'ÿ\0', '2026-02-31T00:00:00.000Z', '2026-01-01T24:00:00.000Z')

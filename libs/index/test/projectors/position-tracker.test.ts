@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest'
-import { createPositionTracker } from '../../src/derived/position-tracker.js'
+import { createPositionTracker } from '../../src/projectors/position-tracker.js'
 
 it('asks for another read after progress that falls short of a waiting caller, and at no other time', async () => {
   const wake = vi.fn<() => void>()
