@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { runConsumerKillScenario } from '../support/chaos/consumers-killed.js'
-import { numberFromEnv, seed } from '../support/chaos/size.js'
+import { runConsumerKillScenario } from './scenarios/consumers-killed.js'
+import { numberFromEnv, seed } from './harness/size.js'
 import { isFullTestRun } from '../support/runner/random-cases.js'
 
 const kills = numberFromEnv('CONSUMER_KILLS', isFullTestRun ? 3 : 2)

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { runFeedReconnectScenario } from '../support/chaos/feed-reconnect.js'
-import { seed, sized } from '../support/chaos/size.js'
+import { runFeedReconnectScenario } from './scenarios/feed-reconnect.js'
+import { seed, sized } from './harness/size.js'
 
 const { testTimeoutMs, ...size } = sized({
   sample: { reconnects: 8, restarts: 2, maxUptimeMs: 2_500, testTimeoutMs: 1_200_000 },

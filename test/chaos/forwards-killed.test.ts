@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { runForwardingKillScenario } from '../support/chaos/forwards-killed.js'
-import { numberFromEnv, seed, sized } from '../support/chaos/size.js'
+import { runForwardingKillScenario } from './scenarios/forwards-killed.js'
+import { numberFromEnv, seed, sized } from './harness/size.js'
 
 const callbacks = numberFromEnv('FORWARDED_CALLBACKS', sized({ sample: 200, full: 2_000 }))
 const kills = sized({ sample: 1, full: 10 })

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { seed, sized } from '../support/chaos/size.js'
-import { runWebhookKillScenario } from '../support/chaos/webhooks-killed.js'
+import { seed, sized } from './harness/size.js'
+import { runWebhookKillScenario } from './scenarios/webhooks-killed.js'
 
 const size = sized({
   sample: { events: 200, receivers: 7, kills: 1, timeoutMs: 300_000 },

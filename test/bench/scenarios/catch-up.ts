@@ -1,7 +1,7 @@
 import { copyFile } from 'node:fs/promises'
 import { connect } from 'node:net'
 import { join } from 'node:path'
-import { countEvents } from '../../support/chaos/feed-count.js'
+import { countEvents } from '../../chaos/checks/feed-count.js'
 import type { Bench } from '../bench.js'
 import type { Measurement } from '../measurement.js'
 import { waitUntilIdle } from '../idle.js'

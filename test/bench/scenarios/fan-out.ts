@@ -1,4 +1,4 @@
-import { runFeedFanOutScenario } from '../../support/chaos/feed-fan-out.js'
+import { runFeedFanOutScenario } from '../../chaos/scenarios/feed-fan-out.js'
 import type { Bench } from '../bench.js'
 import type { Measurement } from '../measurement.js'
 

@@ -65,7 +65,7 @@ export const runFullSoak = async (bench: Bench): Promise<readonly Measurement[]>
   const { url, secret } = service
   sandbox.setCallback(`${url}/callbacks/live`, token)
   const subscriberOptions = { url: `${url}/v1/events/stream?after=now`, secret, subscribers, sampleEvery: subscribers }
-  await bench.child('../support/chaos/feed-subscriber-process.ts').request({ connect: subscriberOptions })
+  await bench.child('../chaos/harness/feed-subscriber-process.ts').request({ connect: subscriberOptions })
 
   const [vendor, dashboard, readers] = [bench.generator(), bench.generator(), bench.generator()]
   const paths = ['/v1/rooms?limit=50', '/v1/operations?limit=50', ...roomPaths]

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { runInstanceKillScenario, runSharedKeyScenario } from '../../support/chaos/two-instances.js'
+import { runInstanceKillScenario, runSharedKeyScenario } from '../scenarios/two-instances.js'
 import { realServerUrl } from '../../support/service/test-store.js'
 import { startDouble, type Double } from '../../double/index.js'
-import { seed } from '../../support/chaos/size.js'
+import { seed } from '../harness/size.js'
 
 describe(`a pair of service instances that share a store (CHAOS_SEED=${seed})`, () => {
   let double: Double | undefined

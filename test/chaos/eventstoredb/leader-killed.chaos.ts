@@ -2,9 +2,9 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { runLeaderKillScenario } from '../../support/chaos/leader-killed.js'
-import { createKillableCluster } from '../../support/chaos/killable-cluster.js'
-import { numberFromEnv, seed } from '../../support/chaos/size.js'
+import { runLeaderKillScenario } from '../scenarios/leader-killed.js'
+import { createKillableCluster } from '../harness/killable-cluster.js'
+import { numberFromEnv, seed } from '../harness/size.js'
 
 const { TEST_EVENTSTORE_CLUSTER_COMMAND: command, TEST_EVENTSTORE_CLUSTER_KILL_COMMAND: killCommand } = process.env
 const port = numberFromEnv('TEST_EVENTSTORE_CLUSTER_PORT', 2143)

@@ -2,9 +2,9 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { createKillableServer } from '../../support/chaos/killable-server.js'
-import { runServerKillScenario } from '../../support/chaos/server-killed.js'
-import { seed } from '../../support/chaos/size.js'
+import { createKillableServer } from '../harness/killable-server.js'
+import { runServerKillScenario } from '../scenarios/server-killed.js'
+import { seed } from '../harness/size.js'
 
 const { TEST_EVENTSTORE_COMMAND: command, TEST_EVENTSTORE_KILL_COMMAND: killCommand, TEST_EVENTSTORE_PORT } = process.env
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { seed, sized } from '../../support/chaos/size.js'
-import { runStoreFaultScenario } from '../../support/chaos/store-faults.js'
+import { seed, sized } from '../harness/size.js'
+import { runStoreFaultScenario } from '../scenarios/store-faults.js'
 
 const { testTimeoutMs, ...size } = sized({
   sample: { actions: 200, faults: 20, testTimeoutMs: 300_000 },

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { runFeedFanOutScenario } from '../../support/chaos/feed-fan-out.js'
+import { runFeedFanOutScenario } from '../scenarios/feed-fan-out.js'
 
 it('the feed delivers every callback to 100 subscribers in ledger order', async () => {
   const { violations, figures } = await runFeedFanOutScenario({ subscribers: 100, rate: 50, seconds: 2, rounds: 1, warmSeconds: 1 })

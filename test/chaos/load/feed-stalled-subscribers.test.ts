@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { runStalledSubscriberScenario } from '../../support/chaos/feed-stalled-subscribers.js'
-import { sized } from '../../support/chaos/size.js'
+import { runStalledSubscriberScenario } from '../scenarios/feed-stalled-subscribers.js'
+import { sized } from '../harness/size.js'
 
 // The ledger's JSON is three times the memory limit, because socket buffers absorb part of it.
 const { maxMb, testTimeoutMs, ...size } = sized({

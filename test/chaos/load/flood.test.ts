@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { runFloodScenario } from '../../support/chaos/flood.js'
-import { isFullSize, numberFromEnv } from '../../support/chaos/size.js'
+import { runFloodScenario } from '../scenarios/flood.js'
+import { isFullSize, numberFromEnv } from '../harness/size.js'
 
 if (isFullSize) {
   const minutes = numberFromEnv('FLOOD_MINUTES', 5)

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { runFuzzScenario } from '../../support/chaos/fuzz/fuzz.js'
-import { numberFromEnv, seed, sized } from '../../support/chaos/size.js'
+import { runFuzzScenario } from '../scenarios/fuzz/fuzz.js'
+import { numberFromEnv, seed, sized } from '../harness/size.js'
 
 const { idleMs, testTimeoutMs, ...size } = sized({
   sample: { requests: 2_000, idleMs: 500, testTimeoutMs: 300_000 },

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { runSiegeScenario } from '../../support/chaos/siege.js'
-import { isFullSize, numberFromEnv, sized } from '../../support/chaos/size.js'
+import { runSiegeScenario } from '../scenarios/siege.js'
+import { isFullSize, numberFromEnv, sized } from '../harness/size.js'
 
 const seconds = isFullSize ? numberFromEnv('SIEGE_MINUTES', 5) * 60 : 10
 const { maxMb, extraTimeoutMs, ...size } = sized({

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { runAlteredExportScenario } from '../../support/chaos/altered-export.js'
-import { isFullSize, numberFromEnv, seed, sized } from '../../support/chaos/size.js'
+import { runAlteredExportScenario } from '../scenarios/altered-export.js'
+import { isFullSize, numberFromEnv, seed, sized } from '../harness/size.js'
 
 const size = sized({ sample: { events: 2_000, times: 24 }, full: { events: 200_000, times: 100 } })
 const events = numberFromEnv('ALTERED_EXPORT_EVENTS', size.events)

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { runCrashScenario } from '../../support/chaos/crash.js'
-import { numberFromEnv, seed, sized } from '../../support/chaos/size.js'
+import { runCrashScenario } from '../scenarios/crash.js'
+import { numberFromEnv, seed, sized } from '../harness/size.js'
 
 const { maxUptimeMs, testTimeoutMs, ...size } = sized({
   sample: { kills: 3, maxUptimeMs: 1_000, testTimeoutMs: 600_000 },

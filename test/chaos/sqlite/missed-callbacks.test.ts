@@ -2,8 +2,8 @@ import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { setTimeout as delay } from 'node:timers/promises'
 import { describe, expect, it } from 'vitest'
-import { expectNoMissedCallback } from '../../support/chaos/missed-callbacks.js'
-import { sized } from '../../support/chaos/size.js'
+import { expectNoMissedCallback } from '../scenarios/missed-callbacks.js'
+import { sized } from '../harness/size.js'
 import { withRequiredPrograms } from '../../support/runner/required-programs.js'
 
 const restarts = sized({ sample: 1, full: 5 })

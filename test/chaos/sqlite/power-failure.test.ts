@@ -1,7 +1,7 @@
 import { createPublicKey } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { beforeEach, describe, expect, it } from 'vitest'
-import { createMachine, findSimulationObstacle, type Machine } from '../../support/chaos/power-failure.js'
+import { createMachine, findSimulationObstacle, type Machine } from '../harness/power-failure.js'
 import { eventually } from '../../support/runner/eventually.js'
 import { waitForUrl } from '../../support/programs/program.js'
 import { buildSignedQuery } from '../../support/vendors/signed-query.js'

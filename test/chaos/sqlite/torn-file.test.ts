@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { numberFromEnv, seed, sized } from '../../support/chaos/size.js'
-import { runTornFileScenario } from '../../support/chaos/torn-file.js'
+import { numberFromEnv, seed, sized } from '../harness/size.js'
+import { runTornFileScenario } from '../scenarios/torn-file.js'
 
 const { wholeServiceEvery, testTimeoutMs, ...size } = sized({
   sample: { copies: 100, wholeServiceEvery: 20, testTimeoutMs: 300_000 },

@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
-import { createRelay, type Relay } from '../../support/chaos/relay.js'
+import { createRelay, type Relay } from '../../chaos/harness/relay.js'
 import { commandKinds, createRoomSteps, vendorApiByCommand } from '../../support/steps/room-steps.js'
 import { createWorld, eventually, type World } from '../../support/service/world.js'
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import { startDouble } from '../../double/index.js'
-import { createKillableServer } from '../chaos/killable-server.js'
+import { createKillableServer } from '../../chaos/harness/killable-server.js'
 import { findFreePort } from '../runner/free-port.js'
 
 /** Starts a real server if `TEST_EVENTSTORE_COMMAND` is set, and the double otherwise. `backUp` returns a function that restores it. */
