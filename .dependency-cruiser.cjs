@@ -31,25 +31,42 @@ const ledgerLayers = [
 /** The same for `libs/room`. */
 const roomLayers = [['anomalies'], ['validation'], ['broadcasts'], ['on-air'], ['history'], ['decisions'], ['state'], ['time'], ['events']]
 /** The same for `libs/index`. */
-const indexLayers = [['indexing'], ['schema'], ['broadcasts'], ['on-air'], ['owners'], ['anomalies'], ['activity'], ['common'], ['projectors']]
+const indexLayers = [
+  ['indexing'],
+  ['schema'],
+  ['broadcasts'],
+  ['on-air'],
+  ['owners'],
+  ['anomalies'],
+  ['activity'],
+  ['common'],
+  ['projectors'],
+]
+/** The same for `libs/store`. The adapters use the lower layers through the library's `index.ts`. */
+const storeLayers = [['eventstoredb', 'sqlite'], ['projections', 'sqlite-file'], ['index'], ['aggregates'], ['log'], ['port']]
+/** The same for the EventStoreDB adapter. */
+const eventStoreDbLayers = [['rewriting'], ['esdb-event-store'], ['projections'], ['appending'], ['reading'], ['client']]
+/** The same for the deliveries of `libs/feed`. */
+const deliveryLayers = [['webhooks', 'forwarding'], ['engine']]
 
-const inDirectories = (library, directories) => `${lib(library)}(${directories.join('|')})/`
+/** Matches the files of these directories. A name can also be that of a single file. */
+const inDirectories = (parent, names) => `${parent}(${names.join('|')})(/|\\.ts$)`
 
-/** Each directory of the library must have a layer, and may import only from lower layers. */
-const layered = (library, layers) => [
+/** Each directory in `parent` must have a layer, and may import only from lower layers. */
+const layered = (title, layers, parent = lib(title)) => [
   ...layers.flatMap((layer, index) =>
     layer.map((name) => ({
       name: `${name}-imports-no-higher-layer`,
       severity: 'error',
-      from: { path: inDirectories(library, [name]) },
-      to: { path: lib(library), pathNot: inDirectories(library, [name, ...layers.slice(index + 1).flat()]) },
+      from: { path: inDirectories(parent, [name]) },
+      to: { path: parent, pathNot: inDirectories(parent, [name, ...layers.slice(index + 1).flat()]) },
     })),
   ),
   {
-    name: `${library}-directories-have-a-layer`,
-    comment: `Add a new directory to ${library}Layers.`,
+    name: `${title}-directories-have-a-layer`,
+    comment: 'Add a new directory to the layers at the top of this file.',
     severity: 'error',
-    from: { path: `${lib(library)}[^/]+/`, pathNot: inDirectories(library, layers.flat()) },
+    from: { path: `${parent}[^/]+/`, pathNot: inDirectories(parent, layers.flat()) },
     to: {},
   },
 ]
@@ -89,11 +106,14 @@ module.exports = {
     ...layered('room', roomLayers),
     ...layered('index', indexLayers),
     ...layered('ledger', ledgerLayers),
+    ...layered('store', storeLayers),
+    ...layered('eventstoredb', eventStoreDbLayers, `${lib('store')}eventstoredb/`),
+    ...layered('deliveries', deliveryLayers, `${lib('feed')}deliveries/`),
     {
       name: 'erasure-imports-no-other-writer',
       severity: 'error',
-      from: { path: inDirectories('ledger', ['erasure']) },
-      to: { path: inDirectories('ledger', ['retention', 'callbacks', 'inbox', 'reconciliation']) },
+      from: { path: inDirectories(lib('ledger'), ['erasure']) },
+      to: { path: inDirectories(lib('ledger'), ['retention', 'callbacks', 'inbox', 'reconciliation']) },
     },
     only('feed', ['room', 'store', 'formats', 'outbound']),
     only('platform', ['formats', 'outbound']),

@@ -80,6 +80,8 @@ it.each([
   ['The service', 'apps/service/src'],
   ['The application layer', 'libs/ledger/src'],
   ['The domain', 'libs/room/src'],
+  ['The store', 'libs/store/src'],
+  ['The store', 'libs/store/src/eventstoredb'],
   ['The room index', 'libs/index/src'],
 ])('the section "%s" of the architecture page names every directory of %s', async (heading, path) => {
   const section = (await readFile('docs/explanation/architecture.md', 'utf8')).split('\n## ').find((text) => text.startsWith(heading))!

@@ -1,6 +1,6 @@
 /**
- * The event store port, and the building blocks that work with any implementation of it. Start reading at `event-store.ts`, then see
- * `aggregate-store.ts` for how a command loads a stream and appends to it.
+ * The event store port, and the building blocks that work with any implementation of it. Start reading at `port/event-store.ts`, then see
+ * `aggregates/aggregate-store.ts` for how a command loads a stream and appends to it.
  *
  * The adapters are in `sqlite/` and `eventstoredb/`. The room history and owner trail projections are in `projections/`.
  */

@@ -1,5 +1,5 @@
 // Pushes feed events to webhooks and forwards vendor callbacks to other backends, at least once and in order for each room.
-// Start reading at `webhook-dispatcher.ts` or `callback-forwarder.ts`. Both run `delivery-loop.ts`, which drives `pusher.ts`.
+// Start reading at `webhooks/webhook-dispatcher.ts` or `forwarding/callback-forwarder.ts`. Both run `engine/delivery-loop.ts`.
 export { validateTargetUrl } from './engine/target-allowlist.js'
 export { BeforeHookRelay, type HookResponse } from './forwarding/before-hook-relay.js'
 export type { ForwardedCallback } from './forwarding/callback-source.js'
