@@ -2049,7 +2049,7 @@ var keepFirstCopies = (events) => {
 * property access.
 */
 var toInMemoryFact = ({ id, type, data, revision, metadata }) => {
-	const { source, actor, operationId, attribution, occurredAfter, clockOffsetMs, erasure, callback } = metadata;
+	const { source, actor, operationId, attribution, occurredAfter, roomCreatedAt, clockOffsetMs, erasure, callback } = metadata;
 	const { occurredAt, recordedAt, timeSource, claimedAt } = withPlausibleTime(metadata);
 	const { receivedAt, receivedFrom } = callback ?? {};
 	const isImported = receivedFrom === "import";
@@ -2064,6 +2064,7 @@ var toInMemoryFact = ({ id, type, data, revision, metadata }) => {
 			timeSource,
 			claimedAt,
 			occurredAfter,
+			roomCreatedAt,
 			clockOffsetMs,
 			source,
 			actor,
@@ -4284,11 +4285,11 @@ var EventComparer = class {
 		if (!current) return;
 		const after = current.row.content;
 		if (after.type !== "Emptied") this.#context.eventIds.add(current.line, before, after.id);
-		if (earlier.content !== current.content) this.#compare(current.line, before, after, false);
+		if (earlier.content !== current.content) this.#compare(current.line, before, after, { isFinal: false });
 	}
 	finish() {
 		const { eventIds, placeholders } = this.#context;
-		for (const event of this.#uncertainEvents) this.#compare(...event, true);
+		for (const event of this.#uncertainEvents) this.#compare(...event, { isFinal: true });
 		for (const { line, stream, oldId, newId } of eventIds.listMisplaced()) {
 			const change = describeChange(line, stream, {
 				field: "id",
@@ -4315,7 +4316,11 @@ var EventComparer = class {
 		}
 		return this.#erasures.list(placeholders);
 	}
-	#compare(line, before, after, isFinal) {
+	/**
+	* A change can have several explanations until later events have shown which account a placeholder stands for. The first pass sets such
+	* an event aside, and `finish` compares it again in the final pass, which always decides.
+	*/
+	#compare(line, before, after, { isFinal }) {
 		const describe = (difference) => describeChange(line, before.stream, difference);
 		const comparison = new EventComparison(before, after, describe, this.#context, isFinal);
 		if (comparison.isUncertain && !isFinal) {

@@ -5,8 +5,8 @@ import { isOwnEvent } from '../stored-events/own-events.js'
 /** The streams in which consumers and webhooks store their cursors. */
 const progressStreamPrefixes = ['feedConsumer', 'webhook']
 /**
- * Matches the first character of a legacy cursor. Its plaintext starts with a hex digit, so its base64 form starts with one of these
- * letters.
+ * Matches the first character of a legacy cursor, which is the base64 form of a string that starts with a hex digit. In base64, a string
+ * that starts with 0 to 9 begins with M, N, or O, and one that starts with a to f begins with Y or Z.
  */
 const legacyCursorStart = /^[M-OYZ]/
 

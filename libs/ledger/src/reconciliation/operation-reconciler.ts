@@ -104,34 +104,43 @@ export const createOperationReconciler = (deps: OperationReconcilerDeps) => {
     return progress
   }
 
-  /** Returns the time at which an open operation should be checked against the vendor. */
-  const getDueTime = async (operation: Operation, { retryAt, firstCheckAt, seenAt }: Progress): Promise<number> => {
+  /**
+   * Returns when an operation began to wait, by `performance.now()`. That is its stored time, or the moment when this process first saw
+   * its status if that is earlier.
+   */
+  const getWaitingSince = ({ answeredAt, requestedAt, clockOffsetMs = 0 }: Operation, { seenAt }: Progress): number => {
+    // Another instance may have stored the time, so the age is measured on the vendor's clock, which all instances share.
+    const vendorNow = Date.parse(deps.now()) + getClockOffsetMs(deps)
+    const ageMs = vendorNow - (Date.parse(answeredAt ?? requestedAt) + clockOffsetMs)
+    return Math.min(performance.now() - ageMs, seenAt)
+  }
+
+  /** Returns how long an accepted operation waits for its callback, in milliseconds. */
+  const getCallbackWaitMs = async (operation: Operation): Promise<number> => {
+    const { life } = await ledger.loadCurrent(operation.roomId)
+    if (expectsCallback(operation, life)) {
+      return confirmationMs
+    }
+    return isCallbackOvertaken(operation) ? deps.graceMs : promptMs
+  }
+
+  /** Returns when an open operation should be checked against the vendor, by `performance.now()`. */
+  const getDueTime = async (operation: Operation, progress: Progress): Promise<number> => {
+    const { retryAt, firstCheckAt } = progress
     if (retryAt !== undefined) {
       return retryAt
     }
-    const { roomId, status, answeredAt, requestedAt, clockOffsetMs = 0 } = operation
-    // Measure the wait from the stored timestamp, or from when this process first saw the operation's status if that is earlier. Another
-    // instance may have stored the timestamp, so both times are converted to the vendor's clock.
-    const ageMs = Date.parse(deps.now()) + getClockOffsetMs(deps) - (Date.parse(answeredAt ?? requestedAt) + clockOffsetMs)
-    const waitingSince = Math.min(performance.now() - ageMs, seenAt)
-    const afterWaiting = (waitMs: number): number => waitingSince + waitMs
+    const waitingSince = getWaitingSince(operation, progress)
     // Do not run the second reconciliation check until the confirmation timeout has fully elapsed, even if the first check ran early.
     if (firstCheckAt !== undefined) {
-      return Math.max(firstCheckAt + secondCheckMs, afterWaiting(confirmationMs))
+      return Math.max(firstCheckAt + secondCheckMs, waitingSince + confirmationMs)
     }
-    if (status !== 'accepted') {
-      return afterWaiting(status === 'unresolved' ? 0 : callMs)
+    if (operation.status !== 'accepted') {
+      return waitingSince + (operation.status === 'unresolved' ? 0 : callMs)
     }
     // Most callbacks arrive within `promptMs`. Until then, the operation is not due, and its room need not be loaded.
-    const soonest = afterWaiting(promptMs)
-    if (soonest > performance.now()) {
-      return Infinity
-    }
-    const { life } = await ledger.loadCurrent(roomId)
-    if (expectsCallback(operation, life)) {
-      return afterWaiting(confirmationMs)
-    }
-    return isCallbackOvertaken(operation) ? afterWaiting(deps.graceMs) : soonest
+    const isTooEarly = waitingSince + promptMs > performance.now()
+    return isTooEarly ? Infinity : waitingSince + (await getCallbackWaitMs(operation))
   }
 
   /** Returns true if no retry is needed, because the operation has ended or a second reconciliation check is scheduled. */

@@ -66,14 +66,14 @@ export class EventComparer {
       this.#context.eventIds.add(current.line, before, after.id)
     }
     if (earlier.content !== current.content) {
-      this.#compare(current.line, before, after, false)
+      this.#compare(current.line, before, after, { isFinal: false })
     }
   }
 
   finish(): readonly ListedErasure[] {
     const { eventIds, placeholders } = this.#context
     for (const event of this.#uncertainEvents) {
-      this.#compare(...event, true)
+      this.#compare(...event, { isFinal: true })
     }
     for (const { line, stream, oldId, newId } of eventIds.listMisplaced()) {
       const change = describeChange(line, stream, { field: 'id', before: oldId, after: newId })
@@ -88,7 +88,11 @@ export class EventComparer {
     return this.#erasures.list(placeholders)
   }
 
-  #compare(line: number, before: EventContent, after: EventContent, isFinal: boolean): void {
+  /**
+   * A change can have several explanations until later events have shown which account a placeholder stands for. The first pass sets such
+   * an event aside, and `finish` compares it again in the final pass, which always decides.
+   */
+  #compare(line: number, before: EventContent, after: EventContent, { isFinal }: { readonly isFinal: boolean }): void {
     const describe = (difference: Difference): VerifierMessage => describeChange(line, before.stream, difference)
     const comparison = new EventComparison(before, after, describe, this.#context, isFinal)
     if (comparison.isUncertain && !isFinal) {
