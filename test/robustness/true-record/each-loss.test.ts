@@ -17,13 +17,11 @@ const playRoom = async ({ vendor, call, createRandom }: Deployment, roomId: stri
   const pickNextOwner = (life: TrueLife) => `${life.owners[0].account}-${life.owners.length}`
   const steps: ((life: TrueLife) => unknown)[] = [
     async (life) => {
-      const reason = `ticket-${clock.now()}`
-      await call('PUT', `/v1/rooms/${roomId}/owner`, { newOwner: pickNextOwner(life), reason }, { 'On-Behalf-Of': requester })
+      const [newOwner, reason] = [pickNextOwner(life), `ticket-${clock.now()}`]
+      // The check of an operation trusts its read, so reads are current until the operation's callback has arrived.
+      vendor.requestedChecks.add({ roomId, newOwner })
+      await call('PUT', `/v1/rooms/${roomId}/owner`, { newOwner, reason }, { 'On-Behalf-Of': requester })
       life.owners.at(-1).reason = reason
-      if (vendor.lostCallbacks.some((body) => body.CurrentOwner_Account === life.owners.at(-1).account && body.RoomId === roomId)) {
-        // A check resolves the operation, and such a check trusts its read.
-        vendor.requestedChecks.add({ roomId })
-      }
     },
     (life) => vendor.transfer(life, pickNextOwner(life)),
     (life) => vendor.update(life, { RoomName: `show ${clock.now()}` }),
@@ -47,6 +45,15 @@ const playRoom = async ({ vendor, call, createRandom }: Deployment, roomId: stri
   // Only a read of the open room has its `CreateTime`, so the room stays open until the scan has found it.
   await clock.sleep(readLagMs + 2.5 * graceMs)
   vendor.destroy(secondLife)
+}
+
+const endCurrentReadsOnDelivery = ({ vendor }: Deployment): void => {
+  const { deliver, requestedChecks } = vendor
+  vendor.deliver = async (body) => {
+    await deliver(body)
+    const isConfirmed = ({ roomId, newOwner }) => roomId === body.RoomId && newOwner === body.CurrentOwner_Account
+    requestedChecks.delete(requestedChecks.values().find(isConfirmed))
+  }
 }
 
 const expectReceivedCallbacksInEffect = async ({ vendor, read }: Deployment, roomId: string): Promise<void> => {
@@ -102,6 +109,7 @@ describe('each callback of a reused room ID, lost in turn', () => {
       const { vendor, read } = deployment
       const roomIds = Array.from({ length: callbacksPerRoom }, (_, index) => `loses-${index}`)
       vendor.isLost = (roomId, index) => roomId === roomIds[index]
+      endCurrentReadsOnDelivery(deployment)
       await warmUp(deployment)
       await Promise.all(roomIds.map((roomId) => playRoom(deployment, roomId, conditions.readLagMs)))
       await expectInEachRoom(deployment, roomIds)
