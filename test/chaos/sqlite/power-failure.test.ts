@@ -154,6 +154,26 @@ describe.skipIf(obstacle)(`a power failure${titleSuffix}`, () => {
     await start()
   })
 
+  it('keeps a later legal hold after any step of `restore`, if it is run again', async () => {
+    await createLedger()
+    await run(['backup', 'backup'])
+    await createApiCaller(secret)(`${await start()}/v1/legal-holds`, 'POST', { roomId: 'disputed', reason: 'Dispute' })
+    await machine.cutPower()
+    machine.runShell('cp -a data original')
+    const restore = ['restore', 'backup']
+    const hasHold = (): boolean => readFileSync(machine.pathTo('data/room-ledger.db')).includes('disputed')
+
+    for (let flush = 1, isKilled = true; isKilled; flush += 1) {
+      machine.runShell('rm -rf data data-before-restore-* && cp -a original data')
+      flushDisk()
+      isKilled = (await machine.run(restore, env, flush).ended).signal === 'SIGKILL'
+      await machine.cutPower()
+      await run(restore)
+
+      expect(hasHold(), `flush ${flush}`).toBe(true)
+    }
+  }, 1_800_000)
+
   it('keeps the files of `init`', async () => {
     machine.runShell('rm keys.json')
     await run(['init', '--sandbox'], 0, {})
