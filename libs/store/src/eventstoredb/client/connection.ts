@@ -107,6 +107,18 @@ const usesTls = (connectionString: string): boolean => !/[?&]tls=false/i.test(co
 const createInvalidError = (problem: string): InvalidConnectionStringError =>
   new InvalidConnectionStringError(`EventStoreDB connection string: ${problem}. Example: esdb://user:password@host:2113?tls=true`)
 
+/**
+ * The client does not await its private `handleError`, which in turn awaits any discovery in flight. If a call on the previous connection
+ * fails during a discovery that fails too, the unhandled rejection would end the process. The calls that wait for the discovery still get
+ * its error.
+ */
+const catchUnhandledDiscoveryErrors = (client: EventStoreDBClient): EventStoreDBClient => {
+  const internals = client as unknown as { handleError: (...args: unknown[]) => Promise<void> }
+  const { handleError } = internals
+  internals.handleError = (...args) => handleError(...args).catch(() => undefined)
+  return client
+}
+
 const createClient = (connectionString: string, logger?: Logger): EventStoreDBClient => {
   if (!/^esdb(\+discover)?:\/\//.test(connectionString)) {
     throw createInvalidError('it must begin with esdb:// or esdb+discover://')
@@ -125,9 +137,10 @@ const createClient = (connectionString: string, logger?: Logger): EventStoreDBCl
     disableGrpcSniForIpAddresses()
   }
   try {
-    return withUtf8CertificateFiles(connectionString, (converted) =>
+    const client = withUtf8CertificateFiles(connectionString, (converted) =>
       withRedactedWarnings(converted, logger, () => EventStoreDBClient.connectionString(converted)),
     )
+    return catchUnhandledDiscoveryErrors(client)
   } catch (error) {
     // The client's message is not passed on, because it may quote the connection string and its password.
     const isFileError = error instanceof Error && error.message.includes('certificate')

@@ -1,7 +1,7 @@
-import { setTimeout as sleep } from 'node:timers/promises'
+import { setImmediate, setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { createBackend } from '../../../../../test/double/backend.js'
-import type { Double } from '../../../../../test/double/index.js'
+import { startCluster, type Double } from '../../../../../test/double/index.js'
 import { startTcpProxy } from '../../../../../test/support/faults/tcp-proxy.js'
 import { openEsdbConnection } from '../../../src/eventstoredb/client/connection.js'
 import { openEventStoreDb } from '../../../src/eventstoredb/index.js'
@@ -144,6 +144,33 @@ describe('a connection to a frozen node', () => {
     await vi.advanceTimersByTimeAsync(2_000)
 
     await expectEventually('the end of the subscription', () => errors.length > 0)
+  })
+})
+
+describe('a discovery that fails', () => {
+  it('does not crash the process if a call on the previous connection has failed in the meantime', async () => {
+    const cluster = await startCluster(2)
+    onTestFinished(() => cluster.close())
+    const { client, close } = openEsdbConnection(`${cluster.url}&maxDiscoverAttempts=1&keepAliveInterval=600000`)
+    onTestFinished(close)
+    const unhandledErrors: unknown[] = []
+    const recordError = (error: unknown) => unhandledErrors.push(error)
+    process.on('unhandledRejection', recordError)
+    onTestFinished(() => void process.off('unhandledRejection', recordError))
+    const subscription = client.subscribeToAll().resume()
+    await new Promise((resolve) => subscription.once('confirmation', resolve))
+    // This failure makes the client give up its connection, on which the subscription continues.
+    cluster.members[0].faults.next({ on: 'read', kind: 'unavailable' })
+    await expect(collect(client.readAll())).rejects.toThrow(/UNAVAILABLE/)
+    await setImmediate()
+
+    const subscriptionEnd = new Promise((resolve) => subscription.on('error', resolve))
+    const stopped = Promise.all([cluster.stop(0), cluster.stop(1)])
+    await expect(collect(client.readAll())).rejects.toThrow(/Failed to discover/)
+    await Promise.all([stopped, subscriptionEnd])
+    await setImmediate()
+
+    expect(unhandledErrors).toEqual([])
   })
 })
 
