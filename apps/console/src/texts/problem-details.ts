@@ -18,6 +18,12 @@ const detailsForPeople: Readonly<Partial<Record<ProblemType, string>>> = {
   '/problems/no-gap-to-resolve': 'This period contains no coverage gap that has ended. If a gap continues, wait until it has ended.',
 }
 
+/** The same for types that have other messages too, such as the reason why a key was rejected. Each pattern finds the advice for programs. */
+const detailsForPeopleByAdvice: readonly (readonly [ProblemType, RegExp, string])[] = [
+  ['/problems/unauthorized', /Authorization/, 'Your session ended before this request. Once you are signed in, try again.'],
+  ['/problems/forbidden', /On-Behalf-Of/, 'You may not act on behalf of others. Leave "On behalf of" empty.'],
+]
+
 /** Returns a problem's English message without its advice for programs. */
 export const describeProblem = ({
   type,
@@ -26,7 +32,8 @@ export const describeProblem = ({
   vendor,
   roomIds,
 }: Problem & { readonly roomIds?: readonly string[] }): string => {
-  const ownDetail = detailsForPeople[type as ProblemType]
+  const replacement = detailsForPeopleByAdvice.find(([adviceType, advice]) => adviceType === type && advice.test(detail ?? ''))
+  const ownDetail = detailsForPeople[type as ProblemType] ?? replacement?.[2]
   if (ownDetail) {
     return ownDetail
   }
