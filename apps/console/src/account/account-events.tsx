@@ -66,7 +66,16 @@ export const AccountEvents = ({ account }: { readonly account: string }) => {
         {(events) => (
           <>
             {events.length === maxShownEvents && <p className="quiet">{texts.truncated(maxShownEvents)}</p>}
-            <Table label={texts.events} columns={columns} rows={events} pageSize={20} keyOf={({ id }) => id} emptyText={texts.noEvents} />
+            <Table
+              label={texts.events}
+              columns={columns}
+              rows={events}
+              pageSize={20}
+              keyOf={({ id }) => id}
+              emptyText={texts.noEvents}
+              hasMore={events.length === maxShownEvents}
+              hasDownload
+            />
           </>
         )}
       </QueryResult>

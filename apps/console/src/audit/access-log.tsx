@@ -9,7 +9,8 @@ import { Field, Form, type FieldReader } from '../components/form.js'
 import { DownloadLink, EmptyState, Section } from '../components/page.js'
 import { Badge } from '../components/inline.js'
 import { PeriodPicker } from '../components/period-picker.js'
-import { PagedTable, toSearchText, type TableColumn } from '../components/table.js'
+import { PagedTable, type TableColumn } from '../components/table.js'
+import { toSearchText } from '../components/table-search.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 import { AuditLayout } from './audit-layout.js'
 import { useAuditPeriod } from './audit-list.js'
@@ -96,6 +97,7 @@ const AccessTable = ({ query }: { readonly query: Readonly<Record<string, string
       query={entries}
       keyOf={({ eventId }) => eventId}
       emptyText={query['by'] ? `${texts.noAccesses} ${texts.checkOnBehalfOf}` : texts.noAccesses}
+      hasDownload
       getSearchText={(entry) => toSearchText([entry, describeCall(entry)])}
     />
   )

@@ -9,7 +9,8 @@ import { EmptyState, ErrorNotice, Notice, QueryResult } from '../components/page
 import { Badge, Erased, EventLink, RoomLink } from '../components/inline.js'
 import { PeriodPicker } from '../components/period-picker.js'
 import { Sentence, toPlainText } from '../components/sentence.js'
-import { Table, toSearchText, type TableColumn } from '../components/table.js'
+import { Table, type TableColumn } from '../components/table.js'
+import { toSearchText, useTableSearch } from '../components/table-search.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 import { TimeOrRange } from '../room/shared.js'
 import { kindsBySeverity, toneByKind, useAnomaliesBySeverity } from './anomalies-by-severity.js'
@@ -44,8 +45,11 @@ const AnomalyInbox = () => {
   })
   const loadMore = useLoadMore(query)
   const [checked, setSelected] = useState<readonly Anomaly[]>([])
-  // An anomaly that another filter has hidden must not get the note.
-  const listedKeys = new Set(query.data?.pages.flatMap(({ items }) => items.map(getAnomalyKey)))
+  const titles = Object.fromEntries(kindsBySeverity.map((name) => [name, anomalies[name].title]))
+  const items = query.data ? flattenPages<Anomaly>(query.data as never) : []
+  const tableSearch = useTableSearch(items, (anomaly) => toSearchText([anomaly, titles[anomaly.kind], toPlainText(summarize(anomaly))]))
+  // An anomaly that a filter or the search has hidden must not get the note.
+  const listedKeys = new Set(tableSearch.matches.map(getAnomalyKey))
   const selected = checked.filter((anomaly) => listedKeys.has(getAnomalyKey(anomaly)))
   const isSelected = (anomaly: Anomaly) => selected.some((item) => getAnomalyKey(item) === getAnomalyKey(anomaly))
   const toggle = (anomaly: Anomaly) =>
@@ -54,7 +58,6 @@ const AnomalyInbox = () => {
         ? selected.filter((item) => getAnomalyKey(item) !== getAnomalyKey(anomaly))
         : [...selected, anomaly].slice(-maxSelected),
     )
-  const titles = Object.fromEntries(kindsBySeverity.map((name) => [name, anomalies[name].title]))
   const columns: readonly TableColumn<Anomaly>[] = [
     {
       title: texts.select,
@@ -97,7 +100,6 @@ const AnomalyInbox = () => {
       ) : (
         <QueryResult query={query}>
           {(data) => {
-            const items = flattenPages<Anomaly>(data as never)
             if (items.length === 0) {
               return emptyMessage
             }
@@ -105,7 +107,12 @@ const AnomalyInbox = () => {
             const counts = kindsBySeverity.filter((name) => totals[name]).map((name) => `${titles[name]}: ${totals[name]}`)
             return (
               <>
-                <ReviewForm selected={selected} onSelect={setSelected} selectable={items.slice(0, maxSelected)} counts={counts} />
+                <ReviewForm
+                  selected={selected}
+                  onSelect={setSelected}
+                  selectable={tableSearch.matches.slice(0, maxSelected)}
+                  counts={counts}
+                />
                 <Table
                   label={texts.anomalies}
                   columns={columns}
@@ -114,7 +121,7 @@ const AnomalyInbox = () => {
                   onEnd={loadMore}
                   hasMore={query.hasNextPage}
                   rowHeight={62}
-                  getSearchText={(anomaly) => toSearchText([anomaly, titles[anomaly.kind], toPlainText(summarize(anomaly))])}
+                  search={tableSearch}
                 />
               </>
             )
@@ -172,7 +179,8 @@ const ReviewForm = ({ selected, onSelect: setSelected, selectable, counts }: Rev
     <DialogForm className="reviewing" error={error} onSubmit={save}>
       <Checkbox
         label={texts.selectAll(selectable.length)}
-        checked={selected.length >= selectable.length}
+        checked={selectable.length > 0 && selected.length >= selectable.length}
+        disabled={selectable.length === 0}
         onChange={({ target }) => setSelected(target.checked ? selectable : [])}
       />
       {selected.length === 0 ? (

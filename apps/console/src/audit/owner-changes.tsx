@@ -4,6 +4,7 @@ import { AccountLink, EventLink, Id, RoomLink } from '../components/inline.js'
 import { Section } from '../components/page.js'
 import { PeriodPicker } from '../components/period-picker.js'
 import { PagedTable, type TableColumn } from '../components/table.js'
+import { toSearchText } from '../components/table-search.js'
 import { CoverageLines } from '../coverage/coverage-lines.js'
 import { useUiStrings } from '../preferences/preferences.js'
 import { ChangedBy, ImportedBadge, TimeOrRange } from '../room/shared.js'
@@ -14,6 +15,10 @@ import { EvidencePageLink } from './evidence-link.js'
 type OwnerChange = Schemas['OwnerChangesItem']
 
 const path = '/v1/audit/owner-changes'
+
+/** Event IDs and times are left out, because a ticket number would match them by chance. */
+const getSearchText = ({ roomId, roomName, from, lastKnownOwner, to, actor, requestedBy, reason }: OwnerChange): string =>
+  toSearchText([roomId, roomName, from, lastKnownOwner, to, actor.id, requestedBy, reason])
 
 /** Lists the owner changes of all rooms, with who made each change and why. */
 export const OwnerChangesPage = () => {
@@ -65,7 +70,9 @@ export const OwnerChangesPage = () => {
           keyOf={({ eventId, link }) => `${eventId} ${link}`}
           emptyText={texts.empty}
           rowHeight={56}
-          hasExternalSearch
+          getSearchText={getSearchText}
+          searchHint={texts.searchHint}
+          hasDownload
         />
       </Section>
     </AuditLayout>

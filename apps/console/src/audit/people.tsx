@@ -7,6 +7,7 @@ import { Badge, EventLink, Reason, RoomLink } from '../components/inline.js'
 import { EmptyState, Section } from '../components/page.js'
 import { PeriodPicker } from '../components/period-picker.js'
 import { PagedTable, type TableColumn } from '../components/table.js'
+import { toSearchText } from '../components/table-search.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 import { ImportedBadge } from '../room/shared.js'
 import { AuditLayout } from './audit-layout.js'
@@ -36,6 +37,7 @@ const Activity = ({ person }: { readonly person: string }) => {
   const { people: texts, history, rooms, fields, eventTypes, operations, actor, audit, event } = useUiStrings()
   const filter = { ...useAuditPeriod().range, person }
   const query = api.useInfiniteQuery('get', path, { params: { query: { ...filter, count: true, limit: 200 } } }, auditListOptions)
+  const getTitle = (type: Schemas['ActivityItem']['type']) => (type === 'AuditAccessed' ? event.deniedWrite : eventTypes[type])
   const columns: readonly TableColumn<Schemas['ActivityItem']>[] = [
     { title: history.time, className: 'when', cell: ({ at }) => <Time at={at} /> },
     {
@@ -43,8 +45,7 @@ const Activity = ({ person }: { readonly person: string }) => {
       className: 'text',
       cell: ({ eventId, type, newOwner, reason, reasonErased, imported, call }) => (
         <>
-          <EventLink eventId={eventId}>{type === 'AuditAccessed' ? event.deniedWrite : eventTypes[type]}</EventLink>{' '}
-          {imported && <ImportedBadge />}
+          <EventLink eventId={eventId}>{getTitle(type)}</EventLink> {imported && <ImportedBadge />}
           {call && <code className="line">{call}</code>}
           {newOwner !== undefined && <span className="line">{texts.newOwner(newOwner)}</span>}
           <Reason reason={reason} reasonErased={reasonErased} />
@@ -67,6 +68,8 @@ const Activity = ({ person }: { readonly person: string }) => {
       cell: ({ status, call }) => status && <Badge tone={toneByStatus[status]}>{call ? audit.denied : operations.statuses[status]}</Badge>,
     },
   ]
+  const getSearchText = ({ type, roomId, newOwner, requestedBy, call, reason }: Schemas['ActivityItem']): string =>
+    toSearchText([getTitle(type), roomId, newOwner, requestedBy, call, reason])
   return (
     <>
       <ListSummary path={path} filter={filter} query={query} formatCount={texts.count} />
@@ -79,7 +82,9 @@ const Activity = ({ person }: { readonly person: string }) => {
         query={query}
         keyOf={({ eventId }) => eventId}
         emptyText={texts.empty}
-        hasExternalSearch
+        getSearchText={getSearchText}
+        searchHint={texts.searchHint}
+        hasDownload
       />
     </>
   )

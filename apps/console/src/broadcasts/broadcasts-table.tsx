@@ -195,6 +195,7 @@ export const BroadcastsTable = ({ title, selection, pageSize = 20 }: BroadcastsT
         pageSize={pageSize}
         total={getExactTotal(query.data)}
         emptyText={texts.empty}
+        hasDownload
         searchHint={texts.searchHint}
       />
     </Section>

@@ -86,6 +86,7 @@ export const TotalsSection = ({ by, title, selection }: TotalsSectionProps) => {
             isDisjoint={by === 'room'}
             onEnd={loadMore}
             isSortable
+            hasDownload
           />
         </Section>
       )}
@@ -101,6 +102,7 @@ interface TotalsTableProps {
   readonly renderKey: (key: string | null) => ReactNode
   /** Whether all rows are loaded. The total row appears only then, because a partial total would be misleading. */
   readonly isComplete: boolean
+  readonly hasDownload?: boolean
   readonly onEnd?: () => void
   readonly pageSize?: number
   readonly isSortable?: boolean
@@ -216,6 +218,7 @@ export const TotalsTable = (props: TotalsTableProps) => {
       keyOf={keyOf}
       onEnd={onEnd}
       hasMore={!isComplete}
+      hasDownload={props.hasDownload ?? false}
       emptyText={texts.empty}
     />
   )

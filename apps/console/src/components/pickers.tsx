@@ -11,7 +11,13 @@ import type { TimeZoneChoice } from '../preferences/time-zone.js'
 import { Field } from './form.js'
 import { Button } from './page.js'
 
-/** Searches the ledger after the user stops typing. `isCurrent` is true once the results are complete and belong to the current text. */
+/** The number of suggestions of each kind that are shown. */
+export const maxSuggestions = 8
+
+/**
+ * Searches the ledger after the user stops typing. It finds one more of each kind than `maxSuggestions`, which tells whether the
+ * suggestions are complete. `isCurrent` is true once the results are complete and belong to the current text.
+ */
 export const useDebouncedSearch = (input: string) => {
   const text = input.trim()
   const [q, setQuery] = useState(text)
@@ -21,7 +27,7 @@ export const useDebouncedSearch = (input: string) => {
   }, [text])
   const enabled = useHasScope()('rooms:read') && q !== '' && text !== ''
   const options = { enabled, placeholderData: keepPreviousData, meta: { skipsNotices: true } }
-  const { data, isPlaceholderData } = api.useQuery('get', '/v1/search', { params: { query: { q } } }, options)
+  const { data, isPlaceholderData } = api.useQuery('get', '/v1/search', { params: { query: { q, limit: maxSuggestions + 1 } } }, options)
   const results = enabled ? data : undefined
   return { found: results, isCurrent: results !== undefined && q === text && !isPlaceholderData && !hasIndexLag(results) }
 }
@@ -45,11 +51,13 @@ interface ChoiceListProps {
   readonly showsLabel?: boolean
   /** The values to choose from, each with an optional description. */
   readonly choices: readonly (readonly [text: string, detail?: string | null])[]
+  /** A remark below the choices. */
+  readonly note?: string | undefined
   readonly onChoose: (text: string) => void
 }
 
 /** A list of choices shown below an input field. */
-const ChoiceList = ({ label, showsLabel, choices, onChoose }: ChoiceListProps) => {
+const ChoiceList = ({ label, showsLabel, choices, note, onChoose }: ChoiceListProps) => {
   const list = useRef<HTMLUListElement>(null)
   const choose = (text: string) => {
     // Selecting an option removes the list, so move the focus back to the input field first.
@@ -76,6 +84,7 @@ const ChoiceList = ({ label, showsLabel, choices, onChoose }: ChoiceListProps) =
           />
         </li>
       ))}
+      {note && <li className="quiet">{note}</li>}
     </ul>
   )
 }
@@ -88,14 +97,15 @@ interface SuggestionsProps {
 
 /** Suggests known account or room IDs. Renders nothing once the text matches one of them exactly. */
 export const IdSuggestions = ({ suggest, text, onChoose }: SuggestionsProps) => {
-  const { suggestions } = useUiStrings()
+  const { suggestions, moreSuggestions } = useUiStrings()
   const { found: results } = useDebouncedSearch(text)
   const accounts = results?.accounts.map(({ account }) => [account] as const)
   const choices = suggest === 'accounts' ? accounts : results?.rooms.map(({ roomId, roomName }) => [roomId, roomName] as const)
   if (!choices?.length || choices.some(([id]) => id === text.trim())) {
     return null
   }
-  return <ChoiceList label={suggestions} choices={choices} onChoose={onChoose} />
+  const note = choices.length > maxSuggestions ? moreSuggestions : undefined
+  return <ChoiceList label={suggestions} choices={choices.slice(0, maxSuggestions)} note={note} onChoose={onChoose} />
 }
 
 interface PickerProps {

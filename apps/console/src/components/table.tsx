@@ -1,11 +1,12 @@
 import { useLocation } from '@tanstack/react-router'
 import { useWindowVirtualizer } from '@tanstack/react-virtual'
 import { ArrowDown, ArrowUp, ChevronLeft, ChevronRight, ChevronsUpDown, type LucideIcon } from 'lucide-react'
-import { useCallback, useEffect, useLayoutEffect, useMemo, useRef, useState, type ReactNode, type Ref } from 'react'
+import { useCallback, useEffect, useLayoutEffect, useRef, useState, type ReactNode, type Ref } from 'react'
 import { flattenPages, useLoadMore, type PagedQuery } from '../api/pagination.js'
 import { useUiStrings } from '../preferences/preferences.js'
 import { useFilters } from './filters.js'
 import { Button, EmptyState, QueryResult } from './page.js'
+import { TableSearchBox, useTableSearch, type TableSearch } from './table-search.js'
 import { useIsPrinting } from './use-is-printing.js'
 
 export interface TableColumn<Row> {
@@ -48,8 +49,12 @@ interface TableProps<Row> {
   readonly totalRow?: Row | undefined
   /** Returns a row's searchable text. The default is all of the row's values. */
   readonly getSearchText?: (row: Row) => string
-  /** Says where else to look if a search finds no row. */
+  /** The result of `useTableSearch` for `rows`, on a page that needs to know the matches. It replaces `getSearchText`. */
+  readonly search?: TableSearch<Row>
+  /** Says what the search covers, or where else to look, if it finds no row. */
   readonly searchHint?: string
+  /** Whether the page offers the list as a file, which the search does not limit. */
+  readonly hasDownload?: boolean
   /** Whether the page has its own search box, in which case the table does not add one. */
   readonly hasExternalSearch?: boolean
 }
@@ -60,49 +65,33 @@ const minRowsForSearch = 31
 /** Tables with at most this many rows render all of them. */
 const maxRowsWithoutVirtualization = 30
 
-/** Joins all values nested in an object or array into one string, leaving out the keys. */
-export const toSearchText = (value: unknown): string =>
-  typeof value === 'object' && value !== null ? Object.values(value).map(toSearchText).join(' ') : String(value ?? '')
-
-/** Returns the rows that contain every word of the search text. */
-const useMatchingRows = <Row,>(rows: readonly Row[], getSearchText: (row: Row) => string, text: string): readonly Row[] =>
-  useMemo(() => {
-    const words = text.toLowerCase().split(/\s+/).filter(Boolean)
-    if (words.length === 0) {
-      return rows
-    }
-    return rows.filter((row) => {
-      const rowText = getSearchText(row).toLowerCase()
-      return words.every((word) => rowText.includes(word))
-    })
-  }, [rows, getSearchText, text])
-
 /** A table that can display any number of rows, either in pages or as one virtualized list. */
 export const Table = <Row,>(props: TableProps<Row>) => {
-  const { label, rows: allRows, getSearchText = toSearchText, hasExternalSearch, hasMore, pageSize, emptyText, emptyIcon } = props
+  const { label, rows: allRows, getSearchText, hasExternalSearch, hasDownload, hasMore, onEnd, pageSize, emptyText, emptyIcon } = props
   const texts = useUiStrings()
-  const [typedText, setTypedText] = useState('')
-  const hasSearch = !hasExternalSearch && allRows.length >= minRowsForSearch
-  const searchText = hasSearch ? typedText : ''
-  const rows = useMatchingRows(allRows, getSearchText, searchText)
+  const ownSearch = useTableSearch(allRows, getSearchText)
+  const search = props.search ?? ownSearch
+  const rows = search.matches
+  const searchText = search.text.trim()
+  // A search stays in effect when the list shrinks, so that hidden rows do not reappear just before an action on all rows.
+  const hasSearch = !hasExternalSearch && (allRows.length >= minRowsForSearch || search.text !== '')
   if (emptyText && allRows.length === 0) {
     return <EmptyState title={emptyText} icon={emptyIcon} />
   }
   return (
     <>
-      {hasMore && <p className="print-only unsure">{texts.printIncomplete(allRows.length)}</p>}
-      {hasSearch && (
-        <p className="table-tools quiet">
-          <input
-            className="table-search"
-            type="search"
-            aria-label={texts.searchTable(label)}
-            placeholder={texts.searchRows}
-            value={searchText}
-            onChange={({ target }) => setTypedText(target.value)}
-          />
-          {searchText && !hasMore && <span aria-live="polite">{texts.rowCount(rows.length)}</span>}
+      {hasMore && (
+        <p className="print-only unsure">
+          {texts.printIncomplete(allRows.length)} {onEnd && texts.printIncompleteHint}
         </p>
+      )}
+      {hasSearch && (
+        <TableSearchBox
+          tableLabel={label}
+          search={search}
+          partialRowCount={hasMore ? allRows.length : undefined}
+          hasDownload={hasDownload}
+        />
       )}
       {pageSize === undefined ? (
         <VirtualTable {...props} rows={rows} />
@@ -110,7 +99,7 @@ export const Table = <Row,>(props: TableProps<Row>) => {
         <TableWithPager {...props} rows={rows} pageSize={pageSize} searchText={searchText} />
       )}
       {searchText && !hasMore && rows.length === 0 && (
-        <EmptyState title={texts.noMatchingRows(searchText.trim())}>{props.searchHint}</EmptyState>
+        <EmptyState title={texts.noMatchingRows(searchText)}>{props.searchHint ?? texts.searchedValues}</EmptyState>
       )}
     </>
   )

@@ -76,7 +76,7 @@ const LiveEvents = ({ filter }: FilterProps) => {
             pageSize={20}
             emptyText={texts.waiting}
             emptyIcon={Rss}
-            hasExternalSearch
+            searchHint={texts.searchHint}
           />
         )}
       </QueryResult>

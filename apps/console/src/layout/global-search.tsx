@@ -6,14 +6,14 @@ import { hasIndexLag } from '../api/completeness.js'
 import { useHasScope } from '../api/session.js'
 import { Form } from '../components/form.js'
 import { TextLines } from '../components/page.js'
-import { handlePickerArrowKeys, useDebouncedSearch } from '../components/pickers.js'
+import { handlePickerArrowKeys, maxSuggestions, useDebouncedSearch } from '../components/pickers.js'
 import { AccountLink, Badge, RoomLink } from '../components/inline.js'
 import { useUiStrings } from '../preferences/preferences.js'
 
 const isUuid = (text: string) => /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i.test(text)
 const isTyping = (target: EventTarget | null) => target instanceof HTMLElement && target.matches('input, textarea, select')
 
-/** A global search box. It accepts an account, an operation ID, an event ID, or part of a room's ID, name, or owner. */
+/** A global search box. It accepts an operation ID, an event ID, or part of a person's name, a command's reason, or a room's ID, name, or owner. */
 export const GlobalSearch = () => {
   const texts = useUiStrings().layout
   const navigate = useNavigate()
@@ -48,18 +48,18 @@ export const GlobalSearch = () => {
     if (operations[0] && (operations[0].operationId === q || rooms.length + accounts.length + operations.length === 1)) {
       return navigate({ to: '/operations', search: { operationId: operations[0].operationId } })
     }
-    if (rooms[0]?.roomId === q || (rooms.length === 1 && accounts.length === 0)) {
+    if (rooms[0]?.roomId === q || (rooms.length === 1 && accounts.length + operations.length === 0)) {
       return navigate({ to: '/rooms/$roomId', params: { roomId: rooms[0]!.roomId } })
     }
     if (accounts[0]?.account === q) {
       return navigate({ to: '/accounts/$account', params: { account: q } })
     }
+    // The list of rooms would be empty or would omit the operations, so leave the suggestions open.
+    if (operations.length > 0 || (rooms.length === 0 && accounts.length > 0)) {
+      return
+    }
     if (isUuid(q) && hasScope('audit:read')) {
       return navigate({ to: '/events/$eventId', params: { eventId: q } })
-    }
-    // The list of rooms would be empty, so leave the other suggestions open.
-    if (rooms.length === 0 && accounts.length + operations.length > 0) {
-      return
     }
     return navigate({ to: '/rooms', search: { q } })
   }
@@ -92,27 +92,37 @@ interface ResultsProps {
 }
 
 const Results = ({ results, text, isCurrent }: ResultsProps) => {
-  const { layout, rooms: texts, suggestions, operations: operationTexts, audit, completeness } = useUiStrings()
+  const { layout, rooms: texts, suggestions, operations: operationTexts, audit, completeness, viewAll } = useUiStrings()
   const canAudit = useHasScope()('audit:read')
   const { rooms, accounts, operations } = results
   const hasNoResults = rooms.length + accounts.length + operations.length === 0
+  const mayBeEventId = canAudit && isUuid(text) && operations[0]?.operationId !== text
   if (hasNoResults && !isCurrent && !hasIndexLag(results)) {
     return null
   }
   return (
     <ul className="found" aria-label={suggestions}>
-      {accounts.map(({ account, activeRooms }) => (
+      {accounts.slice(0, maxSuggestions).map(({ account, activeRooms }) => (
         <li key={`account ${account}`}>
           <AccountLink account={account} /> <span className="quiet">{layout.accountSummary(activeRooms)}</span>
         </li>
       ))}
-      {rooms.map(({ roomId, roomName, owner, status }) => (
+      {accounts.length > maxSuggestions && <li className="quiet">{layout.morePeople}</li>}
+      {rooms.slice(0, maxSuggestions).map(({ roomId, roomName, owner, status }) => (
         <li key={`room ${roomId}`}>
           <RoomLink roomId={roomId} name={roomName} /> <span className="quiet">{owner}</span>{' '}
           {status === 'destroyed' && <Badge>{texts.statuses[status]}</Badge>}
         </li>
       ))}
-      {operations.map(({ operationId, roomId }) => (
+      {rooms.length > maxSuggestions && (
+        <li className="quiet">
+          {layout.moreRooms}{' '}
+          <Link to="/rooms" search={{ q: text }}>
+            {viewAll}
+          </Link>
+        </li>
+      )}
+      {operations.slice(0, maxSuggestions).map(({ operationId, roomId }) => (
         <li key={operationId}>
           <Link to="/operations" search={{ operationId }}>
             {operationTexts.operation}
@@ -120,16 +130,18 @@ const Results = ({ results, text, isCurrent }: ResultsProps) => {
           <span className="quiet">{roomId}</span>
         </li>
       ))}
+      {operations.length > maxSuggestions && <li className="quiet">{layout.moreOperations}</li>}
       {hasIndexLag(results) && <li className="unsure">{completeness.indexBehind}</li>}
-      {hasNoResults && !hasIndexLag(results) && (
+      {mayBeEventId && !hasIndexLag(results) && (
+        <li>
+          <Link to="/events/$eventId" params={{ eventId: text }}>
+            {audit.event}
+          </Link>
+        </li>
+      )}
+      {hasNoResults && !mayBeEventId && !hasIndexLag(results) && (
         <li className="quiet">
-          {isUuid(text) && canAudit ? (
-            <Link to="/events/$eventId" params={{ eventId: text }}>
-              {audit.event}
-            </Link>
-          ) : (
-            <TextLines lines={[layout.noResults, layout.searched(text), texts.earlierTitles]} />
-          )}
+          <TextLines lines={[layout.noResults, layout.searched(text), texts.earlierTitles]} />
         </li>
       )}
     </ul>

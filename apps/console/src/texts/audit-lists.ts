@@ -17,6 +17,10 @@ export const auditListTexts = {
     lastKnown: ['Last known owner', '最后已知的房主'],
     unknownOwner: ['Unknown', '未知'],
     count: (count: number) => [pluralize(count, 'owner change', 'owner changes'), `${formatNumber(count)} 次房主变更`],
+    searchHint: [
+      'The search covers the rooms, accounts, people, and reasons of the changes that match the filters.',
+      '搜索范围是符合筛选条件的变更中的房间、账号、人员和原因。',
+    ],
     empty: [
       'No owner changes match these filters. People and accounts must match exactly, and a room needs its ID, not its name.',
       '没有符合筛选条件的房主变更。人员和账号须完全一致，房间须填写房间号而非名称。',
@@ -39,6 +43,10 @@ export const auditListTexts = {
       'on-behalf-of': ['Through a key acting for them', '由密钥代为发送'],
     },
     count: (count: number) => [pluralize(count, 'action', 'actions'), `${formatNumber(count)} 次操作`],
+    searchHint: [
+      'The search covers the events, room IDs, people, and reasons of this person’s actions in this period.',
+      '搜索范围是此人在该时段内各项操作的事件、房间号、人员和原因。',
+    ],
     empty: ['No actions are recorded for this exact name in this period.', '该时段内没有与此名称完全匹配的操作记录。'],
     accessLogHint: [
       'Denied changes are included. Other audit and administration requests are listed separately.',

@@ -22,6 +22,12 @@ export const commonTexts = {
   searchTable: (table: string) => [`Search ${table}`, `在“${table}”中搜索`],
   searchRows: ['Search this table', '在此表中搜索'],
   noMatchingRows: (text: string) => [`No row of this table contains “${text}”.`, `此表中没有包含“${text}”的行。`],
+  searchedValues: [
+    'The search covers recorded values, such as IDs and names. It may not find a label, a time, or a figure as it is displayed.',
+    '搜索范围是记录的值，例如 ID 和名称。按显示的形式输入标签、时间或数字，可能无法找到。',
+  ],
+  downloadIgnoresSearch: ['A download also has the rows that this search hides.', '下载的文件也包含被此搜索隐藏的行。'],
+  moreSuggestions: ['There are more matches. Keep typing to narrow them.', '还有更多匹配项，请继续输入以缩小范围。'],
   refresh: ['Refresh', '刷新'],
   paging: {
     previous: ['Previous page', '上一页'],
@@ -56,10 +62,16 @@ export const commonTexts = {
     ],
   },
   rowCount: (rows: number) => [`${pluralize(rows, 'row', 'rows')}`, `${formatNumber(rows)} 行`],
-  printIncomplete: (rows: number) => [
-    `This printout has only the first ${formatNumber(rows)} rows. To print all of them, go to the end of the table first.`,
-    `此打印件只包含前 ${formatNumber(rows)} 行。如需打印全部，请先浏览到表格末尾。`,
+  partialMatches: (matches: number, rows: number) => [
+    `${pluralize(matches, 'match', 'matches')} in the first ${formatNumber(rows)} rows. There may be more.`,
+    `前 ${formatNumber(rows)} 行中有 ${formatNumber(matches)} 行匹配，可能还有更多。`,
   ],
+  printSearch: (text: string) => [`This printout has only the rows that contain “${text}”.`, `此打印件只列出包含“${text}”的行。`],
+  printIncomplete: (rows: number) => [
+    `This printout has only the first ${formatNumber(rows)} rows.`,
+    `此打印件只包含前 ${formatNumber(rows)} 行。`,
+  ],
+  printIncompleteHint: ['To print all of them, go to the end of the table first.', '如需打印全部，请先浏览到表格末尾。'],
   /** Formats a duration to the minute, or in seconds if it is shorter than a minute. */
   duration: (seconds: number) => [formatDuration(seconds, englishUnits), formatDuration(seconds, chineseUnits)],
   exactDuration: (seconds: number) => [formatDuration(seconds, englishUnits, true), formatDuration(seconds, chineseUnits, true)],

@@ -30,15 +30,21 @@ export const layoutTexts = {
     mainMenu: ['Main menu', '主菜单'],
     timeZoneHint: (zone: string) => [`Times are in ${zone}`, `时区：${zone}`],
     search: ['Find anything', '全局查找'],
-    searchPlaceholder: ['Room, person, or ID', '房间、人员或 ID'],
+    searchPlaceholder: ['Room, person, reason, or ID', '房间、人员、原因或 ID'],
     accountSummary: (rooms: number) => [
       rooms === 0 ? 'account' : `account, owns ${pluralize(rooms, 'room', 'rooms')}`,
       rooms === 0 ? '账号' : `账号，现有 ${formatNumber(rooms)} 个房间`,
     ],
     noResults: ['No results', '没有结果'],
     searched: (text: string) => [
-      `Only room IDs, current names, people, and full operation IDs were searched for “${text}”.`,
-      `只在房间号、当前名称、人员和完整的操作 ID 中搜索了“${text}”。`,
+      `Only room IDs, current names, people, full operation IDs, and the reasons of commands were searched for “${text}”. A search of reasons needs at least three characters.`,
+      `只在房间号、当前名称、人员、完整的操作 ID 和命令的原因中搜索了“${text}”。搜索原因至少需要三个字符。`,
+    ],
+    morePeople: ['There are more people who match. Keep typing to narrow them.', '还有更多匹配的人员，请继续输入以缩小范围。'],
+    moreRooms: ['There are more rooms that match.', '还有更多匹配的房间。'],
+    moreOperations: [
+      'There are more operations with this text in their reason. The table on the Operations page has all of them.',
+      '还有更多操作的原因包含此文字，“操作”页面的表格中有全部。',
     ],
     sandbox: ['SANDBOX', '沙箱'],
     sandboxDetail: [
