@@ -1,8 +1,8 @@
 import { useState } from 'react'
+import { BatchProgress } from '../commands/batch-progress.js'
 import { buildChangeOwnerCommand } from '../commands/command.js'
 import { CommandDialog } from '../commands/command-dialog.js'
 import type { RoomState } from '../commands/conflicts.js'
-import { OperationProgress } from '../commands/progress.js'
 import { api, type Schemas } from '../api/client.js'
 import { flattenPages, paginationOptions, useLoadMore } from '../api/pagination.js'
 import { useHasScope } from '../api/session.js'
@@ -10,6 +10,7 @@ import { Button, QueryResult, Section } from '../components/page.js'
 import { IdField } from '../components/pickers.js'
 import { RoomLink } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
+import { useTableSearch } from '../components/table-search.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 
 /** Lists the rooms that an account currently owns. The user can transfer several at once and follow each transfer's progress. */
@@ -18,7 +19,7 @@ export const OwnedRooms = ({ account }: { readonly account: string }) => {
   const canCommand = useHasScope()('rooms:command')
   const [selectedIds, setSelectedIds] = useState<readonly string[]>([])
   const [roomsToTransfer, setRoomsToTransfer] = useState<readonly RoomState[]>()
-  const [operations, setOperations] = useState<readonly Schemas['Operation'][]>([])
+  const [batches, setBatches] = useState<readonly (readonly Schemas['Operation'][])[]>([])
   const init = { params: { query: { owner: account, status: 'live', limit: 500 } } } as const
   const query = api.useInfiniteQuery('get', '/v1/broadcasts', init, {
     ...paginationOptions,
@@ -26,8 +27,9 @@ export const OwnedRooms = ({ account }: { readonly account: string }) => {
   })
   const loadMore = useLoadMore(query)
   const owned = (query.data ? flattenPages(query.data) : []).filter(({ owners }) => owners.at(-1)?.account === account)
-  // Derive the selection from the current list, so that a room whose owner has changed since it was selected is not transferred.
-  const selectedRooms = owned.filter(({ roomId }) => selectedIds.includes(roomId))
+  const search = useTableSearch(owned)
+  // Derive the selection from the listed rooms, so that a room is not transferred if its owner has changed or the search hides it.
+  const selectedRooms = search.matches.filter(({ roomId }) => selectedIds.includes(roomId))
   const toRoomState = ({ roomId, life, roomName }: Schemas['Broadcast']): RoomState => ({
     roomId,
     life,
@@ -64,7 +66,7 @@ export const OwnedRooms = ({ account }: { readonly account: string }) => {
         canCommand &&
         owned.length > 0 && (
           <>
-            <Button kind="plain" label={texts.selectAll} onClick={() => setSelectedIds(owned.map(({ roomId }) => roomId))} />
+            <Button kind="plain" label={texts.selectAll} onClick={() => setSelectedIds(search.matches.map(({ roomId }) => roomId))} />
             <Button
               label={texts.transfer(selectedRooms.length)}
               disabled={selectedRooms.length === 0}
@@ -74,10 +76,10 @@ export const OwnedRooms = ({ account }: { readonly account: string }) => {
         )
       }
     >
-      {operations.length > 0 && (
+      {batches.length > 0 && (
         <div role="status" className="stack">
-          {operations.map(({ operationId, roomId }) => (
-            <OperationProgress key={operationId} operationId={operationId} roomId={roomId} withRoom />
+          {batches.map((operations) => (
+            <BatchProgress key={operations[0]!.operationId} operations={operations} />
           ))}
         </div>
       )}
@@ -87,6 +89,7 @@ export const OwnedRooms = ({ account }: { readonly account: string }) => {
             label={texts.ownedNow}
             columns={columns}
             rows={owned}
+            search={search}
             pageSize={10}
             keyOf={({ roomId }) => roomId}
             emptyText={texts.ownsNone}
@@ -101,7 +104,7 @@ export const OwnedRooms = ({ account }: { readonly account: string }) => {
           rooms={roomsToTransfer}
           onClose={() => setRoomsToTransfer(undefined)}
           onSent={(started) => {
-            setOperations((previous) => [...started, ...previous])
+            setBatches((previous) => (started.length > 0 ? [started, ...previous] : previous))
             setSelectedIds([])
           }}
           command={(read, _, unsentRooms) => unsentRooms.map(({ roomId }) => buildChangeOwnerCommand(roomId, read('newOwner')))}

@@ -111,18 +111,24 @@ export const usePollingWithoutFeed = (poll: () => unknown): void => {
   }, [canReadEvents])
 }
 
-const roomQueryPaths = ['/v1/rooms/{roomId}', '/v1/rooms/{roomId}/operations', '/v1/operations/{operationId}']
+const roomQueryPaths = ['/v1/rooms/{roomId}', '/v1/rooms/{roomId}/operations']
 
 /**
- * Returns an `invalidateQueries` predicate that matches the queries for a room and for its list of operations. It also matches every query
- * for a single operation, because those queries have no room ID in their keys.
+ * Returns an `invalidateQueries` predicate that matches the queries for a room and for its list of operations. The page's other queries
+ * have the room's log position in their keys, so they refetch when the position changes.
  *
- * The page's other queries have the room's log position in their keys, so they refetch when the position changes.
+ * @param options.includesOperations Whether to match every query for a single operation too. Those queries have no room ID in their keys,
+ * so pass false in code that runs for each of many rooms.
  */
-export const createRoomQueryPredicate = (roomId: string) => (query: Query) => {
-  const [, path = '', init] = query.queryKey as readonly [string, string?, { readonly params?: { readonly path?: { roomId?: string } } }?]
-  return roomQueryPaths.includes(path) && (init?.params?.path?.roomId ?? roomId) === roomId
-}
+export const createRoomQueryPredicate =
+  (roomId: string, { includesOperations = true } = {}) =>
+  (query: Query): boolean => {
+    const [, path = '', init] = query.queryKey as readonly [string, string?, { readonly params?: { readonly path?: { roomId?: string } } }?]
+    if (path === '/v1/operations/{operationId}') {
+      return includesOperations
+    }
+    return roomQueryPaths.includes(path) && init?.params?.path?.roomId === roomId
+  }
 
 /**
  * Collects items and processes them in batches, so that a busy feed does not trigger work for every event.

@@ -157,7 +157,7 @@ export const useSendCommands = (onSent: (result: SubmissionResult) => void) => {
     },
     onSuccess: (result) => {
       for (const { room } of result.conflicts) {
-        void queryClient.invalidateQueries({ predicate: createRoomQueryPredicate(room.roomId) })
+        void queryClient.invalidateQueries({ predicate: createRoomQueryPredicate(room.roomId, { includesOperations: false }) })
       }
       queryClient.setQueryData<readonly Operation[]>(startedOperationsKey, (previous = []) => [...previous, ...result.operations])
       onSent(result)

@@ -12,6 +12,7 @@ import { useStartedOperations } from './command.js'
 import { CommandDialog } from './command-dialog.js'
 import { fetchRoomState, type RoomState } from './conflicts.js'
 import { roomDialogs } from './dialogs.js'
+import { VendorError } from './vendor-error.js'
 
 type Operation = Schemas['Operation']
 
@@ -36,46 +37,58 @@ export const RoomOperationsProgress = ({ roomId, pending, children }: RoomProgre
   return (
     <div role="status" className="stack">
       {[...ids].map((operationId) => (
-        <OperationProgress key={operationId} operationId={operationId} roomId={roomId} />
+        <OperationProgress key={operationId} operationId={operationId} />
       ))}
       {children}
     </div>
   )
 }
 
-const isOpen = (status: Operation['status'] | undefined): boolean => status !== 'confirmed' && status !== 'rejected'
+/** The `status` filter that selects the operations for which `isOpen` is true. */
+export const openStatuses = 'requested,accepted,unresolved'
 
-/** Shows the status of one operation, and polls until it is confirmed or rejected. */
-export const OperationProgress = ({
-  operationId,
-  roomId,
-  withRoom,
-}: Pick<Operation, 'operationId' | 'roomId'> & { readonly withRoom?: boolean }) => {
-  const texts = useUiStrings().operations
-  const { data } = api.useQuery(
+export const isOpen = (status: Operation['status'] | undefined): boolean => status !== 'confirmed' && status !== 'rejected'
+
+export const pollIntervalMs = 1_000
+
+/** Reads an operation, and polls until it is confirmed or rejected. */
+export const useOperation = (operationId: string, enabled = true): Operation | undefined =>
+  api.useQuery(
     'get',
     '/v1/operations/{operationId}',
     { params: { path: { operationId } } },
-    // The event feed reports changes sooner, but users without the `events:read` scope depend on this polling.
-    { refetchInterval: ({ state }) => isOpen(state.data?.status) && toProblem(state.error).status !== 404 && 1_000 },
-  )
+    {
+      enabled,
+      // The event feed reports changes sooner, but users without the `events:read` scope depend on this polling.
+      refetchInterval: ({ state }) => isOpen(state.data?.status) && toProblem(state.error).status !== 404 && pollIntervalMs,
+      refetchOnWindowFocus: ({ state }) => isOpen(state.data?.status),
+      refetchOnReconnect: ({ state }) => isOpen(state.data?.status),
+    },
+  ).data
+
+const OperationProgress = ({ operationId }: Pick<Operation, 'operationId'>) => {
+  const operation = useOperation(operationId)
+  return operation && <ProgressLine operation={operation} />
+}
+
+/** Shows the status of one operation, and refetches its room when it has ended. */
+export const ProgressLine = ({ operation, withRoom }: { readonly operation: Operation; readonly withRoom?: boolean }) => {
+  const texts = useUiStrings().operations
+  const { roomId, kind, status, confirmation, cause, vendor } = operation
   const queryClient = useQueryClient()
-  const hasEnded = data !== undefined && !isOpen(data.status)
+  const hasEnded = !isOpen(status)
   useEffect(() => {
     if (hasEnded) {
-      void queryClient.invalidateQueries({ predicate: createRoomQueryPredicate(roomId) })
+      void queryClient.invalidateQueries({ predicate: createRoomQueryPredicate(roomId, { includesOperations: false }) })
     }
   }, [hasEnded, queryClient, roomId])
-  if (!data) {
-    return null
-  }
-  const detail = data.confirmation?.source === 'reconciliation' ? texts.confirmedByCheck : texts.statusDetails[data.status]
+  const isRejected = status === 'rejected'
+  const detail = confirmation?.source === 'reconciliation' ? texts.confirmedByCheck : texts.statusDetails[status]
   return (
     <p className="progress">
-      {withRoom && <RoomLink roomId={roomId} />} {texts.kinds[data.kind]}{' '}
-      <Badge tone={toneByStatus[data.status]}>{texts.statuses[data.status]}</Badge>{' '}
-      <span className="quiet">{(data.status === 'rejected' && texts.causes[data.cause ?? '']) || detail}</span>{' '}
-      <RetryButton operation={data} />
+      {withRoom && <RoomLink roomId={roomId} />} {texts.kinds[kind]} <Badge tone={toneByStatus[status]}>{texts.statuses[status]}</Badge>{' '}
+      <span className="quiet">{(isRejected && texts.causes[cause ?? '']) || detail}</span>{' '}
+      {isRejected && vendor?.errorCode ? <VendorError vendor={vendor} /> : null} <RetryButton operation={operation} />
     </p>
   )
 }

@@ -8,9 +8,10 @@ import { useFilters } from '../components/filters.js'
 import { Badge } from '../components/inline.js'
 import { Button, Page, QueryResult, Section } from '../components/page.js'
 import { Table, type TableColumn } from '../components/table.js'
+import { toSearchText, useTableSearch } from '../components/table-search.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 import { getFieldLabel } from '../texts/format.js'
-import { ResolveDialog } from './resolve-dialog.js'
+import { findSpanOfGaps, ResolveDialog } from './resolve-dialog.js'
 
 /** The page is an audit tab for a user who has those tabs. Any reader of rooms can open it too. */
 export const CoveragePage = () =>
@@ -22,6 +23,12 @@ export const CoveragePage = () =>
     <CoverageGaps frame={Page} />
   )
 
+/** A resolution covers a period, so it also resolves any other gap within the span of the chosen gaps. */
+const spansAnyOf = (chosenGaps: readonly CoverageGap[], otherGaps: readonly CoverageGap[]): boolean => {
+  const { from, to } = findSpanOfGaps(chosenGaps)
+  return otherGaps.some((gap) => from <= gap.from && gap.to! <= to)
+}
+
 /** Lists the coverage gaps of the period in the URL, newest first. An administrator can resolve those that have ended. */
 const CoverageGaps = ({ frame: Frame }: { readonly frame: typeof Page }) => {
   const { coverage: texts, trail, room } = useUiStrings()
@@ -30,6 +37,11 @@ const CoverageGaps = ({ frame: Frame }: { readonly frame: typeof Page }) => {
   const canResolve = useHasScope()('admin')
   const [gapsToResolve, setGapsToResolve] = useState<readonly CoverageGap[]>()
   const resolvableGaps = canResolve ? gaps.filter((gap) => gap.to !== null && !gap.resolution) : []
+  const rows = gaps.toReversed()
+  const search = useTableSearch(rows, (gap) => toSearchText([gap, getFieldLabel(texts.causes, gap.cause)]))
+  const listedGaps = resolvableGaps.filter((gap) => search.matches.includes(gap))
+  const hiddenGaps = resolvableGaps.filter((gap) => !search.matches.includes(gap))
+  const canResolveAll = listedGaps.length > 1 && !spansAnyOf(listedGaps, hiddenGaps)
   const columns: readonly TableColumn<CoverageGap>[] = [
     {
       title: room.cause,
@@ -69,9 +81,7 @@ const CoverageGaps = ({ frame: Frame }: { readonly frame: typeof Page }) => {
       actions={
         <>
           {(from ?? to) && allTimeLink}
-          {resolvableGaps.length > 1 && (
-            <Button label={texts.resolveAll(resolvableGaps.length)} onClick={() => setGapsToResolve(resolvableGaps)} />
-          )}
+          {canResolveAll && <Button label={texts.resolveAll(listedGaps.length)} onClick={() => setGapsToResolve(listedGaps)} />}
         </>
       }
     >
@@ -80,7 +90,8 @@ const CoverageGaps = ({ frame: Frame }: { readonly frame: typeof Page }) => {
           <Table
             label={texts.title}
             columns={columns}
-            rows={gaps.toReversed()}
+            rows={rows}
+            search={search}
             keyOf={(gap) => `${gap.from} ${gap.cause}`}
             emptyText={texts.empty}
           />

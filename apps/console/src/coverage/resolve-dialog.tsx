@@ -10,6 +10,12 @@ interface ResolveDialogProps {
   readonly onClose: () => void
 }
 
+/** Returns the period from the first start to the last end. The gaps must have ended, and be ordered by their start. */
+export const findSpanOfGaps = (gaps: readonly CoverageGap[]): { readonly from: string; readonly to: string } => {
+  const ends = gaps.map((gap) => gap.to!).toSorted()
+  return { from: gaps[0]!.from, to: ends.at(-1)! }
+}
+
 /** Lets an administrator state that the record is complete in the period that the gaps span. */
 export const ResolveDialog = ({ gaps, onClose }: ResolveDialogProps) => {
   const texts = useUiStrings().coverage
@@ -20,11 +26,7 @@ export const ResolveDialog = ({ gaps, onClose }: ResolveDialogProps) => {
     onClose()
   }
   const resolution = api.useMutation('post', '/v1/coverage/resolutions', { onSuccess })
-  const from = gaps[0]!.from
-  const to = gaps
-    .map((gap) => gap.to!)
-    .toSorted()
-    .at(-1)!
+  const { from, to } = findSpanOfGaps(gaps)
   return (
     <Dialog title={texts.resolveTitle} onClose={onClose}>
       <p>{texts.resolveDetail(formatTime(from), formatTime(to))}</p>

@@ -1,12 +1,14 @@
 import { ListChecks, type LucideIcon } from 'lucide-react'
 import { formatCredential } from '#room'
-import { OperationParameters, toneByStatus, RetryButton } from '../commands/progress.js'
+import { openStatuses, OperationParameters, toneByStatus, RetryButton } from '../commands/progress.js'
+import { VendorError } from '../commands/vendor-error.js'
 import { api, type Schemas } from '../api/client.js'
 import { flattenPages, paginationOptions, useLoadEveryPage, useLoadMore } from '../api/pagination.js'
 import { SelectFilter, FilterBar, TextFilter, useFilters, type SearchParams } from '../components/filters.js'
 import { QueryResult, Page, Section } from '../components/page.js'
 import { Badge, Reason, RoomLink } from '../components/inline.js'
-import { Table, toSearchText, type TableColumn } from '../components/table.js'
+import { Table, type TableColumn } from '../components/table.js'
+import { toSearchText } from '../components/table-search.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 import type { ScopedListProps } from '../room/shared.js'
 import { capitalize } from '../texts/format.js'
@@ -74,14 +76,14 @@ const SingleOperation = ({ operationId }: { readonly operationId: string }) => {
 /** Lists the pending operations that match the page's filters. Renders nothing if there are none. */
 const PendingOperations = ({ filter }: { readonly filter: SearchParams }) => {
   const texts = useUiStrings().operations
-  const query = { ...filter, status: 'requested,accepted,unresolved', limit: 100 } as const
+  const query = { ...filter, status: openStatuses, limit: 100 } as const
   const { data } = api.useQuery('get', '/v1/operations', { params: { query } }, { refetchInterval: 3_000 })
   if (!data?.items.length) {
     return null
   }
   return (
     <Section title={texts.pending} description={texts.pendingDetail} isCard>
-      <OperationsTable operations={data.items.toReversed()} withRoom pageSize={5} />
+      <OperationsTable operations={data.items.toReversed()} withRoom pageSize={5} hasMore={data.nextCursor !== null} />
     </Section>
   )
 }
@@ -199,16 +201,13 @@ const OperationsTable = ({ operations, withRoom, ...table }: OperationsTableProp
 
 /** Shows the vendor's response. The request ID is mainly useful for errors, so it is collapsed if the call succeeded. */
 const VendorResponse = ({ operation: { vendor } }: { readonly operation: Operation }) => {
-  const { problems } = useUiStrings()
   if (!vendor?.requestId && !vendor?.errorInfo) {
     return <span className="quiet none">–</span>
   }
   if (vendor.errorCode !== 0) {
     return (
       <>
-        <span title={vendor.errorInfo}>
-          {vendor.errorCode} {problems.vendorError(vendor)}
-        </span>
+        <VendorError vendor={vendor} />
         <span className="line quiet cut" title={vendor.requestId}>
           {vendor.requestId}
         </span>
