@@ -92,6 +92,7 @@ withRequiredPrograms(['chromium'], 'console access control', () => {
         keys: 'admin',
         feed: 'events:read',
         audit: 'audit:read',
+        'audit/commands': 'audit:read',
         'audit/anomalies': 'audit:read',
         'events/1': 'audit:read',
       }

@@ -66,6 +66,7 @@ withRequiredPrograms(['chromium'], 'the statements of the console', () => {
 
     it.each([
       ['auditor', '/audit/owner-changes?by=', '1 owner change'],
+      ['auditor', '/audit/commands?requestedBy=', '1 command'],
       ['auditor', '/audit/people?person=', '1 action'],
       ['analyst', '/operations?requestedBy=', 'T-1'],
     ] as const)('lets the %s filter %s by the name that the list shows', async (role, path, match) => {

@@ -3,8 +3,7 @@ import { randomUUID } from 'node:crypto'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { parse } from 'csv-parse/sync'
-import type { Locator, Page } from 'playwright-core'
+import type { Page } from 'playwright-core'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { activitySettings, importActivity } from '../support/activity/activity.js'
 import { createAuditSteps } from '../support/steps/audit-steps.js'
@@ -14,19 +13,13 @@ import { withRequiredPrograms } from '../support/runner/required-programs.js'
 import { createRoomSteps } from '../support/steps/room-steps.js'
 import { eventually } from '../support/service/world.js'
 import { expectAccessible, getSubmitButton, openConsole, setUpBrowserAndService } from './console.js'
+import { download, downloadCsv } from './download.js'
 
 const staff = 'staff@example.org'
 const today = new Date()
 const getQuarterStart = (offset: number): Date =>
   new Date(Date.UTC(today.getUTCFullYear(), (Math.floor(today.getUTCMonth() / 3) + offset) * 3))
 const lastQuarter = `from=${getQuarterStart(-1).toISOString()}&to=${getQuarterStart(0).toISOString()}`
-
-const download = async (trigger: Locator): Promise<string> => {
-  const [file] = await Promise.all([trigger.page().waitForEvent('download'), trigger.click()])
-  return file.path()
-}
-const downloadCsv = async (page: Page) =>
-  parse(readFileSync(await download(page.getByRole('link', { name: 'Download CSV' }))), { columns: true, bom: true })
 
 withRequiredPrograms(['chromium', 'python3'], 'the tasks of an audit', () => {
   describe('a compliance officer with the keys of the audit tutorial, on a realistic ledger', () => {

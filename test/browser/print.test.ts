@@ -33,6 +33,7 @@ const buildBroadcast = (room, owner, statistic) => [
 /** Each page's name, its path, the strings that it prints on one line, and those that may wrap. */
 const printouts = [
   ['owner-changes', '/audit/owner-changes', [roomId, firstOwner, secondOwner], [longOwner, longRoomId]],
+  ['commands', '/audit/commands', [openRoomId, secondOwner]],
   ['people', `/audit/people?person=${firstOwner}`, [roomId, firstOwner, secondOwner]],
   ['anomalies', '/audit/anomalies', ['gap_1873456789012345604', unseenOwner]],
   ['lookup', `/audit?room=${roomId}&at=${new Date(start + 90 * minuteMs).toISOString()}`, [roomId, secondOwner]],

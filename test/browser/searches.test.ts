@@ -75,6 +75,7 @@ withRequiredPrograms(['chromium'], "the console's searches", () => {
 
     it.each([
       ['auditor', '/audit/owner-changes'],
+      ['auditor', '/audit/commands'],
       ['auditor', '/audit/people?person=all'],
       ['analyst', '/operations'],
     ] as const)('lets the %s find a ticket beyond the first page of %s', async (role, path) => {

@@ -94,6 +94,7 @@ withRequiredPrograms(['chromium'], 'untrusted input in the console', () => {
         '/operations',
         '/callbacks',
         '/feed',
+        '/audit/commands',
         '/audit/anomalies',
         '/health',
         '/keys',

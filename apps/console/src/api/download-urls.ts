@@ -1,8 +1,10 @@
 import { withBasePath } from './client.js'
 
-/** Returns the URL of a list as a CSV file, with the byte order mark by which Excel recognizes UTF-8. Empty parameters are left out. */
+/** Returns the URL of a list as a CSV file, with the byte order mark by which Excel recognizes UTF-8. Empty parameters are left out, but `false` is a filter. */
 export const buildCsvUrl = (path: string, params: object): string => {
-  const entries = Object.entries({ ...params, format: 'csv', bom: true }).flatMap(([name, value]) => (value ? [[name, String(value)]] : []))
+  const entries = Object.entries({ ...params, format: 'csv', bom: true }).flatMap(([name, value]) =>
+    value || value === false ? [[name, String(value)]] : [],
+  )
   return withBasePath(`${path}?${new URLSearchParams(entries)}`)
 }
 

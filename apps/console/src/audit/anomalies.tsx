@@ -2,10 +2,11 @@ import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { CircleCheck } from 'lucide-react'
 import { useState } from 'react'
 import { apiClient, toProblem } from '../api/client.js'
+import { buildCsvUrl } from '../api/download-urls.js'
 import { flattenPages, useLoadMore } from '../api/pagination.js'
 import { SelectFilter, FilterBar, TextFilter, useFilters } from '../components/filters.js'
 import { Checkbox, Field, DialogForm, type FieldReader } from '../components/form.js'
-import { EmptyState, ErrorNotice, Notice, QueryResult } from '../components/page.js'
+import { DownloadLink, EmptyState, ErrorNotice, Notice, QueryResult } from '../components/page.js'
 import { Badge, Erased, EventLink, RoomLink } from '../components/inline.js'
 import { PeriodPicker } from '../components/period-picker.js'
 import { Sentence, toPlainText } from '../components/sentence.js'
@@ -29,20 +30,21 @@ export const AnomaliesPage = () => (
 )
 
 const AnomalyInbox = () => {
-  const { anomalies, audit: texts, any, rooms, history, fields, event } = useUiStrings()
+  const { anomalies, audit: texts, any, rooms, history, fields, event, downloadCsv } = useUiStrings()
   const summarize = useAnomalySummary()
   const [search, setFilters] = useFilters()
   const { kind, roomId, reviewed } = search
   const { period, range } = useAuditPeriod()
   const showsRoutine = search['routine'] === 'show'
-  const filter = { ...(kind && { kind }), ...(roomId && { roomId }), ...(reviewed !== 'any' && { reviewed: reviewed === 'true' }) }
-  const query = useAnomaliesBySeverity({
-    ...filter,
+  const filter = {
+    ...(kind && { kind }),
+    ...(roomId && { roomId }),
+    ...(reviewed !== 'any' && { reviewed: reviewed === 'true' }),
     since: range?.from,
     until: range?.to,
     routine: showsRoutine ? undefined : false,
-    limit: maxSelected,
-  })
+  }
+  const query = useAnomaliesBySeverity({ ...filter, limit: maxSelected })
   const loadMore = useLoadMore(query)
   const [checked, setSelected] = useState<readonly Anomaly[]>([])
   const titles = Object.fromEntries(kindsBySeverity.map((name) => [name, anomalies[name].title]))
@@ -95,6 +97,11 @@ const AnomalyInbox = () => {
           onChange={({ target }) => setFilters({ ...search, routine: target.checked ? 'show' : undefined })}
         />
       </FilterBar>
+      {query.data && (
+        <p className="row">
+          <DownloadLink kind="plain" label={downloadCsv} href={buildCsvUrl('/v1/audit/anomalies', filter)} />
+        </p>
+      )}
       {toProblem(query.error).status === 404 ? (
         emptyMessage
       ) : (
@@ -122,6 +129,7 @@ const AnomalyInbox = () => {
                   hasMore={query.hasNextPage}
                   rowHeight={62}
                   search={tableSearch}
+                  hasDownload
                 />
               </>
             )

@@ -6,6 +6,7 @@ import { DownloadLink } from '../components/page.js'
 import { isAllTime } from '../components/period-picker.js'
 import { usePeriod } from '../components/period.js'
 import { useTimeFormat, useTimeZoneName, useUiStrings } from '../preferences/preferences.js'
+import { getFieldLabel } from '../texts/format.js'
 import { useIntegrityCheck } from './integrity-check.js'
 
 /** Each request for these lists is recorded in the access log, so they are not refetched when the window regains the focus. */
@@ -49,16 +50,30 @@ export const ListSummary = ({ path, filter, query, formatCount, children }: List
 
 /** On paper, this replaces the filter fields, and says which ledger the list is from. */
 const PrintedScope = ({ filter }: { readonly filter: SearchParams }) => {
-  const { printedScope: texts, allTime, audit, fields, ownerChanges, trail, people } = useUiStrings()
+  const { printedScope: texts, allTime, audit, fields, ownerChanges, trail, people, operations } = useUiStrings()
   const formatTime = useTimeFormat()
   const { data } = useIntegrityCheck()
   const checkpoint = data && 'last' in data ? data.last : undefined
-  const { from, to } = filter
-  const labels = { roomId: fields.roomId, account: ownerChanges.account, by: trail.changedBy, person: people.person }
+  const { from, to, kind, status } = filter
+  const labels = {
+    kind: operations.command,
+    status: fields.status,
+    roomId: fields.roomId,
+    account: ownerChanges.account,
+    by: trail.changedBy,
+    person: people.person,
+    requestedBy: operations.requestedBy,
+    onBehalfOf: fields.onBehalfOf,
+  }
+  const values: SearchParams = {
+    ...filter,
+    kind: kind && getFieldLabel(operations.kinds, kind),
+    status: status && getFieldLabel(operations.statuses, status),
+  }
   return (
     <div className="print-only printed-scope">
       <p>{from && to ? texts.period(formatTime(from), formatTime(to)) : allTime}</p>
-      {Object.entries(labels).map(([name, label]) => filter[name] && <p key={name}>{`${label}: ${filter[name]}`}</p>)}
+      {Object.entries(labels).map(([name, label]) => values[name] && <p key={name}>{`${label}: ${values[name]}`}</p>)}
       {checkpoint && (
         <p>
           {texts.ledger(checkpoint.note.split('\n')[0]!)} · {audit.latestCheckpoint(checkpoint.size, formatTime(checkpoint.createdAt))}

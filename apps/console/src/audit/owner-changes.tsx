@@ -1,6 +1,6 @@
 import { api, type Schemas } from '../api/client.js'
 import { FilterBar, TextFilter, useFilters } from '../components/filters.js'
-import { AccountLink, EventLink, Id, RoomLink } from '../components/inline.js'
+import { EventLink, RoomLink } from '../components/inline.js'
 import { Section } from '../components/page.js'
 import { PeriodPicker } from '../components/period-picker.js'
 import { PagedTable, type TableColumn } from '../components/table.js'
@@ -11,6 +11,7 @@ import { ChangedBy, ImportedBadge, TimeOrRange } from '../room/shared.js'
 import { AuditLayout } from './audit-layout.js'
 import { auditListOptions, ListSummary, useAuditPeriod } from './audit-list.js'
 import { EvidencePageLink } from './evidence-link.js'
+import { Owner } from './owner.js'
 
 type OwnerChange = Schemas['OwnerChangesItem']
 
@@ -76,18 +77,6 @@ export const OwnerChangesPage = () => {
         />
       </Section>
     </AuditLayout>
-  )
-}
-
-const Owner = ({ account }: { readonly account: string | null }) => {
-  const texts = useUiStrings().ownerChanges
-  if (account === null) {
-    return <span className="unsure">{texts.unknownOwner}</span>
-  }
-  return (
-    <Id value={account}>
-      <AccountLink account={account} />
-    </Id>
   )
 }
 

@@ -1,34 +1,35 @@
 import { ListChecks, type LucideIcon } from 'lucide-react'
-import { formatCredential } from '#room'
-import { openStatuses, OperationParameters, toneByStatus, RetryButton } from '../commands/progress.js'
+import { openStatuses, OperationParameters, RetryButton } from '../commands/progress.js'
 import { VendorError } from '../commands/vendor-error.js'
 import { api, type Schemas } from '../api/client.js'
+import { buildCsvUrl } from '../api/download-urls.js'
 import { flattenPages, paginationOptions, useLoadEveryPage, useLoadMore } from '../api/pagination.js'
 import { SelectFilter, FilterBar, TextFilter, useFilters, type SearchParams } from '../components/filters.js'
-import { QueryResult, Page, Section } from '../components/page.js'
-import { Badge, Reason, RoomLink } from '../components/inline.js'
+import { DownloadLink, QueryResult, Page, Section } from '../components/page.js'
+import { RoomLink } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
 import { toSearchText } from '../components/table-search.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 import type { ScopedListProps } from '../room/shared.js'
-import { capitalize } from '../texts/format.js'
+import { CauseLine, OperationStatus, RequesterAndReason } from './operation-cells.js'
+import { KindFilter, StatusFilter } from './operation-filters.js'
 
 const pollingOptions = { ...paginationOptions, refetchInterval: 10_000 }
 
 /** Lists the operations of all users, with pending operations at the top. */
 export const OperationsPage = () => {
-  const { layout, operations: texts, fields } = useUiStrings()
+  const { layout, operations: texts, fields, downloadCsv } = useUiStrings()
   const [{ operationId, ...search }] = useFilters()
   const query = { ...search, limit: 100 } as object
   const operations = api.useInfiniteQuery('get', '/v1/operations', { params: { query } }, pollingOptions)
   const loadMore = useLoadMore(operations)
   const noMatch = search['requestedBy'] ? texts.noMatchForKey(search['requestedBy']) : texts.noMatch
-  const statusOptions = Object.fromEntries(Object.entries(texts.statuses).map(([status, label]) => [status, capitalize(label)]))
   return (
     <Page title={layout.operations} description={texts.description}>
       {operationId && <SingleOperation operationId={operationId} />}
       <FilterBar>
-        <SelectFilter name="status" label={fields.status} options={statusOptions} />
+        <StatusFilter />
+        <KindFilter />
         <TextFilter name="roomId" label={fields.roomId} suggest="rooms" />
         <TextFilter name="requestedBy" label={texts.requestedBy} />
         <TextFilter name="onBehalfOf" label={fields.onBehalfOf} />
@@ -42,7 +43,7 @@ export const OperationsPage = () => {
         />
       )}
       {!search['status'] && <PendingOperations filter={search} />}
-      <Section title={texts.all}>
+      <Section title={texts.all} actions={<DownloadLink kind="plain" label={downloadCsv} href={buildCsvUrl('/v1/operations', search)} />}>
         <QueryResult query={operations}>
           {(data) => (
             <OperationsTable
@@ -52,6 +53,7 @@ export const OperationsPage = () => {
               emptyIcon={ListChecks}
               onEnd={loadMore}
               hasMore={operations.hasNextPage}
+              hasDownload
             />
           )}
         </QueryResult>
@@ -139,13 +141,14 @@ interface OperationsTableProps {
   readonly emptyText?: string
   readonly emptyIcon?: LucideIcon
   readonly hasMore?: boolean
+  readonly hasDownload?: boolean
   readonly pageSize?: number
   readonly onEnd?: () => void
 }
 
 /** A table of operations, showing each one's parameters, requester, reason, status, and vendor response. */
 const OperationsTable = ({ operations, withRoom, ...table }: OperationsTableProps) => {
-  const { operations: texts, rooms, layout, actor, fields } = useUiStrings()
+  const { operations: texts, rooms, layout, fields } = useUiStrings()
   const columns: readonly TableColumn<Operation>[] = [
     {
       title: texts.operation,
@@ -158,16 +161,11 @@ const OperationsTable = ({ operations, withRoom, ...table }: OperationsTableProp
       ),
     },
     ...(withRoom ? [{ title: rooms.room, className: 'self-evident', cell: ({ roomId }: Operation) => <RoomLink roomId={roomId} /> }] : []),
-    { title: fields.status, className: 'narrow corner', cell: (operation) => <Outcome operation={operation} /> },
+    { title: fields.status, className: 'narrow corner', cell: (operation) => <OperationStatus operation={operation} /> },
     {
       title: texts.requestedBy,
       className: 'text inline',
-      cell: ({ requestedBy, reason, reasonErased }) => (
-        <>
-          <span title={formatCredential(requestedBy)}>{actor.requester(requestedBy)}</span>
-          <Reason reason={reason} reasonErased={reasonErased} />
-        </>
-      ),
+      cell: (operation) => <RequesterAndReason operation={operation} />,
     },
     {
       title: texts.requested,
@@ -180,7 +178,7 @@ const OperationsTable = ({ operations, withRoom, ...table }: OperationsTableProp
       cell: (operation) => (
         <>
           <VendorResponse operation={operation} />
-          {operation.cause && <span className="line quiet">{texts.causes[operation.cause] ?? operation.cause}</span>}
+          <CauseLine operation={operation} />
           <RetryButton operation={operation} />
         </>
       ),
@@ -219,20 +217,5 @@ const VendorResponse = ({ operation: { vendor } }: { readonly operation: Operati
       <summary>OK</summary>
       <code>{vendor.requestId}</code>
     </details>
-  )
-}
-
-const Outcome = ({ operation: { status, confirmation } }: { readonly operation: Operation }) => {
-  const { operations: texts, sources } = useUiStrings()
-  return (
-    <>
-      <Badge tone={toneByStatus[status]}>{texts.statuses[status]}</Badge>
-      {confirmation && (
-        <span className="line quiet secondary">
-          {sources[confirmation.source]}, <Time at={confirmation.occurredAt} isRelative />
-        </span>
-      )}
-      {confirmation?.unverified && <span className="line quiet">{texts.unverified(confirmation.unverified)}</span>}
-    </>
   )
 }

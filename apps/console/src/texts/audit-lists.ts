@@ -26,6 +26,28 @@ export const auditListTexts = {
       '没有符合筛选条件的房主变更。人员和账号须完全一致，房间须填写房间号而非名称。',
     ],
   },
+  auditCommands: {
+    title: ['Commands', '命令'],
+    description: [
+      'The commands that were sent through this service. For another program’s calls to the vendor, enter its admin account under People.',
+      '通过本服务发送的命令。如需查看其他程序对服务商的调用，请在“人员”中输入其管理账号。',
+    ],
+    owner: ['Owner at that time', '当时的房主'],
+    result: ['Result', '结果'],
+    count: (count: number) => [pluralize(count, 'command', 'commands'), `${formatNumber(count)} 条命令`],
+    searchHint: [
+      'The search covers the rooms, owners, requested values, people, and reasons of the commands that match the filters.',
+      '搜索范围是符合筛选条件的命令中的房间、房主、请求的值、人员和原因。',
+    ],
+    empty: [
+      'No commands match these filters. People must match exactly, and a room needs its ID, not its name.',
+      '没有符合筛选条件的命令。人员须完全一致，房间须填写房间号而非名称。',
+    ],
+    personHint: [
+      '“Requested by” is an API key or a person who signed in. “On behalf of” is the person for whom it acted.',
+      '“请求者”是 API 密钥或登录的用户，“所代表的用户”是由其代为发送命令的人。',
+    ],
+  },
   people: {
     title: ['People', '人员'],
     description: ['What one person did to rooms, at the vendor or through this service.', '某个人在服务商处或通过本服务对房间执行的操作。'],

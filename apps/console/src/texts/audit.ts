@@ -129,6 +129,7 @@ export const auditTexts = {
       'REMOVED /v1/keys': ['An API key was removed', '删除了 API 密钥'],
       'GET /v1/audit/owner': ['Looked up an owner', '查询了房主'],
       'GET /v1/audit/owner-changes': ['Listed owner changes', '查看了房主变更'],
+      'GET /v1/audit/operations': ['Listed commands', '查看了命令列表'],
       'GET /v1/audit/activity': ['Listed a person’s activity', '查看了人员的操作记录'],
       'GET /v1/audit/evidence': ['Downloaded evidence', '下载了证据包'],
       'POST /v1/retention/resume': ['Resumed retention', '恢复了到期数据清理'],

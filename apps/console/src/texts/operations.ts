@@ -34,6 +34,7 @@ export const operationsPageTexts = {
     description: ['Commands sent to the vendor and their results.', '发送给服务商的命令及其结果。'],
     selected: ['Selected operation', '所选操作'],
     operation: ['Operation', '操作'],
+    command: ['Command', '命令'],
     requested: ['Requested', '请求时间'],
     vendorResponse: ['Vendor response', '服务商响应'],
     kinds: {
@@ -67,6 +68,7 @@ export const operationsPageTexts = {
       timeout: ['The vendor did not respond in time.', '服务商响应超时。'],
     } as Readonly<Record<string, readonly string[]>>,
     unverified: (fields: readonly string[]) => [`Could not verify: ${fields.join(', ')}`, `未核实：${fields.join('、')}`],
+    doubtful: ['Doubtful: the room has ended, but its host may have ended it.', '存疑：房间已结束，但可能是主播自己结束的。'],
     emptyForBroadcast: ['No operations in this broadcast.', '本场直播没有操作。'],
     throttledAttempts: ['Throttled attempts', '被限流的尝试'],
     retriedOptions: { false: ['Hide if the retry succeeded', '重试成功则隐藏'], true: ['Only if the retry succeeded', '仅显示重试成功的'] },

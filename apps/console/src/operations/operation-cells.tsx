@@ -1,0 +1,39 @@
+import { formatCredential } from '#room'
+import type { Schemas } from '../api/client.js'
+import { toneByStatus } from '../commands/progress.js'
+import { Badge, Reason } from '../components/inline.js'
+import { Time, useUiStrings } from '../preferences/preferences.js'
+
+interface CellProps {
+  readonly operation: Schemas['Operation']
+}
+
+export const RequesterAndReason = ({ operation: { requestedBy, reason, reasonErased } }: CellProps) => (
+  <>
+    <span title={formatCredential(requestedBy)}>{useUiStrings().actor.requester(requestedBy)}</span>
+    <Reason reason={reason} reasonErased={reasonErased} />
+  </>
+)
+
+/** Shows an operation's status, what confirmed it, and any doubt about that confirmation. */
+export const OperationStatus = ({ operation: { status, confirmation, doubtful } }: CellProps) => {
+  const { operations: texts, sources } = useUiStrings()
+  return (
+    <>
+      <Badge tone={toneByStatus[status]}>{texts.statuses[status]}</Badge>
+      {confirmation && (
+        <span className="line quiet secondary">
+          {sources[confirmation.source]}, <Time at={confirmation.occurredAt} isRelative />
+        </span>
+      )}
+      {confirmation?.unverified && <span className="line quiet">{texts.unverified(confirmation.unverified)}</span>}
+      {doubtful && <span className="line unsure small">{texts.doubtful}</span>}
+    </>
+  )
+}
+
+/** Explains a failure that the vendor's response does not explain. */
+export const CauseLine = ({ operation: { cause } }: CellProps) => {
+  const texts = useUiStrings().operations
+  return cause && <span className="line quiet">{texts.causes[cause] ?? cause}</span>
+}
