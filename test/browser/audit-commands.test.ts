@@ -67,7 +67,7 @@ withRequiredPrograms(['chromium'], 'the review of commands', () => {
       await steps.actAtVendor('dissolve', 'unclear', { account: 'fay' })
       await steps.setFaults()
       expect(await steps.waitForOutcome(operationId)).toMatchObject({ status: 'confirmed' })
-      vi.useRealTimers()
+      await setup.world.restart({}, () => vi.useRealTimers())
     })
 
     it.each(['en', 'zh'] as const)(

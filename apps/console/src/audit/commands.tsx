@@ -28,13 +28,13 @@ export const CommandsPage = () => {
   const params = { query: { ...filter, include: 'room', count: true, limit: 200 } } as const
   const query = api.useInfiniteQuery('get', path, { params }, auditListOptions)
   const columns: readonly TableColumn<Operation>[] = [
-    { title: operations.requested, className: 'when', cell: ({ requestedAt }) => <Time at={requestedAt} /> },
+    { title: operations.requested, className: 'when two-lines', cell: ({ requestedAt }) => <Time at={requestedAt} /> },
     {
       title: rooms.room,
       className: 'stacked',
       cell: (operation) => <RoomLink roomId={operation.roomId} name={operation.roomName ?? null} />,
     },
-    { title: texts.owner, cell: (operation) => <OwnerAtThatTime operation={operation} /> },
+    { title: texts.owner, className: 'owner', cell: (operation) => <OwnerAtThatTime operation={operation} /> },
     {
       title: operations.command,
       cell: (operation) => (
@@ -44,8 +44,8 @@ export const CommandsPage = () => {
         </>
       ),
     },
-    { title: operations.requestedBy, cell: (operation) => <RequesterAndReason operation={operation} /> },
-    { title: texts.result, cell: (operation) => <Result operation={operation} /> },
+    { title: operations.requestedBy, className: 'requester', cell: (operation) => <RequesterAndReason operation={operation} /> },
+    { title: texts.result, className: 'narrow', cell: (operation) => <Result operation={operation} /> },
   ]
   // Operation IDs and times are left out, because a ticket number would match them by chance.
   const getSearchText = (operation: Operation): string =>
@@ -73,7 +73,7 @@ export const CommandsPage = () => {
           query={query}
           keyOf={({ operationId }) => operationId}
           emptyText={requestedBy || onBehalfOf ? `${texts.empty} ${texts.personHint}` : texts.empty}
-          rowHeight={56}
+          rowHeight={76}
           getSearchText={getSearchText}
           searchHint={texts.searchHint}
           hasDownload
