@@ -62,11 +62,9 @@ withRequiredPrograms(['chromium'], 'the review of commands', () => {
       await confirm(steps.create('stage', { owner: 'emil', roomName: 'April show' }))
       await steps.destroy('absent').expect(404)
       await confirm(steps.create('unclear', { owner: 'fay' }))
-      await steps.setFaults({ http502: 1, commands: ['destroy_room'] })
-      const { operationId } = (await steps.destroy('unclear')).body
-      await steps.actAtVendor('dissolve', 'unclear', { account: 'fay' })
+      await steps.setFaults({ acceptThenTimeout: 1, commands: ['destroy_room'] })
+      await confirm(steps.destroy('unclear'))
       await steps.setFaults()
-      expect(await steps.waitForOutcome(operationId)).toMatchObject({ status: 'confirmed' })
       await setup.world.restart({}, () => vi.useRealTimers())
     })
 
