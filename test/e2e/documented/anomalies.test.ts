@@ -1,6 +1,7 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { parse } from 'csv-parse/sync'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { readCodeBlock, startExternalProgram } from '../../support/programs/documented-programs.js'
 import { withRequiredPrograms } from '../../support/runner/required-programs.js'
@@ -15,7 +16,7 @@ withRequiredPrograms(['curl', 'jq'], 'the commands in the anomalies guide', () =
     beforeAll(async () => {
       world = await createWorld()
       directory = await mkdtemp(join(tmpdir(), 'room-ledger-anomalies-'))
-      await writeFile(join(directory, 'anomalies.sh'), await readCodeBlock(page, 'anomalies.ndjson'))
+      await writeFile(join(directory, 'anomalies.sh'), await readCodeBlock('test/released/copied-programs.md', 'anomalies.sh'))
       const buildRenameCallback = (name: string, ms: number) => ({
         CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo',
         RoomInfo: { RoomId: 'how-to-odd', RoomName: name },
@@ -41,7 +42,13 @@ withRequiredPrograms(['curl', 'jq'], 'the commands in the anomalies guide', () =
         .filter((line) => line.includes('"how-to-odd"'))
         .map((line) => JSON.parse(line))
 
-    it('has a script that saves and counts all anomalies', async () => {
+    it('has a request that saves all anomalies', async () => {
+      await run(['-euc', await readCodeBlock(page, 'anomalies.csv')])
+      const rows = parse(await readFile(join(directory, 'anomalies.csv')), { columns: true })
+      expect(rows.filter(({ roomId }) => roomId === 'how-to-odd')).toHaveLength(5)
+    })
+
+    it('still runs the script of 0.11.0, which saves and counts all anomalies', async () => {
       const output = await run(['anomalies.sh'])
       expect(output).toMatch(/\d+ late-callback\n/)
       expect((await readSavedAnomalies()).map(({ kind }) => kind).toSorted()).toEqual([
@@ -53,7 +60,7 @@ withRequiredPrograms(['curl', 'jq'], 'the commands in the anomalies guide', () =
       ])
     })
 
-    it('has a script that applies several filters together', async () => {
+    it('still runs the script of 0.11.0 with several filters', async () => {
       await run(['anomalies.sh', 'kind=late-callback,operator-new-to-room', 'lateMs=3600000'])
       expect((await readSavedAnomalies()).map(({ kind }) => kind)).toEqual(['operator-new-to-room', 'operator-new-to-room'])
     })

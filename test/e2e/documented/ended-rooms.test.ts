@@ -1,3 +1,6 @@
+import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { parse } from 'csv-parse/sync'
 import { expect, it, onTestFinished } from 'vitest'
 import { readCodeBlock, startExternalProgram } from '../../support/programs/documented-programs.js'
 import { withRequiredPrograms } from '../../support/runner/required-programs.js'
@@ -5,7 +8,7 @@ import { createRoomSteps } from '../../support/steps/room-steps.js'
 import { createWorld } from '../../support/service/world.js'
 
 withRequiredPrograms(['curl', 'jq'], 'the list of rooms that staff have ended', () => {
-  it('has the person and the reason of each confirmed destroy command, marks a doubtful one, and has no other room', async () => {
+  it('has the person and the reason of each confirmed destroy command, marks a doubtful one, and has no other room, also with the script of 0.11.0', async () => {
     const world = await createWorld()
     onTestFinished(() => world.close())
     const steps = createRoomSteps(world)
@@ -25,9 +28,19 @@ withRequiredPrograms(['curl', 'jq'], 'the list of rooms that staff have ended', 
     await steps.setFaults()
     expect(await steps.waitForOutcome(unclear.operationId)).toMatchObject({ status: 'confirmed' })
 
-    const script = await readCodeBlock('docs/reference/audit-http.md', 'destroy-room')
+    const env = { LEDGER_URL: world.url, API_KEY: world.secret }
+    const request = (await readCodeBlock('docs/reference/audit-http.md', 'takedowns.csv')).replace('to=2026-04-01', 'to=2100-01-01')
+    expect(await startExternalProgram('sh', ['-euc', request], { cwd: world.directory, env }).ended).toEqual([0, null])
+    expect(parse(await readFile(join(world.directory, 'takedowns.csv')), { columns: true })).toMatchObject([
+      { roomId: 'unclear', owner: 'anna', onBehalfOf: 'staff-17', reason: 'Gambling', doubtful: 'true' },
+      { roomId: 'by-leaver', owner: 'anna', onBehalfOf: 'erased:1', reason: '[erased]', doubtful: 'false' },
+      { roomId: 'by-key', owner: 'anna', requestedBy: 'all', reason: '', doubtful: 'false' },
+      { roomId: 'by-staff', owner: 'anna', onBehalfOf: 'staff-17', reason: 'Spam,\n"again"', doubtful: 'false' },
+    ])
+
+    const script = await readCodeBlock('test/released/copied-programs.md', 'destroy-room')
     for (const code of [script, script.replace('limit=500', 'limit=2')]) {
-      const shell = startExternalProgram('sh', ['-euc', code], { env: { LEDGER_URL: world.url, API_KEY: world.secret } })
+      const shell = startExternalProgram('sh', ['-euc', code], { env })
       expect(await shell.ended).toEqual([0, null])
       expect(
         shell

@@ -75,6 +75,17 @@ withRequiredPrograms(['bash', 'curl', 'node'], 'the tutorials', () => {
     })
   })
 
+  it('has the takedown and the moderated title that the audit tutorial describes', async () => {
+    const ledger = createLedgerClient({ url: findInOutput(/Service\s+(http\S+)/), apiKey: findInOutput(/API key\s+(\S+)/) })
+    const { items } = await ledger.listAuditOperations({ onBehalfOf: 'moderator-mia', include: 'room' })
+
+    const moderated = { roomId: 'lucky-draw', owner: 'prize_king', status: 'confirmed', reason: expect.stringMatching(/^Ticket/) }
+    expect(items).toMatchObject([
+      { ...moderated, kind: 'destroy-room', roomName: 'Lucky draw' },
+      { ...moderated, kind: 'update-room', roomName: 'Send a gift, win a phone', parameters: { roomName: 'Lucky draw' } },
+    ])
+  })
+
   it("the auditor's commands verify the record against an earlier checkpoint, and detect a forged one", async () => {
     const env = {
       // An auditor has the system's Node, not the project's.

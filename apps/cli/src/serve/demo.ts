@@ -40,10 +40,12 @@ export const seedDemo = async (serviceUrl: string, sandboxUrl: string, apiKey: s
     return exampleRoomId
   }
 
-  const sendAndDrain = async (url: string, secret: string | undefined, method: string, body: object): Promise<void> => {
-    await (await send(url, secret, { method, body: JSON.stringify(body), headers: { Prefer: 'wait=10' } })).text()
+  const sendAndDrain = async (url: string, secret: string | undefined, method: string, body?: object, headers = {}): Promise<void> => {
+    await (await send(url, secret, { method, body: JSON.stringify(body), headers: { Prefer: 'wait=10', ...headers } })).text()
   }
   const sendCommand = (method: string, path: string, body: object) => sendAndDrain(`${serviceUrl}/v1/rooms${path}`, apiKey, method, body)
+  const moderate = (method: string, path: string, body?: object) =>
+    sendAndDrain(`${serviceUrl}/v1/rooms${path}`, apiKey, method, body, { 'On-Behalf-Of': 'moderator-mia' })
   const simulateClient = (action: object) => sendAndDrain(`${sandboxUrl}/_sandbox/act`, undefined, 'POST', action)
 
   await Promise.all(rooms.map((room) => sendCommand('POST', '', { ...room, reason: 'demo' })))
@@ -57,6 +59,9 @@ export const seedDemo = async (serviceUrl: string, sandboxUrl: string, apiKey: s
     await simulateClient({ roomId: 'morning-show', account, action: 'takeSeat' })
   }
   await simulateClient({ roomId: 'book-club', account: 'anna', action: 'dissolve' })
+  await simulateClient({ roomId: 'lucky-draw', account: 'prize_king', action: 'create', roomName: 'Send a gift, win a phone' })
+  await moderate('PATCH', '/lucky-draw', { roomName: 'Lucky draw', reason: 'Ticket MOD-2041: the title promises prizes for gifts' })
+  await moderate('DELETE', `/lucky-draw?reason=${encodeURIComponent('Ticket MOD-2042: gambling on stream, after a warning')}`)
   // Use the import endpoint instead of the callback endpoint, so that these past callbacks are not counted as late deliveries.
   const now = Date.now()
   const lines = [...createDemoCallbacks(now), ...createDemoMonth(now)]
