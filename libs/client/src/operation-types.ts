@@ -62,6 +62,18 @@ type CsvMethod<Id extends OperationId> = (params: OperationParams<Id> & { format
 
 type JsonOrCsvResponses = { 200: { content: { 'application/json': unknown; 'text/csv': unknown } } }
 
+/** These lists were released without CSV. Programs that were written for their earlier types must still compile. */
+type FormerJsonListId = 'listOperations' | 'listRoomOperations' | 'listAnomalies'
+
+/**
+ * TypeScript ignores the type parameters of overloads when it checks an assignment. With `Csv`, a test double or a wrapper that returns
+ * only pages therefore still fits. Both overloads declare it, or the wrapper's parameters would get no types.
+ */
+interface FormerJsonListMethod<Id extends OperationId> {
+  <Csv extends string = string>(params: OperationParams<Id> & { format: 'csv' }, options?: RequestOptions<Id>): Promise<Csv>
+  <_Csv extends string = string>(...args: OperationArguments<Id>): Promise<OperationResult<Id>>
+}
+
 /** A dry run places no hold, so its result lacks the fields that every real hold has. */
 interface HoldDryRunMethod {
   readonly placeLegalHold: (
@@ -71,7 +83,11 @@ interface HoldDryRunMethod {
 }
 
 export type OperationMethods = HoldDryRunMethod & {
-  readonly [Id in OperationId]: operations[Id]['responses'] extends JsonOrCsvResponses ? CsvMethod<Id> & Method<Id> : Method<Id>
+  readonly [Id in OperationId]: Id extends FormerJsonListId
+    ? FormerJsonListMethod<Id>
+    : operations[Id]['responses'] extends JsonOrCsvResponses
+      ? CsvMethod<Id> & Method<Id>
+      : Method<Id>
 }
 
 /** The IDs of the paginated API operations, which return `{items, nextCursor}`. */
@@ -79,6 +95,9 @@ export type ListOperationId = {
   [Id in OperationId]: OperationResult<Id> extends { items: unknown[]; nextCursor: string | null } ? Id : never
 }[OperationId]
 
-export type ListArguments<Id extends ListOperationId> = OperationArguments<Id, OperationParams<Id> & { format?: 'json' }>
+/** A variable of the type `OperationParams` allows `csv`, and released programs pass such variables for the former JSON lists. */
+type JsonOnly<Id> = Id extends FormerJsonListId ? unknown : { format?: 'json' }
+
+export type ListArguments<Id extends ListOperationId> = OperationArguments<Id, OperationParams<Id> & JsonOnly<Id>>
 
 export type ListItem<Id extends ListOperationId> = OperationResult<Id> extends { items: (infer Item)[] } ? Item : never
