@@ -136,6 +136,11 @@ export const reachesBefore = (cutoff: string, route: string, query: RawQuery, is
   }
   // A history or an owner trail lists everything up to `at`. The other routes describe only that moment.
   const moment = /\/(history|owners)$/.test(route) ? null : at
-  const start = moment ?? readTime('from') ?? readTime('since') ?? readTime('updatedSince')
+  // A list of operations can have both `from` and `since`, and then starts at the later one.
+  const latestStart = ['from', 'since', 'updatedSince']
+    .flatMap((name) => readTime(name) ?? [])
+    .toSorted()
+    .at(-1)
+  const start = moment ?? latestStart ?? null
   return start === null ? !isCurrentByDefault : start < cutoff
 }

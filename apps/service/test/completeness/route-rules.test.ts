@@ -15,3 +15,13 @@ it.each([
 
   expect(times.map((time) => reachesBefore(cutoff, route, { [parameter]: time }, true))).toEqual([true, false, false])
 })
+
+it('takes the later of from and since as the start of a list of operations', () => {
+  const earlier = '2020-01-01T00:00:00.000Z'
+  const queries = [
+    { from: earlier, since: cutoff },
+    { from: cutoff, since: earlier },
+    { from: earlier, since: earlier },
+  ]
+  expect(queries.map((query) => reachesBefore(cutoff, '/v1/audit/operations', query, false))).toEqual([false, false, true])
+})

@@ -1,9 +1,13 @@
+import { Inject } from '@nestjs/common'
 import { Query, QueryBus, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import { writeCsvTable, type CsvColumns } from '#formats'
+import type { RoomIndex } from '#index'
 import { isRefusal } from '#ledger'
-import { formatCredential, type Anomaly, type Review } from '#room'
-import type { ApiErrorResult } from '../../common/errors/refusals.js'
+import { defaultLateCallbackMs, formatCredential, maxTimestamp, type Anomaly, type Review } from '#room'
+import { unwrapOrThrow, type ApiErrorResult } from '../../common/errors/refusals.js'
+import { includeMoved } from '../../common/streaming/include-moved.js'
 import { readAllPagesAsync } from '../../common/streaming/read-all-pages.js'
+import { ROOM_INDEX } from '../../infrastructure/tokens.js'
 import type { ListAnomaliesDto } from './list-anomalies.dto.js'
 import { ListAnomaliesQuery } from './list-anomalies.handler.js'
 
@@ -53,6 +57,8 @@ const columns: CsvColumns<AnomalyRow> = {
   eventIds: ({ eventIds }) => eventIds?.join(' '),
 }
 
+const getKey = ({ kind, eventIds }: Anomaly): string => `${kind} ${eventIds.at(-1)}`
+
 /** Returns the lines of a CSV file with all matching anomalies and their reviews. */
 export class ExportAnomaliesQuery extends Query<AsyncGenerator<string> | ApiErrorResult> {
   constructor(readonly options: ListAnomaliesDto) {
@@ -62,14 +68,26 @@ export class ExportAnomaliesQuery extends Query<AsyncGenerator<string> | ApiErro
 
 @QueryHandler(ExportAnomaliesQuery)
 export class ExportAnomaliesHandler implements IQueryHandler<ExportAnomaliesQuery> {
-  constructor(private readonly queryBus: QueryBus) {}
+  constructor(
+    private readonly queryBus: QueryBus,
+    @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
+  ) {}
 
   async execute({ options }: ExportAnomaliesQuery): Promise<AsyncGenerator<string> | ApiErrorResult> {
-    const { bom, ids, cursor, ...filter } = options
-    const rows = await readAllPagesAsync(
-      (page) => this.queryBus.execute(new ListAnomaliesQuery({ ...filter, ...page, count: false })),
-      cursor,
-    )
-    return isRefusal(rows) ? rows : writeCsvTable(columns, rows, { bom, ids })
+    const { bom, ids, cursor, since, until, roomId, lateMs = defaultLateCallbackMs } = options
+    // A late fact can raise an anomaly's `knownAt`, which moves the anomaly to a page that has already been sent.
+    const changedSince = maxTimestamp(this.roomIndex.recordedUntil() ?? '', since ?? '')
+    const anomalies = await this.readAll(options)
+    if (isRefusal(anomalies)) {
+      return anomalies
+    }
+    const isSortedByKnownAt = lateMs === defaultLateCallbackMs || roomId !== undefined
+    const canMove = isSortedByKnownAt && cursor === undefined && (until === undefined || changedSince < until)
+    const readChanged = async () => unwrapOrThrow(await this.readAll({ ...options, since: changedSince }))
+    return writeCsvTable(columns, canMove ? includeMoved(anomalies, readChanged, getKey) : anomalies, { bom, ids })
+  }
+
+  private readAll(options: ListAnomaliesDto): Promise<AsyncGenerator<Anomaly> | ApiErrorResult> {
+    return readAllPagesAsync((page) => this.queryBus.execute(new ListAnomaliesQuery({ ...options, ...page, count: false })), options.cursor)
   }
 }

@@ -6,6 +6,7 @@ import { isRefusal, type Refusal } from '#ledger'
 import { maxTimestamp, type Broadcast } from '#room'
 import { validateTimeRange } from '../../common/dto/time-range.js'
 import { unwrapOrThrow, type ApiErrorResult } from '../../common/errors/refusals.js'
+import { includeMoved } from '../../common/streaming/include-moved.js'
 import { readAllPages } from '../../common/streaming/read-all-pages.js'
 import { Clock } from '../../infrastructure/clock.js'
 import { ROOM_INDEX } from '../../infrastructure/tokens.js'
@@ -43,7 +44,10 @@ export class ExportBroadcastsHandler implements IQueryHandler<ExportBroadcastsQu
     }
     const isWholeList = options.limit === undefined && options.cursor === undefined
     const readChanged = () => unwrapOrThrow(this.readAll({ ...options, sort: 'startedAt', recordedSince }))
-    return broadcastsToCsv(isWholeList ? includeMoved(broadcasts, readChanged) : broadcasts, csvOptions)
+    return broadcastsToCsv(
+      isWholeList ? includeMoved(broadcasts, readChanged, ({ life, roomId }) => `${life} ${roomId}`) : broadcasts,
+      csvOptions,
+    )
   }
 
   private readAll(options: BroadcastListOptions): AsyncGenerator<Broadcast> | Refusal {
@@ -51,19 +55,5 @@ export class ExportBroadcastsHandler implements IQueryHandler<ExportBroadcastsQu
       const page = this.roomIndex.listBroadcasts({ ...options, ...pageRequest, count: false }, this.clock.vendor.now())
       return isRefusal(page) ? page : { ...page, items: roundDurations(page.items, options.wholeSeconds) }
     }, options)
-  }
-}
-
-/** A broadcast that changes during the download can move to another page. This yields each broadcast once, and the missed ones last. */
-async function* includeMoved(broadcasts: AsyncIterable<Broadcast>, readChanged: () => AsyncIterable<Broadcast>): AsyncGenerator<Broadcast> {
-  const seenKeys = new Set<string>()
-  for (const read of [() => broadcasts, readChanged]) {
-    for await (const broadcast of read()) {
-      const key = `${broadcast.life} ${broadcast.roomId}`
-      if (!seenKeys.has(key)) {
-        seenKeys.add(key)
-        yield broadcast
-      }
-    }
   }
 }
