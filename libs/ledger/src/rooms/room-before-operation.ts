@@ -14,6 +14,7 @@ import {
   withPlausibleTime,
   type Operation,
   type RecordedFact,
+  type RoomStateAsOf,
 } from '#room'
 import type { RoomLedger } from './room-ledger.js'
 import type { RoomTimeline } from './timeline/room-timeline.js'
@@ -29,6 +30,8 @@ export interface RoomBeforeOperation {
 /** The time at which to read the room, on the vendor's clock. */
 interface Moment {
   readonly at: string
+  /** The latest time that the moment can have been. It equals `at` if that is exact. */
+  readonly latestAt: string
   /** The facts that may have occurred either before or after the command. */
   readonly concurrentFacts: readonly RecordedFact[]
 }
@@ -66,18 +69,16 @@ const readRoomBeforeOperation = async (timeline: RoomTimeline, operation: Operat
     return unknownRoom
   }
   const callbackTime = await findCallbackTime(timeline, operation)
-  const { at, concurrentFacts } =
+  const { at, latestAt, concurrentFacts } =
     callbackTime === undefined
       ? await findMomentOfRequest(timeline, operation, requestRevision)
       : await findMomentBeforeCallback(timeline, operation, callbackTime)
 
-  const { roomId, segments, reader } = timeline
-  const index = findSegmentAt(segments, at)
-  const { facts } = await reader.readSegment(roomId, segments[index]!)
-  const { state, uncertain } = getRoomStateInSegment(segments, index, facts, at)
+  const { state, uncertain: uncertainAtFirst } = await readStateAt(timeline, at)
   if (!state.life) {
     return unknownRoom
   }
+  const uncertain = latestAt === at ? uncertainAtFirst : [...uncertainAtFirst, ...(await readStateAt(timeline, latestAt)).uncertain]
 
   // A destroyed room keeps its last values, but they say nothing about a later broadcast with the same room ID.
   const didRoomExist = callbackTime !== undefined || operation.vendor?.errorCode === 0
@@ -96,6 +97,13 @@ const readRoomBeforeOperation = async (timeline: RoomTimeline, operation: Operat
     owner: keepIfCertain('owner', state.life.owner, (fact) => getReportedOwners(fact).to),
     roomName: keepIfCertain('roomName', state.life.info.roomName ?? null, (fact) => getReportedInfo(fact).roomName),
   }
+}
+
+/** Unlike `readRoomAsOf`, this leaves out the open operations, because finding them takes time for each operation of the room. */
+const readStateAt = async ({ roomId, segments, reader }: RoomTimeline, at: string): Promise<RoomStateAsOf> => {
+  const index = findSegmentAt(segments, at)
+  const { facts } = await reader.readSegment(roomId, segments[index]!)
+  return getRoomStateInSegment(segments, index, facts, at)
 }
 
 /** Returns the time of the operation's first callback. That callback can arrive after a check has confirmed the operation. */
@@ -119,25 +127,34 @@ const findCallbackTime = async (
 const findMomentBeforeCallback = async (timeline: RoomTimeline, { operationId }: Operation, callbackTime: string): Promise<Moment> => {
   const at = addMilliseconds(callbackTime, -1)
   const simultaneousFacts = await readFactsBetween(timeline, at, callbackTime)
-  return { at, concurrentFacts: simultaneousFacts.filter(({ metadata }) => metadata.operationId !== operationId) }
+  return { at, latestAt: at, concurrentFacts: simultaneousFacts.filter(({ metadata }) => metadata.operationId !== operationId) }
 }
 
 /** The request's time on the vendor's clock is an estimate that can be too early, so the order of recording decides where it can. */
 const findMomentOfRequest = async (timeline: RoomTimeline, operation: Operation, requestRevision: number): Promise<Moment> => {
   const estimate = getVendorRequestTime(operation)
-  const nearbyFacts = await readFactsBetween(timeline, estimate, addMilliseconds(estimate, estimateErrorMs))
+  const latestEstimate = addMilliseconds(estimate, estimateErrorMs)
+  const nearbyFacts = await readFactsBetween(timeline, estimate, latestEstimate)
   const at = nearbyFacts
     .filter(({ revision }) => revision < requestRevision)
     .reduce((latest, { metadata }) => maxTimestamp(latest, metadata.occurredAt), estimate)
   if (operation.clockOffsetMs === undefined) {
-    return { at, concurrentFacts: [] }
+    // An uncertain period begins just after a fact's time.
+    return { at, latestAt: at === estimate ? at : addMilliseconds(at, 1), concurrentFacts: [] }
   }
   const laterFacts = nearbyFacts.filter(({ metadata }) => metadata.occurredAt > at)
   // The effect of this command or of a later one follows the request, and so does every fact after it.
   const firstEffect = laterFacts.findIndex(
     ({ metadata }) => (timeline.operations.get(metadata.operationId ?? '')?.revisions[0] ?? -1) >= requestRevision,
   )
-  return { at, concurrentFacts: firstEffect < 0 ? laterFacts : laterFacts.slice(0, firstEffect) }
+  if (firstEffect < 0) {
+    return { at, latestAt: latestEstimate, concurrentFacts: laterFacts }
+  }
+  return {
+    at,
+    latestAt: addMilliseconds(laterFacts[firstEffect]!.metadata.occurredAt, -1),
+    concurrentFacts: laterFacts.slice(0, firstEffect),
+  }
 }
 
 /** A `CreateTime` is in whole seconds, so the room can have been created up to a second after the fact's time. */
