@@ -3,7 +3,7 @@ import { buildCreateCallback, buildSeatsCallback } from '../support/steps/on-air
 import { readPeakResidentMb } from '../support/programs/process-stats.js'
 import { createCallbackClient } from '../support/vendors/vendor-load.js'
 import { createCallback } from './generator/callback.js'
-import type { Measurement } from './measurement.js'
+import { percentile, type Measurement } from './measurement.js'
 
 const callbacksPerSecond = 20
 const liveRooms = 20
@@ -39,9 +39,9 @@ export const runUnderTraffic = async ({ url }: { readonly url: string }, task: (
   const startedAt = performance.now()
   await task().finally(() => clearInterval(timer))
   const seconds = (performance.now() - startedAt) / 1000
-  const slowestMs = Math.max(...(await Promise.all(latencies)))
+  const latenciesMs = await Promise.all(latencies)
   await vendor.close()
-  return { seconds, slowestMs }
+  return { seconds, slowestMs: Math.max(...latenciesMs), p99Ms: percentile(latenciesMs, 0.99) }
 }
 
 export const describeSlowestCallback = (work: string, slowestMs: number): Measurement => ({

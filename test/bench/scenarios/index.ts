@@ -18,6 +18,7 @@ import { measureForwarding } from './forwards.js'
 import { measureIdleWatches } from './idle-watches.js'
 import { measureInboxDrain, measureInboxOverhead } from './inbox.js'
 import { measureGiftErasure, measureLongRoomErasure } from './long-streams.js'
+import { measureOperationLists } from './operations.js'
 import { measureLongHistories } from './past.js'
 import { measureReadModels } from './read-models.js'
 import { measureReads } from './reads.js'
@@ -73,6 +74,7 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
   'expired-rooms': measureExpiredRooms,
   broadcasts: measureBroadcasts,
   'audit-lists': measureAuditLists,
+  operations: measureOperationLists,
   verify: measureVerifier,
   'verify-earlier': measureComparison,
   dashboard: measureDashboard,
