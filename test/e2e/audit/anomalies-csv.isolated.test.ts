@@ -62,7 +62,13 @@ describe('the file of anomalies', () => {
     const { knownAt, occurredAt, recordedAt } = gap
     expect(await getCsv('reviewed=true&bom=true')).toMatchObject([
       {
-        ...{ kind: 'owner-gap', roomId: 'hall', knownAt, occurredAt, recordedAt, expected: '="0042"', found: 'ben' },
+        kind: 'owner-gap',
+        roomId: 'hall',
+        knownAt,
+        occurredAt,
+        recordedAt,
+        expected: '="0042"',
+        found: 'ben',
         reviewedAt: `${first.at}\n${second.at}`,
         reviewedBy: 'all\nall for zq_reviewer',
         reviewNote: `'=Asked, "twice"\nExplained`,

@@ -64,7 +64,10 @@ const playCommands = async ({ vendor, call, read, createRandom }: Deployment, lo
       const needsCheck = losingRooms.has(roomId) || failingRooms.has(roomId)
       const { operationId } = (await call(method, url, body)).body
       truths.set(operationId, truth)
-      while (needsCheck && !['confirmed', 'rejected'].includes((await read(`/v1/operations/${operationId}`)).status)) {
+      if (!needsCheck) {
+        return
+      }
+      while (!['confirmed', 'rejected'].includes((await read(`/v1/operations/${operationId}`)).status)) {
         await clock.sleep(500)
       }
     }
