@@ -132,9 +132,7 @@ const expectRightOrNull = async ({ read }: Deployment, truths: Map<string, Truth
   return items.filter(({ kind, owner, roomName }) => kind !== 'create-room' && (owner === null || roomName === null))
 }
 
-const conditionsToTry = chooseSeeds('0-2').map((seed) =>
-  getConditions(seed, { readLagMs: 0, engine: seed % 6 === 2 ? 'eventstoredb' : 'sqlite' }),
-)
+const conditionsToTry = chooseSeeds('0-2').map((seed) => getConditions(seed, { readLagMs: 0 }))
 
 it.for(conditionsToTry)(
   'knows the owner and the title before each command that has a callback if no callback is lost, with %j',
