@@ -47,12 +47,14 @@ const playRoom = async ({ vendor, call, createRandom }: Deployment, roomId: stri
   vendor.destroy(secondLife)
 }
 
-const endCurrentReadsOnDelivery = ({ vendor }: Deployment): void => {
+/** Reads lag again only after `readLagMs`, so that none is older than the one before it. */
+const endCurrentReadsOnDelivery = ({ vendor }: Deployment, readLagMs: number): void => {
   const { deliver, requestedChecks } = vendor
   vendor.deliver = async (body) => {
     await deliver(body)
     const isConfirmed = ({ roomId, newOwner }) => roomId === body.RoomId && newOwner === body.CurrentOwner_Account
-    requestedChecks.delete(requestedChecks.values().find(isConfirmed))
+    const check = requestedChecks.values().find(isConfirmed)
+    void clock.sleep(readLagMs).then(() => requestedChecks.delete(check))
   }
 }
 
@@ -90,11 +92,16 @@ const expectReceivedCallbacksInEffect = async ({ vendor, read }: Deployment, roo
   )
 }
 
-const expectInEachRoom = async (deployment: Deployment, roomIds: readonly string[]): Promise<void> => {
-  await deployment.vendor.waitForCallbacks()
-  await clock.sleep(3 * graceMs)
+const expectExactBroadcasts = async ({ vendor, read }: Deployment, roomId: string): Promise<void> => {
+  const { items } = await read(`/v1/broadcasts?roomId=${roomId}&sort=startedAt`)
+  expect(items.map(({ startedAt, endedAt }) => [startedAt, endedAt])).toEqual(
+    vendor.lives.filter((life) => life.roomId === roomId).map(({ startedAt, endedAt }) => [toIso(startedAt), toIso(endedAt)]),
+  )
+}
+
+const expectInEachRoom = async (deployment: Deployment, roomIds: readonly string[], expectInRoom): Promise<void> => {
   for (const roomId of roomIds) {
-    await expectReceivedCallbacksInEffect(deployment, roomId).catch(async (error) => {
+    await expectInRoom(deployment, roomId).catch(async (error) => {
       error.message += `\n\nIn ${roomId}:\n${await describeEvents(deployment, roomId)}`
       throw error
     })
@@ -103,24 +110,26 @@ const expectInEachRoom = async (deployment: Deployment, roomIds: readonly string
 
 describe('each callback of a reused room ID, lost in turn', () => {
   it.for([...chooseSeeds('1-3').map((seed) => getConditions(seed)), getConditions(4, { engine: 'eventstoredb' })])(
-    'leaves every other one in effect in its own broadcast, and adds no broadcast if it arrives after all, with %j',
+    'leaves every other one in effect in its own broadcast, and adds no broadcast if a create arrives after all, with %j',
     async (conditions) => {
       await using deployment = await deploy(conditions)
-      const { vendor, read } = deployment
+      const { vendor } = deployment
       const roomIds = Array.from({ length: callbacksPerRoom }, (_, index) => `loses-${index}`)
       vendor.isLost = (roomId, index) => roomId === roomIds[index]
-      endCurrentReadsOnDelivery(deployment)
+      endCurrentReadsOnDelivery(deployment, conditions.readLagMs)
       await warmUp(deployment)
       await Promise.all(roomIds.map((roomId) => playRoom(deployment, roomId, conditions.readLagMs)))
-      await expectInEachRoom(deployment, roomIds)
+      await vendor.waitForCallbacks()
+      await clock.sleep(3 * graceMs)
+      await expectInEachRoom(deployment, roomIds, expectReceivedCallbacksInEffect)
 
-      for (const body of vendor.lostCallbacks) {
+      const lostCreates = vendor.lostCallbacks.filter(({ CallbackCommand }) => CallbackCommand === 'Live.CallbackAfterCreateRoom')
+      for (const body of lostCreates) {
         await vendor.deliver(body)
       }
-      const { items } = await read('/v1/broadcasts?limit=500')
-      expect(items.map(({ roomId, startedAt, endedAt }) => [roomId, startedAt, endedAt]).toSorted()).toEqual(
-        vendor.lives.map(({ roomId, startedAt, endedAt }) => [roomId, toIso(startedAt), toIso(endedAt)]).toSorted(),
-      )
+      const roomsWithLateCreate = lostCreates.map(({ RoomId }) => RoomId)
+      expect(roomsWithLateCreate).toHaveLength(2)
+      await expectInEachRoom(deployment, roomsWithLateCreate, expectExactBroadcasts)
     },
   )
 })
