@@ -4011,7 +4011,7 @@ var bodyFieldsByKey = new Map(Object.entries({
 var botPrefix = "live_obs_";
 /** A cursor's position is readable. The rest is encrypted, and changes when its room is renamed. */
 var cursorPattern = /^([\d_]+(?:_a\d+)?-)?[\w-]{8,}$/;
-var personSearchPattern = /^data\.query\.(person|by|requestedBy|subject)$/;
+var personSearchPattern = /^data\.query\.(person|by|subject)$/;
 /** The first eraser also took these for accounts or text. */
 var firstEraserFieldPattern = /^(data\.requestedBy\.id|metadata\.actor\.id|data\.vendor\.requestId|data\.(requestId|why)|metadata\.ignored\.\d+)$/;
 var getOwn = (value, key) => Object.hasOwn(value, key) ? getField(value, key) : void 0;

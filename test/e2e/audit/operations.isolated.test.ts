@@ -173,6 +173,14 @@ describe('the room before a command', () => {
     expect(await getCsv('roomId=unclear')).toMatchObject([{ doubtful: 'true' }, { doubtful: 'false' }])
   })
 
+  it('stores a search for a requester under the name that released erasers and verifiers know', async () => {
+    await get('/v1/audit/operations?requestedBy=dashboard')
+
+    const [entry] = (await get('/v1/audit/access-log')).items
+    const stored = (await world.store.events('auditAccess')).find(({ id }) => id === entry.eventId)
+    expect([entry.filter, stored.data.query]).toEqual([{ requestedBy: 'dashboard' }, { by: 'dashboard' }])
+  })
+
   it('follows an erasure, which also removes a search for the account from the access log', async () => {
     const account = 'zq_leaver'
     await confirm(steps.create(`live_${account}`, { owner: account, roomName: 'Private title' }))

@@ -128,8 +128,21 @@ const matches = (event: RecordedEvent, { by, onBehalfOf, roomId, from, to, autom
 const hasRoomInQuery = ({ query }: AccessRecord, roomId: string): boolean =>
   Object.entries(query).some(([name, value]) => toParameterName(name) === 'roomId' && value === roomId)
 
+/**
+ * This list's `requestedBy` is stored as `by`. Released versions erase a person's name only from that parameter, and their verifiers accept
+ * the change only there.
+ */
+const operationsRoute = '/v1/audit/operations'
+
+const renameSearch = ({ route, query }: AccessRecord, from: string, to: string): AccessRecord['query'] => {
+  const { [from]: value, ...others } = query
+  return route === operationsRoute && value !== undefined ? { ...others, [to]: value } : query
+}
+
 const toEntry = (event: RecordedEvent): AccessLogEntry => {
-  const { method, route, path, query, requestId, requestedBy, status = null, cut = false } = event.data as RecordedAccess
+  const access = event.data as RecordedAccess
+  const { method, route, path, requestId, requestedBy, status = null, cut = false } = access
+  const query = renameSearch(access, 'by', 'requestedBy')
   return {
     at: recordedAt(event),
     by: requestedBy,
@@ -165,7 +178,7 @@ export const createAccessLog = (store: EventStore, { sdkAppId, now }: EnvelopeCo
     record: async (access: AccessRecord, status?: number): Promise<void> => {
       const metadata = { ...createApiClientEventMetadata(access.requestedBy.id, now), sdkAppId }
       // The event ID is random, because a repeated request is a separate access.
-      const data = status === undefined ? access : { ...access, status }
+      const data = { ...access, query: renameSearch(access, 'requestedBy', 'by'), ...(status !== undefined && { status }) }
       await append(accessLogStream, [{ id: randomUUID(), type: accessEventType, data, metadata }])
     },
 

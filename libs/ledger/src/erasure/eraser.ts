@@ -24,7 +24,7 @@ import { toOutline } from '../stored-events/stream-pages.js'
 const minDistinctiveBytes = 8
 
 /** The parameters in the access log that can have a signed-in person's name. */
-const personSearchFields = ['query.person', 'query.by', 'query.requestedBy', 'query.subject']
+const personSearchFields = ['query.person', 'query.by', 'query.subject']
 
 export const getDefaultMentionPolicy = (account: string): MentionPolicy =>
   Buffer.byteLength(account) >= minDistinctiveBytes ? 'replace' : 'keep'

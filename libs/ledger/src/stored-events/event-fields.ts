@@ -33,8 +33,8 @@ const recordFieldKinds = new Map<string, FieldKind | undefined>([
 const parameterKinds = toKindMap({
   account: ['account', 'subject', 'person', 'owner', 'onBehalfOf'],
   room: ['roomId'],
-  'credential-filter': ['by', 'requestedBy'],
-  other: `name eventId erasureId operationId cursor after minPosition limit size consistentWith from to at knownAt since zone
+  'credential-filter': ['by'],
+  other: `requestedBy name eventId erasureId operationId cursor after minPosition limit size consistentWith from to at knownAt since zone
     format bom types kind reviewed routine lateMs holdId active automatic dryRun status sort order count ids checkpoint
     minSeconds wholeSeconds recordedSince include scopes mayActFor rotated retried`.split(/\s+/),
 })

@@ -37,7 +37,7 @@ const bodyFieldsByKey = new Map(Object.entries({ roomId: 'RoomId', eventTime: 'E
 const botPrefix = 'live_obs_'
 /** A cursor's position is readable. The rest is encrypted, and changes when its room is renamed. */
 const cursorPattern = /^([\d_]+(?:_a\d+)?-)?[\w-]{8,}$/
-const personSearchPattern = /^data\.query\.(person|by|requestedBy|subject)$/
+const personSearchPattern = /^data\.query\.(person|by|subject)$/
 /** The first eraser also took these for accounts or text. */
 const firstEraserFieldPattern =
   /^(data\.requestedBy\.id|metadata\.actor\.id|data\.vendor\.requestId|data\.(requestId|why)|metadata\.ignored\.\d+)$/
