@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto'
 import type { EventStore } from '#store'
 import type { CallbackRoomEvent } from '#live-engine'
 import {
@@ -59,7 +60,8 @@ export const appendFacts = async (
       const newFacts = facts.filter((fact) => !duplicates.has(fact) && !recordedIds?.has(fact.id))
       const events = decideVendorEvents(current, newFacts)
       const callbackEvents = events.flat()
-      const lifeStarts = decideEarlierLifeStart(current, callbackEvents, (id) => deriveId('life start', id))
+      // A random ID is safe, because the event is appended together with its callback, which a retry recognizes.
+      const lifeStarts = decideEarlierLifeStart(current, callbackEvents, () => deriveId('life start', randomUUID()))
       return { events: [...lifeStarts, ...callbackEvents], result: new Map(newFacts.map((fact, index) => [fact, events[index]!])) }
     },
     {

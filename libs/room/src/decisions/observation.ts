@@ -93,7 +93,7 @@ export const decideObservation = (state: RoomState, observation: Observation): r
   if (state.snapshot && (decided.length > 0 || !state.facts.some((fact) => isKnownBeforeRead(observation, fact)))) {
     throw new FullHistoryRequiredError()
   }
-  return [...decideEarlierLifeStart(state, decided, (id) => observation.eventId(`before ${id}`)), ...decided]
+  return [...decideEarlierLifeStart(state, decided, () => observation.eventId('life start')), ...decided]
 }
 
 /**

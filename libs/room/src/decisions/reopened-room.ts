@@ -14,13 +14,14 @@ import { addMilliseconds, buildRoomTimeline, summarizeFact } from '../time/timel
  * Decides to begin a life just before the first such callback, with a `RoomObserved`. A `RoomCreated` would begin another life if the lost
  * callback arrived after all. Either the check or the callback must be new, so an existing record is left as it is.
  * @param events The events that are about to be appended, for a check or for callbacks. Append the result before them.
- * @param deriveEventId Returns a deterministic ID for the event that precedes a callback.
+ * @param createEventId Its result must not depend on the callback. An erasure keeps this event's ID, from which the callback's accounts
+ * could then be guessed.
  * @throws FullHistoryRequiredError if the state is compacted and the decision needs older events
  */
 export const decideEarlierLifeStart = (
   state: RoomState,
   events: readonly UncommittedRoomEvent[],
-  deriveEventId: (callbackEventId: string) => string,
+  createEventId: () => string,
 ): readonly UncommittedRoomEvent[] => {
   if (!events.some((event) => mayRevealEarlierStart(state, event))) {
     return []
@@ -34,7 +35,7 @@ export const decideEarlierLifeStart = (
     const occurredAt = addMilliseconds(callback.metadata.occurredAt, -1)
     const occurredAfter = computeOccurredAfter(state, fact, occurredAt, undefined)
     return decideVendorEvent(state, {
-      id: deriveEventId(callback.id),
+      id: createEventId(),
       fact,
       occurredAt,
       timeSource: 'observed',

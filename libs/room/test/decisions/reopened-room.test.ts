@@ -8,7 +8,7 @@ const response = { owner: 'carla', createdAt: at(600_000) }
 const transfer = ownerChanged('ben', 'carla')
 const checkTransferredRoom = () => endedRoom.and(transfer.at(620_000)).when(decideCheck(response))
 const decideForCallback = (event, ms: number) => (state) =>
-  decideEarlierLifeStart(state, [{ id: 'late', event, metadata: event.at(ms).metadata }], (id) => `before ${id}`)
+  decideEarlierLifeStart(state, [{ id: 'late', event, metadata: event.at(ms).metadata }], (...args) => `start${args.join()}`)
 
 describe('a check that finds a destroyed room open again', () => {
   it('puts a transfer that came before it into the new life', () => {
@@ -46,7 +46,13 @@ describe('a check that finds a destroyed room open again', () => {
     expect(buildBroadcasts('r', room.state)).toMatchObject([{ endedAt: at(50_000) }, { startedAt: at(ms), status: 'live' }])
   })
 
-  it('does so too if a callback arrived during the read', () => {
+  it("derives no ID from the transfer's, which is a hash of the accounts", () => {
+    const [first, second] = [checkTransferredRoom(), checkTransferredRoom()].map(({ decided }) => decided[0].id)
+
+    expect(first).toBe(second)
+  })
+
+  it('begins the life before the transfer also if a callback arrived during the read', () => {
     const room = endedRoom.and(transfer.at(620_000), metadataSet({ score: '1' }).at(900_500))
 
     room
@@ -78,6 +84,10 @@ describe('a callback that arrives after the check that began its life', () => {
     const room = reopenedRoom.and(destroyed().at(640_000)).when(decideForCallback(transfer, 620_000)).records(observed(true))
 
     expect(getOwnerTrailItems(room.and(transfer.at(620_000)).state).at(-1)).toMatchObject({ life: 2, to: 'carla', since: at(620_000) })
+  })
+
+  it("derives no ID from the callback's", () => {
+    expect(reopenedRoom.when(decideForCallback(transfer, 620_000)).decided).toMatchObject([{ id: 'start' }])
   })
 
   it.each([
