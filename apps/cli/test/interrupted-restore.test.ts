@@ -118,6 +118,7 @@ describe('a restore that is killed, and then run again', () => {
   it('keeps them after an attempt to start the service, and keeps the old ledger together if --move-to has changed', async () => {
     await killWhileMoving()
     expect(await serve(directory, env).ended).toMatchObject({ code: 78 })
+    expect((await run(['doctor'])).stdout).toContain('a restore was interrupted')
 
     expect(await run([...restore.slice(0, -1), 'other'])).toMatchObject({ code: 0, stdout: expect.stringContaining(pathTo('old')) })
     await expectDecisionsKept()
@@ -138,7 +139,8 @@ describe('a restore that is killed, and then run again', () => {
       fs.renameSync(pathTo('data', name), pathTo('disk', name))
     }
     fs.symlinkSync('../disk/room-ledger.db', ledgerFile)
-    expect(await killRestore(1, 'disk/room-ledger.db-wal')).toBe(true)
+    expect(await killRestore(1, 'data/ledger.json')).toBe(true)
+    await expect(startService({ ...env, LOG_LEVEL: 'fatal' }).then((service) => service.stop())).rejects.toThrow('restore was interrupted')
 
     expect(await run(restore)).toMatchObject({ code: 0 })
     await expectDecisionsKept()
@@ -152,6 +154,17 @@ describe('a restore that is killed, and then run again', () => {
 
     expect(await run(restore)).toMatchObject({ code: 0 })
     await expectDecisionsKept({ holdCount: 2 })
+  })
+
+  it('deletes nothing if someone has moved the ledger back without its write-ahead log, and says how to continue', async () => {
+    expect(await killRestore(1, 'data/ledger.json')).toBe(true)
+    fs.renameSync(pathTo('old/room-ledger.db'), ledgerFile)
+    expect(await run(restore)).toMatchObject({ code: 1, stderr: expect.stringContaining(`Move it to ${pathTo('old/room-ledger.db')}`) })
+
+    fs.renameSync(ledgerFile, pathTo('old/room-ledger.db'))
+    expect(await run(restore)).toMatchObject({ code: 0 })
+    await expectDecisionsKept()
+    expect(await listTypes(pathTo('old/room-ledger.db'))).toContain('LegalHoldPlaced')
   })
 
   it('does not delete the moved ledger if someone has put another file in its place', async () => {

@@ -45,20 +45,32 @@ export const readRestorePlan = (ledgerFile: string): RestorePlan | undefined => 
   return existsSync(path) ? (JSON.parse(readFileSync(path, 'utf8')) as RestorePlan) : undefined
 }
 
+const isLedgerSplit = (ledgerFile: string, { destination }: RestorePlan): boolean => {
+  if (destination === undefined) {
+    return false
+  }
+  const movedFile = getBackupFiles(destination).ledger
+  return !existsSync(movedFile) && ['-wal', '-head'].some((suffix) => existsSync(movedFile + suffix) && !existsSync(ledgerFile + suffix))
+}
+
 /**
  * Tells from the files how far a restore has come.
  * - `not-begun`: the old ledger is still in place, so the destination has only copies.
  * - `moving`: the old ledger has left, and the staged copy has not yet replaced it.
  * - `in-place`: the staged copy has become the ledger. The service has not opened it since, because that deletes the plan.
+ * - `split`: someone has moved the old ledger's main file back, but left its other files in the destination.
  * - `outdated`: something other than this restore has changed the files.
  */
-export const getRestoreStage = (ledgerFile: string, plan: RestorePlan): 'not-begun' | 'moving' | 'in-place' | 'outdated' => {
+export const getRestoreStage = (ledgerFile: string, plan: RestorePlan): 'not-begun' | 'moving' | 'in-place' | 'split' | 'outdated' => {
   const fileId = identifyFile(ledgerFile)
   if (!existsSync(getStagedRestorePath(ledgerFile))) {
     return fileId === plan.newFileId ? 'in-place' : 'outdated'
   }
   if (fileId === undefined) {
     return 'moving'
+  }
+  if (isLedgerSplit(ledgerFile, plan)) {
+    return 'split'
   }
   return fileId === plan.oldFileId ? 'not-begun' : 'outdated'
 }

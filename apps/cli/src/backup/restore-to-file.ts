@@ -1,11 +1,11 @@
-import { existsSync, lstatSync, readlinkSync, realpathSync, renameSync } from 'node:fs'
+import { existsSync, realpathSync, renameSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import type { RestoreRecord } from '#audit'
 import { syncDirectory } from '#files'
 import { forgetOwnLedger } from '#ledger/open'
 import type { Settings } from '#platform/settings'
-import { getStagedRestorePath, removeStagedRestore } from '#store/sqlite'
-import { formatCount, print } from '../common/run-command.js'
+import { findStoreWithStagedRestore, getStagedRestorePath, removeStagedRestore } from '#store/sqlite'
+import { formatCount, print, UserError } from '../common/run-command.js'
 import { getBackupFiles } from './backup-directory.js'
 import {
   chooseOldDataDestination,
@@ -47,9 +47,8 @@ const resolveLedgerFile = (path: string): string => {
   if (existsSync(path)) {
     return realpathSync(path)
   }
-  const file = join(realpathSync(dirname(path)), basename(path))
-  const linkTarget = lstatSync(file, { throwIfNoEntry: false })?.isSymbolicLink() && resolve(dirname(file), readlinkSync(file))
-  return linkTarget && existsSync(getStagedRestorePath(linkTarget)) ? resolveLedgerFile(linkTarget) : file
+  const file = findStoreWithStagedRestore(path) ?? path
+  return join(realpathSync(dirname(file)), basename(file))
 }
 
 /**
@@ -58,7 +57,13 @@ const resolveLedgerFile = (path: string): string => {
  */
 const resumeInterruptedRestore = (settings: Settings, ledgerFile: string, request: RestoreRequest): RestorePlan | undefined => {
   const plan = readRestorePlan(ledgerFile)
-  if (!plan || !['moving', 'in-place'].includes(getRestoreStage(ledgerFile, plan))) {
+  const stage = plan && getRestoreStage(ledgerFile, plan)
+  if (stage === 'split') {
+    throw new UserError(
+      `Nothing was restored, because ${ledgerFile} was moved back without its other files. Move it to ${getBackupFiles(plan!.destination!).ledger} again, and repeat this command.`,
+    )
+  }
+  if (!plan || (stage !== 'moving' && stage !== 'in-place')) {
     return undefined
   }
   print('Finishing a restore that was interrupted.\n')
@@ -124,7 +129,7 @@ const selectDestination = (
 const cleanUp = (ledgerFile: string): void => {
   const plan = readRestorePlan(ledgerFile)
   const stage = plan && getRestoreStage(ledgerFile, plan)
-  if (stage === 'moving') {
+  if (stage === 'moving' || stage === 'split') {
     return
   }
   if (stage === 'not-begun' && plan?.destination !== undefined) {

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { UnusableStoreFileError, type StoreFileErrorReason } from '#store/sqlite'
+import { findStoreWithStagedRestore, UnusableStoreFileError, type StoreFileErrorReason } from '#store/sqlite'
 import { readLedgerIdentity } from '#ledger'
 import { getLocalUrl, findVendorAppMismatch, checkFileAccess, checkDirectoryWritable, type Settings } from '#platform/settings'
 import { findFaultedOutputStream, type Projections, type ProjectionStatus } from '#store/projections'
@@ -43,8 +43,8 @@ export const checkEventStore = async (settings: StoreCheckSettings): Promise<rea
       return [createErrorFinding('store', `EVENT_STORE_URL: ${accessProblem}`)]
     }
     // Do not open a missing database file, because opening it would create it. The exception is when its companion `-head` file still
-    // exists. That means the database was lost, so open the store and let it report the loss.
-    if (!existsSync(path) && !existsSync(`${path}-head`)) {
+    // exists. That means the database was lost, so open the store and let it report the loss, unless a restore was moving it.
+    if (!existsSync(path) && (!existsSync(`${path}-head`) || findStoreWithStagedRestore(path) !== undefined)) {
       const otherLedger = await detectMisplacedLedger(settings)
       if (otherLedger) {
         return [createErrorFinding('store', `${otherLedger.variable} ${otherLedger.message}`)]

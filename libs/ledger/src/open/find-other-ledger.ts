@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { getStagedRestorePath, isSqliteEventStore, unfinishedStoreSuffix } from '#store/sqlite'
+import { findStoreWithStagedRestore, isSqliteEventStore, unfinishedStoreSuffix } from '#store/sqlite'
 import { describeEventStore, findVendorAppMismatch, type SettingProblem, type Settings } from '#platform/settings'
 import { readLedgerIdentity } from './ledger-identity.js'
 import { describeLastUsedPrefix, readLastUsedPrefix } from './last-used-prefix.js'
@@ -18,7 +18,7 @@ const legacyLedgerPath = 'data/room-ledger.db'
  */
 export const detectMisplacedLedger = async (settings: LedgerSettings): Promise<SettingProblem | undefined> => {
   const { dataDir, eventStore } = settings
-  if (eventStore.kind === 'sqlite' && existsSync(getStagedRestorePath(eventStore.path))) {
+  if (eventStore.kind === 'sqlite' && findStoreWithStagedRestore(eventStore.path) !== undefined) {
     return toSettingProblem(eventStore, 'a restore was interrupted: run room-ledger restore again')
   }
   const lastPrefix = readLastUsedPrefix(dataDir)

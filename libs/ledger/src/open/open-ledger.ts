@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Logger } from 'pino'
 import { loadCursorCipher, StoreUnavailableError, UnreadableLedgerError } from '#store'
-import { getStagedRestorePath, UnusableStoreFileError } from '#store/sqlite'
+import { findStoreWithStagedRestore, UnusableStoreFileError } from '#store/sqlite'
 import { SettingsError, describeEventStore, findVendorAppMismatch, type Settings } from '#platform/settings'
 import { initializeLedger, readLedgerIdentity } from './ledger-identity.js'
 import { detectWrongPrefix } from './changed-prefix.js'
@@ -46,7 +46,7 @@ const tryOpenLedger = async (settings: Settings, logger: Logger, options: OpenLe
   const { eventStore } = settings
   // Opening the store creates the database file if it is missing, so look for another ledger first. If the database is gone but its
   // `-head` file remains, the store reports the data loss itself, unless a restore was moving the files.
-  const isLost = (path: string): boolean => existsSync(`${path}-head`) && !existsSync(getStagedRestorePath(path))
+  const isLost = (path: string): boolean => existsSync(`${path}-head`) && findStoreWithStagedRestore(path) === undefined
   if (eventStore.kind === 'sqlite' && !existsSync(eventStore.path) && !isLost(eventStore.path)) {
     await assertNoOtherLedger(settings)
   }

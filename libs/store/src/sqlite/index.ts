@@ -5,5 +5,11 @@ export { UnusableStoreFileError, type StoreFileErrorReason } from './errors.js'
 export { isSqliteEventStore } from './inspect-file.js'
 export { openSqliteEventLog } from './open-log.js'
 export { openSqliteEventStore, type SqliteEventStoreOptions } from './sqlite-event-store.js'
-export { getRestorePlanPath, getStagedRestorePath, removeStagedRestore, removeStoreFiles } from './staged-restore.js'
+export {
+  findStoreWithStagedRestore,
+  getRestorePlanPath,
+  getStagedRestorePath,
+  removeStagedRestore,
+  removeStoreFiles,
+} from './staged-restore.js'
 export { createVerifiedCopy, verifyStoreFile } from './verified-copy.js'
