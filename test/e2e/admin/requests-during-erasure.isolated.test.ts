@@ -18,6 +18,7 @@ describe.each(['zq_host_77', 'zq_ann'])('the access log during the erasure of %s
     const spy = vi.spyOn(RewriteJob.prototype, 'rewriteStream').mockImplementationOnce(async function (this: RewriteJob, ...args) {
       await lookUp(account)
       await lookUp('ben')
+      await world.api('get', `/v1/audit/operations?requestedBy=${account}`).expect(200)
       return this.rewriteStream(...args)
     })
     onTestFinished(() => spy.mockRestore())

@@ -29,7 +29,8 @@ export class ErasedIdentifierDetector {
    */
   async mayBeErased(parameter: string, value: string, accessLog: Pick<AccessLog, 'list'>): Promise<boolean> {
     // During an erasure, the room index still has the account, so the lookup below would let its name into the access log.
-    if (getParameterKind(parameter) !== 'other' && this.erasures.isBeingErased(value)) {
+    const mayNameAccount = parameter === 'requestedBy' || getParameterKind(parameter) !== 'other'
+    if (mayNameAccount && this.erasures.isBeingErased(value)) {
       return true
     }
     if (!this.erasures.isAnyRecorded() || !(await this.isUnknown(parameter, value, accessLog))) {
