@@ -31,6 +31,17 @@ export const runProgram = async (url: string, apiKey: string): Promise<string[]>
     print('page', items)
   }
 
+  // A filter of the type `any`.
+  const saved = JSON.parse('{"limit":1}')
+  const savedPages = [
+    await ledger.listOperations(saved),
+    await ledger.listRoomOperations({ ...saved, roomId: 'hall' }),
+    await ledger.listAnomalies({ ...saved }),
+  ]
+  if (savedPages.some(({ items }) => items.length > 1)) {
+    throw new Error('A saved filter was ignored.')
+  }
+
   // Methods as values.
   const callLater = <Params, Result>(method: (params: Params) => Promise<Result>, params: Params): Promise<Result> => method(params)
   const latePage: Awaited<ReturnType<typeof ledger.listOperations>> = await callLater(ledger.listOperations, { limit: 1 })

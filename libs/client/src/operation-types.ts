@@ -67,9 +67,11 @@ type FormerJsonListId = 'listOperations' | 'listRoomOperations' | 'listAnomalies
 
 /**
  * TypeScript ignores the type parameters of overloads when it checks an assignment. With `Csv`, a test double or a wrapper that returns
- * only pages therefore still fits. Both overloads declare it, or the wrapper's parameters would get no types.
+ * only pages therefore still fits. All overloads declare it, or the wrapper's parameters would get no types. A filter of the type `any`
+ * selects the first overload, so that one returns a page.
  */
 interface FormerJsonListMethod<Id extends OperationId> {
+  <_Csv extends string = string>(...args: OperationArguments<Id, OperationParams<Id> & { format?: 'json' }>): Promise<OperationResult<Id>>
   <Csv extends string = string>(params: OperationParams<Id> & { format: 'csv' }, options?: RequestOptions<Id>): Promise<Csv>
   <_Csv extends string = string>(...args: OperationArguments<Id>): Promise<OperationResult<Id>>
 }
