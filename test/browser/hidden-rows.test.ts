@@ -27,6 +27,19 @@ withRequiredPrograms(['chromium'], 'actions on all rows', () => {
         return reviewed.flatMap(({ roomId, reviews }) => (reviews[0].note === note ? [roomId] : [])).toSorted()
       }
 
+      it('keeps the note and the selection through several searches', async () => {
+        const page = await openConsoleAs('auditor', setup, '/audit/anomalies')
+        await search(page, 'Anomalies', 'drill_0')
+        await page.getByRole('checkbox', { name: /^drill_0/ }).check()
+        await page.getByLabel('Review note').fill('Two rooms')
+        await search(page, 'Anomalies', 'trial_0')
+        await page.getByRole('checkbox', { name: /^trial_0/ }).check()
+        await search(page, 'Anomalies', '')
+
+        await page.getByRole('button', { name: 'Mark 2 as reviewed' }).waitFor()
+        expect(await page.getByLabel('Review note').inputValue()).toBe('Two rooms')
+      })
+
       it('reviews only the matches', async () => {
         const page = await openConsoleAs('auditor', setup, '/audit/anomalies')
         await search(page, 'Anomalies', 'drill')

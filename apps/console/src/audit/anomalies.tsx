@@ -57,8 +57,8 @@ const AnomalyInbox = () => {
   const toggle = (anomaly: Anomaly) =>
     setSelected(
       isSelected(anomaly)
-        ? selected.filter((item) => getAnomalyKey(item) !== getAnomalyKey(anomaly))
-        : [...selected, anomaly].slice(-maxSelected),
+        ? checked.filter((item) => getAnomalyKey(item) !== getAnomalyKey(anomaly))
+        : [...checked, anomaly].slice(-maxSelected),
     )
   const columns: readonly TableColumn<Anomaly>[] = [
     {
@@ -173,9 +173,14 @@ const reviewAnomalies = async (anomalies: readonly Anomaly[], note: string): Pro
 const ReviewForm = ({ selected, onSelect: setSelected, selectable, counts }: ReviewFormProps) => {
   const texts = useUiStrings().audit
   const queryClient = useQueryClient()
+  // The field is removed while a search hides every selected row, so its text is kept here.
+  const [draft, setDraft] = useState('')
   const { mutate, error, isPending } = useMutation({
     mutationFn: (note: string) => reviewAnomalies(selected, note),
-    onSuccess: () => setSelected([]),
+    onSuccess: () => {
+      setSelected([])
+      setDraft('')
+    },
     onSettled: () => {
       for (const path of ['/v1/audit/anomalies', '/v1/audit/anomalies/open']) {
         void queryClient.invalidateQueries({ queryKey: ['get', path] })
@@ -201,7 +206,14 @@ const ReviewForm = ({ selected, onSelect: setSelected, selectable, counts }: Rev
         </ul>
       ) : (
         <div className="review-note">
-          <Field label={texts.note} name="note" maxCharacters={500} required />
+          <Field
+            label={texts.note}
+            name="note"
+            maxCharacters={500}
+            required
+            defaultValue={draft}
+            onInput={({ currentTarget }) => setDraft(currentTarget.value)}
+          />
           <button type="submit" disabled={isPending}>
             {texts.markReviewed(selected.length)}
           </button>
