@@ -7,7 +7,6 @@ import { Section } from '../components/page.js'
 import { PeriodPicker } from '../components/period-picker.js'
 import { PagedTable, type TableColumn } from '../components/table.js'
 import { toSearchText } from '../components/table-search.js'
-import { CoverageLines } from '../coverage/coverage-lines.js'
 import { CauseLine, OperationStatus, RequesterAndReason } from '../operations/operation-cells.js'
 import { KindFilter, StatusFilter } from '../operations/operation-filters.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
@@ -66,7 +65,6 @@ export const CommandsPage = () => {
           <TextFilter name="onBehalfOf" label={fields.onBehalfOf} suggest="accounts" />
         </FilterBar>
         <ListSummary path={path} filter={filter} query={query} formatCount={texts.count} />
-        <CoverageLines data={query.data} mentionsResolved />
         <PagedTable
           label={texts.title}
           columns={columns}
