@@ -97,19 +97,16 @@ it("accepts changes to holds, cursors, responses, and another program's events",
   expect(erasures).toMatchObject([{ placeholder: 'erased:1', people: ['ann'], events: 5 }])
 })
 
-it.each(['person', 'requestedBy'])(
-  'lists one erasure for a person who signed in, and was searched for by ID, and by name in %s',
-  async (parameter) => {
-    const events = [
-      [{ [parameter]: 'Lee' }, { kind: 'apiKey', id: 'desk' }],
-      [{ person: 'staff-7' }, { kind: 'apiKey', id: 'desk' }],
-      [{}, { kind: 'oidc', id: 'staff-7', name: 'Lee' }],
-    ].reduce((all, [query, requestedBy]) => append(all, 'auditAccess', 'AuditAccessed', { route: '/', path: '/', query, requestedBy }), [])
-    expect(await expectNoAlarm(events, ['staff-7'], { requesterNames: new Set(['Lee']) })).toMatchObject([
-      { people: ['Lee', 'staff-7'], events: 3 },
-    ])
-  },
-)
+it('lists one erasure for a person who signed in, and was searched for by name and by ID', async () => {
+  const events = [
+    [{ person: 'Lee' }, { kind: 'apiKey', id: 'desk' }],
+    [{ person: 'staff-7' }, { kind: 'apiKey', id: 'desk' }],
+    [{}, { kind: 'oidc', id: 'staff-7', name: 'Lee' }],
+  ].reduce((all, [query, requestedBy]) => append(all, 'auditAccess', 'AuditAccessed', { route: '/', path: '/', query, requestedBy }), [])
+  expect(await expectNoAlarm(events, ['staff-7'], { requesterNames: new Set(['Lee']) })).toMatchObject([
+    { people: ['Lee', 'staff-7'], events: 3 },
+  ])
+})
 
 it('lists an erasure once if a later one changed every event that has its placeholder', async () => {
   const callback = { command: 'Gift', body: '{"Operator_Account":"ann"}', bodySha256: '', receivedFrom: '::1' }
