@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { parse } from 'csv-parse/sync'
 import fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { GracePeriod } from '../../../libs/ledger/src/reconciliation/grace-period.js'
 import { imitateReboot } from '../../support/faults/machine-uptime.js'
 import { sendCallbacks } from '../../support/steps/on-air-steps.js'
 import { Evening, eveningSteps, startEveningVendor } from '../../support/fixtures/pay-evening.js'
@@ -50,8 +51,10 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'the true pay', () => {
     const prefix = engine === 'sqlite' ? {} : { EVENT_STORE_PREFIX: `pay${crypto.randomUUID().slice(0, 8)}` }
     const world = await createWorld({ ...settings, ...prefix }, {}, engine)
     onTestFinished(() => world.close())
+    const addFinding = vi.spyOn(GracePeriod.prototype, 'add')
+    onTestFinished(() => addFinding.mockRestore())
 
-    /** Waits until the scan has adopted every public room and checked every room. A second check shows that the first has finished. */
+    /** Waits until the scan has adopted every public room, checked every room, and handled its findings. */
     const waitForScan = async () => {
       pass(30)
       vendor.setPaused(false)
@@ -59,9 +62,16 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'the true pay', () => {
         async () => (await world.reader('get', '/v1/rooms?status=active&limit=500').expect(200)).body.items.map(({ roomId }) => roomId),
         (roomIds) => evenings.every(({ roomId, room, isPublic }) => (roomIds.includes(roomId) ? room : !(room && isPublic))),
       )
-      // When the scan adopts an unknown room, it does not read the seats. Count only the checks that follow the adoption.
+      // The scan reads no seats within the grace period of an adoption, and the frozen clock would never leave that period.
+      pass(30)
       vendor.checkedRooms.length = 0
+      // A second check shows that the first has finished.
       await eventually(() => activeRooms.every((roomId) => vendor.checkedRooms.filter((checked) => checked === roomId).length >= 2))
+      const findings = addFinding.mock.calls.map(([roomId, key], index) => ({ roomId, key, queue: addFinding.mock.contexts[index] }))
+      for (const { roomId, key, queue } of findings) {
+        await eventually(() => !queue.has(roomId, key))
+      }
+      addFinding.mockClear()
       vendor.setPaused(true)
     }
     return { world, waitForScan }
