@@ -32,7 +32,7 @@ export interface OperationFilter {
   readonly retries?: { readonly isRetried: boolean; readonly errorCodes: readonly number[] } | undefined
   /** Matches operations that were requested at or after this time (RFC 3339, UTC, with milliseconds). */
   readonly since?: string
-  /** Like `since`. Both apply. */
+  /** Another name for `since`. If both are given, the later time counts. */
   readonly from?: string
   /** Matches operations that were requested before this time. */
   readonly to?: string
