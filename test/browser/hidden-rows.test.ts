@@ -33,11 +33,37 @@ withRequiredPrograms(['chromium'], 'actions on all rows', () => {
         await page.getByRole('checkbox', { name: /^drill_0/ }).check()
         await page.getByLabel('Review note').fill('Two rooms')
         await search(page, 'Anomalies', 'trial_0')
+        await page.getByLabel('Review note').waitFor({ state: 'hidden' })
         await page.getByRole('checkbox', { name: /^trial_0/ }).check()
         await search(page, 'Anomalies', '')
 
         await page.getByRole('button', { name: 'Mark 2 as reviewed' }).waitFor()
         expect(await page.getByLabel('Review note').inputValue()).toBe('Two rooms')
+      })
+
+      it('forgets the note once no row is checked', async () => {
+        const page = await openConsoleAs('auditor', setup, '/audit/anomalies')
+        await page.getByRole('checkbox', { name: /^Select all/ }).check()
+        await page.getByLabel('Review note').fill('Abandoned')
+        await page.getByRole('checkbox', { name: /^Select all/ }).uncheck()
+        await page.getByRole('checkbox', { name: /^Select all/ }).check()
+
+        expect(await page.getByLabel('Review note').inputValue()).toBe('')
+      })
+
+      it('forgets the rows that a filter hides once the selection changes', async () => {
+        const page = await openConsoleAs('auditor', setup, '/audit/anomalies')
+        const filterByRoom = async (roomId: string, count: number) => {
+          await page.getByLabel('Room ID').fill(roomId)
+          await page.getByRole('checkbox', { name: `Select all ${count}`, exact: true }).waitFor()
+        }
+        await page.getByRole('checkbox', { name: /^Select all/ }).check()
+        await filterByRoom('drill_0', 1)
+        await page.getByRole('checkbox', { name: /^drill_0/ }).uncheck()
+        await page.getByRole('checkbox', { name: /^drill_0/ }).check()
+        await filterByRoom('', 36)
+
+        expect(await page.getByRole('button', { name: /^Mark .*as reviewed$/ }).textContent()).toBe('Mark as reviewed')
       })
 
       it('reviews only the matches', async () => {

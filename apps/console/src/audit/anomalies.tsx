@@ -29,6 +29,11 @@ export const AnomaliesPage = () => (
   </AuditLayout>
 )
 
+const keepListed = (anomalies: readonly Anomaly[], list: readonly Anomaly[]): readonly Anomaly[] => {
+  const listedKeys = new Set(list.map(getAnomalyKey))
+  return anomalies.filter((anomaly) => listedKeys.has(getAnomalyKey(anomaly)))
+}
+
 const AnomalyInbox = () => {
   const { anomalies, audit: texts, any, rooms, history, fields, event, downloadCsv } = useUiStrings()
   const summarize = useAnomalySummary()
@@ -51,14 +56,14 @@ const AnomalyInbox = () => {
   const items = query.data ? flattenPages<Anomaly>(query.data as never) : []
   const tableSearch = useTableSearch(items, (anomaly) => toSearchText([anomaly, titles[anomaly.kind], toPlainText(summarize(anomaly))]))
   // An anomaly that a filter or the search has hidden must not get the note.
-  const listedKeys = new Set(tableSearch.matches.map(getAnomalyKey))
-  const selected = checked.filter((anomaly) => listedKeys.has(getAnomalyKey(anomaly)))
+  const checkedItems = keepListed(checked, items)
+  const selected = keepListed(checked, tableSearch.matches)
   const isSelected = (anomaly: Anomaly) => selected.some((item) => getAnomalyKey(item) === getAnomalyKey(anomaly))
   const toggle = (anomaly: Anomaly) =>
     setSelected(
       isSelected(anomaly)
-        ? checked.filter((item) => getAnomalyKey(item) !== getAnomalyKey(anomaly))
-        : [...checked, anomaly].slice(-maxSelected),
+        ? checkedItems.filter((item) => getAnomalyKey(item) !== getAnomalyKey(anomaly))
+        : [...checkedItems, anomaly].slice(-maxSelected),
     )
   const columns: readonly TableColumn<Anomaly>[] = [
     {
@@ -116,6 +121,7 @@ const AnomalyInbox = () => {
               <>
                 <ReviewForm
                   selected={selected}
+                  keepsNote={checkedItems.length > 0}
                   onSelect={setSelected}
                   selectable={tableSearch.matches.slice(0, maxSelected)}
                   counts={counts}
@@ -151,6 +157,8 @@ const OccurrenceTime = ({ anomaly }: { readonly anomaly: Anomaly }) => {
 
 interface ReviewFormProps {
   readonly selected: readonly Anomaly[]
+  /** True while any row is checked, even if the search hides it. */
+  readonly keepsNote: boolean
   readonly onSelect: (anomalies: readonly Anomaly[]) => void
   /** The anomalies that the "Select all" checkbox selects. */
   readonly selectable: readonly Anomaly[]
@@ -170,17 +178,12 @@ const reviewAnomalies = async (anomalies: readonly Anomaly[], note: string): Pro
 }
 
 /** Adds a review note to the selected anomalies. Until one is selected, the counts take the place of the note field. */
-const ReviewForm = ({ selected, onSelect: setSelected, selectable, counts }: ReviewFormProps) => {
+const ReviewForm = ({ selected, keepsNote, onSelect: setSelected, selectable, counts }: ReviewFormProps) => {
   const texts = useUiStrings().audit
   const queryClient = useQueryClient()
-  // The field is removed while a search hides every selected row, so its text is kept here.
-  const [draft, setDraft] = useState('')
   const { mutate, error, isPending } = useMutation({
     mutationFn: (note: string) => reviewAnomalies(selected, note),
-    onSuccess: () => {
-      setSelected([])
-      setDraft('')
-    },
+    onSuccess: () => setSelected([]),
     onSettled: () => {
       for (const path of ['/v1/audit/anomalies', '/v1/audit/anomalies/open']) {
         void queryClient.invalidateQueries({ queryKey: ['get', path] })
@@ -196,7 +199,7 @@ const ReviewForm = ({ selected, onSelect: setSelected, selectable, counts }: Rev
         disabled={selectable.length === 0}
         onChange={({ target }) => setSelected(target.checked ? selectable : [])}
       />
-      {selected.length === 0 ? (
+      {selected.length === 0 && (
         <ul className="row">
           {counts.map((count) => (
             <li key={count}>
@@ -204,17 +207,11 @@ const ReviewForm = ({ selected, onSelect: setSelected, selectable, counts }: Rev
             </li>
           ))}
         </ul>
-      ) : (
-        <div className="review-note">
-          <Field
-            label={texts.note}
-            name="note"
-            maxCharacters={500}
-            required
-            defaultValue={draft}
-            onInput={({ currentTarget }) => setDraft(currentTarget.value)}
-          />
-          <button type="submit" disabled={isPending}>
+      )}
+      {keepsNote && (
+        <div className="review-note" hidden={selected.length === 0}>
+          <Field label={texts.note} name="note" maxCharacters={500} required />
+          <button type="submit" disabled={isPending || selected.length === 0}>
             {texts.markReviewed(selected.length)}
           </button>
           {toProblem(error).status === 404 ? <Notice role="alert" title={texts.anomalyGone} /> : <ErrorNotice error={error} />}
