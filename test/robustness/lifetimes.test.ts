@@ -16,9 +16,10 @@ const { ROBUSTNESS_SEEDS, ROBUSTNESS_SHRINKS } = process.env
 /**
  * On SQLite, seed 346 expires a room's most recently recorded facts, so that its revision repeats. Seed 7102 repeats an expired
  * broadcast after the next one has lost its create. Seed 9162 does so without a check, in which case the old facts are admitted.
+ * In seed 12102, that next broadcast is a single fact that has not yet expired.
  * On EventStoreDB, seed 16 loses the response to a gift's append, which only the inbox's duplicate check makes harmless.
  */
-const fixedSeeds = { sqlite: '1-35,346,7102,9162', eventstoredb: '1-4,16' }
+const fixedSeeds = { sqlite: '1-35,346,7102,9162,12102', eventstoredb: '1-4,16' }
 /** At most half of what the fixed seeds achieve, because a seed does not fix how overlapping steps interleave. */
 const requiredDecisions = { sqlite: { erasures: 18, holds: 13, releases: 2 }, eventstoredb: { erasures: 1, holds: 1 } }
 const fixedProxySeeds = { sqlite: '1-5', eventstoredb: '1' }

@@ -281,11 +281,11 @@ export class Model {
 
   /** True if neither a create nor a check shows when the room's first remaining broadcast began, so any old fact can belong to it. */
   #isFirstStartUnknown(roomId: string): boolean {
-    const first = this.listRoomCallbacks(roomId).find((callback) => isFact(callback) && isOwed(callback))
-    if (!first || first.type === 'RoomCreated') {
-      return false
-    }
+    const facts = this.listRoomCallbacks(roomId).filter(isFact)
     const checkTimes = this.#checks.filter(({ data }) => data.roomId === roomId).map(({ metadata }) => Date.parse(metadata.occurredAt))
-    return !checkTimes.some((time) => time <= first.life.endedAt)
+    // A recorded fact that may expire remains until retention runs.
+    return [facts.find(isOwed), facts.find(({ status }) => status === 'recorded')].some(
+      (first) => first && first.type !== 'RoomCreated' && !checkTimes.some((time) => time <= first.life.endedAt),
+    )
   }
 }
