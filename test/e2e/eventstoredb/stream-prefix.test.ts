@@ -20,7 +20,7 @@ const recordBroadcast = (world: World, roomId: string, owner: string) =>
 /** Leaves out the values that differ between any two ledgers. */
 const readResponses = (world: World) => {
   const omitVolatile = (key: string, value: unknown) =>
-    /recorded|heard|position|cursor|dataschema|coverageGaps/i.test(key) ? undefined : value
+    /recorded|heard|clockOffset|position|cursor|dataschema|coverageGaps/i.test(key) ? undefined : value
   const paths = ['rooms', 'rooms/102', 'rooms/102/history', 'rooms/102/owners', 'broadcasts', 'events?after=start']
   return Promise.all(paths.map(async (path) => JSON.parse((await world.api('get', `/v1/${path}`).expect(200)).text, omitVolatile)))
 }
