@@ -16,7 +16,7 @@ const { ROBUSTNESS_SEEDS, ROBUSTNESS_SHRINKS } = process.env
 /**
  * On SQLite, seed 346 expires a room's most recently recorded facts, so that its revision repeats. Seed 7102 repeats an expired
  * broadcast after the next one has lost its create. Seed 9162 does so without a check, in which case the old facts are admitted.
- * In seed 12102, that next broadcast is a single fact that has not yet expired.
+ * Seed 12102 is like 9162, but the next broadcast has only one fact, which is itself due to expire.
  * On EventStoreDB, seed 16 loses the response to a gift's append, which only the inbox's duplicate check makes harmless.
  */
 const fixedSeeds = { sqlite: '1-35,346,7102,9162,12102', eventstoredb: '1-4,16' }

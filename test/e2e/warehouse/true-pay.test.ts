@@ -62,10 +62,10 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'the true pay', () => {
         async () => (await world.reader('get', '/v1/rooms?status=active&limit=500').expect(200)).body.items.map(({ roomId }) => roomId),
         (roomIds) => evenings.every(({ roomId, room, isPublic }) => (roomIds.includes(roomId) ? room : !(room && isPublic))),
       )
-      // The scan reads no seats within the grace period of an adoption, and the frozen clock would never leave that period.
+      // The scan skips the seats of a room that it has only just adopted. The test's clock is frozen, so it must be moved on.
       pass(30)
       vendor.checkedRooms.length = 0
-      // A second check shows that the first has finished.
+      // The vendor sees only the start of a check. The scan reads a room again only after its previous check has finished.
       await eventually(() => activeRooms.every((roomId) => vendor.checkedRooms.filter((checked) => checked === roomId).length >= 2))
       const findings = addFinding.mock.calls.map(([roomId, key], index) => ({ roomId, key, queue: addFinding.mock.contexts[index] }))
       for (const { roomId, key, queue } of findings) {

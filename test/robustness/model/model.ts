@@ -283,7 +283,7 @@ export class Model {
   #isFirstStartUnknown(roomId: string): boolean {
     const facts = this.listRoomCallbacks(roomId).filter(isFact)
     const checkTimes = this.#checks.filter(({ data }) => data.roomId === roomId).map(({ metadata }) => Date.parse(metadata.occurredAt))
-    // A recorded fact that may expire remains until retention runs.
+    // Retention may not have run yet. The first remaining fact is either the first that must stay, or the first that was recorded.
     return [facts.find(isOwed), facts.find(({ status }) => status === 'recorded')].some(
       (first) => first && first.type !== 'RoomCreated' && !checkTimes.some((time) => time <= first.life.endedAt),
     )
