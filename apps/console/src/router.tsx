@@ -32,7 +32,7 @@ const auditRoute = createRoute({
 const routeTree = root.addChildren([
   createRoute({ getParentRoute: () => root, path: '/', component: HomeRedirect }),
   lazyRoute('/overview', () => import('./overview/overview.js'), 'OverviewPage'),
-  lazyRoute('/rooms', () => import('./rooms/rooms.js'), 'RoomsPage'),
+  lazyRoute('/rooms', () => import('./room-list/rooms.js'), 'RoomsPage'),
   lazyRoute('/rooms/$roomId', () => import('./room/room.js'), 'RoomPage'),
   lazyRoute('/broadcasts', () => import('./broadcasts/broadcasts.js'), 'BroadcastsPage'),
   lazyRoute('/operations', () => import('./operations/operations.js'), 'OperationsPage'),
@@ -53,7 +53,7 @@ const routeTree = root.addChildren([
   lazyRoute('/health/production', () => import('./health/health.js'), 'ProductionChecklistPage'),
   lazyRoute('/accounts/$account', () => import('./account/account.js'), 'AccountPage'),
   lazyRoute('/events/$eventId', () => import('./events/event.js'), 'EventPage'),
-  lazyRoute('/coverage', () => import('./coverage/coverage.js'), 'CoveragePage'),
+  lazyRoute('/coverage', () => import('./audit/coverage.js'), 'CoveragePage'),
   lazyRoute('/keys', () => import('./keys/keys.js'), 'KeysPage'),
 ])
 

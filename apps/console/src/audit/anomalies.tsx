@@ -14,10 +14,10 @@ import { Table, type TableColumn } from '../components/table.js'
 import { toSearchText, useTableSearch } from '../components/table-search.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 import { TimeOrRange } from '../room/shared.js'
-import { kindsBySeverity, toneByKind, useAnomaliesBySeverity } from './anomalies-by-severity.js'
+import { kindsBySeverity, toneByKind, useAnomaliesBySeverity } from '../anomalies/anomalies-by-severity.js'
 import { AuditLayout } from './audit-layout.js'
 import { useAuditPeriod } from './audit-list.js'
-import { getAnomalyKey, useAnomalySummary, type Anomaly } from './open-anomalies.js'
+import { getAnomalyKey, useAnomalySummary, type Anomaly } from '../anomalies/open-anomalies.js'
 
 /** The maximum number of anomalies that one review note can cover. */
 const maxSelected = 100

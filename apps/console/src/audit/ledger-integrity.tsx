@@ -5,7 +5,7 @@ import { Button, DownloadLink, EmptyState, QueryResult, Notice, Section } from '
 import { useReadiness } from '../health/readiness.js'
 import { useUiStrings, useTimeFormat } from '../preferences/preferences.js'
 import { AuditLayout } from './audit-layout.js'
-import { EvidencePageLink } from './evidence-link.js'
+import { EvidencePageLink } from '../components/evidence-link.js'
 import { useIntegrityCheck, type IntegrityResult } from './integrity-check.js'
 import { RestoreList } from './restores.js'
 

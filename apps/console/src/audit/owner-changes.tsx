@@ -10,7 +10,7 @@ import { useUiStrings } from '../preferences/preferences.js'
 import { ChangedBy, ImportedBadge, TimeOrRange } from '../room/shared.js'
 import { AuditLayout } from './audit-layout.js'
 import { auditListOptions, ListSummary, useAuditPeriod } from './audit-list.js'
-import { EvidencePageLink } from './evidence-link.js'
+import { EvidencePageLink } from '../components/evidence-link.js'
 import { Owner } from './owner.js'
 
 type OwnerChange = Schemas['OwnerChangesItem']

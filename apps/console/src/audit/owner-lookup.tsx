@@ -15,7 +15,7 @@ import { parseTime } from '../preferences/time-input.js'
 import { parseTypedTime } from '../preferences/typed-time.js'
 import { usePreferences, useUiStrings, useTimeZoneName } from '../preferences/preferences.js'
 import { OwnersTable } from '../room/owner-trail.js'
-import { EvidencePageLink } from './evidence-link.js'
+import { EvidencePageLink } from '../components/evidence-link.js'
 import { OwnerStatement } from './owner-statement.js'
 
 interface OwnerQuery {

@@ -1,7 +1,7 @@
 import { Link, type LinkProps } from '@tanstack/react-router'
 import type { ReactNode } from 'react'
 import { useHasScope } from '../api/session.js'
-import { listPageScopes } from '../layout/page-scopes.js'
+import { listPageScopes } from '../api/page-scopes.js'
 
 interface PageLinkProps extends Pick<LinkProps, 'to' | 'params' | 'search'> {
   readonly title?: string

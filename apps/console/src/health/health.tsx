@@ -9,7 +9,7 @@ import { PageLink } from '../components/page-link.js'
 import { Badge, DescriptionItem, RoomLink } from '../components/inline.js'
 import { Time, useShortTimeFormat, useUiStrings } from '../preferences/preferences.js'
 import { getFieldLabel, omitManualPaths } from '../texts/format.js'
-import { RetentionPauseNotice } from '../privacy/retention-pause.js'
+import { RetentionPauseNotice } from './retention-pause.js'
 
 interface StatusProps {
   readonly status: Schemas['ServiceStatus']

@@ -9,7 +9,7 @@ import { CompletenessNotices } from './completeness-notices.js'
 import { GlobalSearch } from './global-search.js'
 import { HealthIndicator } from './health-indicator.js'
 import { Navigation, useMenuPages } from './navigation.js'
-import { listPageScopes } from './page-scopes.js'
+import { listPageScopes } from '../api/page-scopes.js'
 import { RequireSession } from './require-session.js'
 import { UserMenu } from './user-menu.js'
 

@@ -5,7 +5,7 @@ import { canRetry, apiClient } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
 import { useReadiness } from '../health/readiness.js'
 import { useShortTimeFormat, useUiStrings } from '../preferences/preferences.js'
-import { listPageScopes } from './page-scopes.js'
+import { listPageScopes } from '../api/page-scopes.js'
 
 const tones = {
   checking: 'quiet',

@@ -13,10 +13,10 @@ import {
   type LucideIcon,
 } from 'lucide-react'
 import { useHasScope } from '../api/session.js'
-import { useOpenAnomalyCount } from '../audit/open-anomalies.js'
+import { useOpenAnomalyCount } from '../anomalies/open-anomalies.js'
 import { useCenteredItem } from '../components/use-centered-item.js'
 import { useUiStrings } from '../preferences/preferences.js'
-import { listPageScopes } from './page-scopes.js'
+import { listPageScopes } from '../api/page-scopes.js'
 
 const menuPages = [
   { name: 'overview', icon: LayoutDashboard, group: 'rooms' },

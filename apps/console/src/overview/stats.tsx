@@ -1,7 +1,7 @@
 import { Link, type LinkProps } from '@tanstack/react-router'
 import type { ReactNode } from 'react'
 import { api, type Schemas } from '../api/client.js'
-import { useOpenAnomalyCount } from '../audit/open-anomalies.js'
+import { useOpenAnomalyCount } from '../anomalies/open-anomalies.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 
 interface StatProps extends Pick<LinkProps, 'to' | 'search'> {

@@ -1,7 +1,7 @@
 import { api, type Schemas } from '../api/client.js'
 import { livePaginationOptions, flattenPages, useLoadEveryPage } from '../api/pagination.js'
 import { useHasScope } from '../api/session.js'
-import { EvidencePageLink } from '../audit/evidence-link.js'
+import { EvidencePageLink } from '../components/evidence-link.js'
 import { Notice, QueryResult, Section } from '../components/page.js'
 import { AccountWithAvatar, Badge, EventLink } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'

@@ -1,6 +1,6 @@
 import { Link } from '@tanstack/react-router'
 import { FileArchive } from 'lucide-react'
-import type { SearchParams } from '../components/filters.js'
+import type { SearchParams } from './filters.js'
 import { useUiStrings } from '../preferences/preferences.js'
 
 /** Opens the evidence page with a room or a period already selected. */

@@ -1,4 +1,4 @@
-import type { Scope } from '../api/session.js'
+import type { Scope } from './session.js'
 
 const scopesByPath: Readonly<Record<string, readonly Scope[]>> = {
   '/overview': ['rooms:read'],
