@@ -9,7 +9,7 @@ import { PeriodPicker } from '../components/period-picker.js'
 import { PagedTable, type TableColumn } from '../components/table.js'
 import { toSearchText } from '../components/table-search.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
-import { ImportedBadge } from '../room/shared.js'
+import { ImportedBadge } from '../components/provenance.js'
 import { AuditLayout } from './audit-layout.js'
 import { auditListOptions, ListSummary, useAuditPeriod } from './audit-list.js'
 

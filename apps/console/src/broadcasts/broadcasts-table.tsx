@@ -8,7 +8,7 @@ import { DownloadLink, Section } from '../components/page.js'
 import { Badge, RoomLink } from '../components/inline.js'
 import { PagedTable, type TableColumn } from '../components/table.js'
 import { useTimeZoneName, useUiStrings } from '../preferences/preferences.js'
-import { TimeOrRange } from '../room/shared.js'
+import { TimeOrRange } from '../components/provenance.js'
 import { Quantity, OwnerLink, toCsvUrl, type BroadcastFilter } from './totals.js'
 
 type Broadcast = Schemas['Broadcast']

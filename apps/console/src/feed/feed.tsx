@@ -11,7 +11,7 @@ import { fromFeedEvent, useEventDescriptions } from '../events/describe-event.js
 import { EventSummary } from '../events/event-summary.js'
 import { useRecentEvents } from '../events/recent-events.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
-import { ImportedBadge } from '../room/shared.js'
+import { ImportedBadge } from '../components/provenance.js'
 
 type FeedEvent = Schemas['CloudEvent']
 

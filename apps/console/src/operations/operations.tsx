@@ -3,14 +3,13 @@ import { openStatuses, OperationParameters, RetryButton } from '../commands/prog
 import { VendorError } from '../commands/vendor-error.js'
 import { api, type Schemas } from '../api/client.js'
 import { buildCsvUrl } from '../api/download-urls.js'
-import { flattenPages, paginationOptions, useLoadEveryPage, useLoadMore } from '../api/pagination.js'
+import { flattenPages, paginationOptions, useLoadMore } from '../api/pagination.js'
 import { SelectFilter, FilterBar, TextFilter, useFilters, type SearchParams } from '../components/filters.js'
 import { DownloadLink, QueryResult, Page, Section } from '../components/page.js'
 import { RoomLink } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
 import { toSearchText } from '../components/table-search.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
-import type { ScopedListProps } from '../room/shared.js'
 import { CauseLine, OperationStatus, RequesterAndReason } from './operation-cells.js'
 import { KindFilter, StatusFilter } from './operation-filters.js'
 
@@ -106,32 +105,6 @@ export const PersonOperations = ({ title, filter }: { readonly title: string; re
   )
 }
 
-/** Lists one room's operations and their outcomes. */
-export const RoomOperations = ({ roomId, scope, description }: { readonly roomId: string } & ScopedListProps) => {
-  const { layout, operations: texts } = useUiStrings()
-  const params = { path: { roomId }, query: scope && { since: scope.range.from, limit: 500 } }
-  const query = api.useInfiniteQuery('get', '/v1/rooms/{roomId}/operations', { params }, paginationOptions)
-  const loadMore = useLoadMore(query)
-  // The operations of later broadcasts come first.
-  const isSearching = scope !== undefined && query.hasNextPage
-  useLoadEveryPage({ ...query, hasNextPage: isSearching })
-  return (
-    <Section title={layout.operations} description={description}>
-      <QueryResult query={isSearching ? { ...query, data: undefined } : query}>
-        {(data) => (
-          <OperationsTable
-            operations={scope ? flattenPages(data).filter(scope.includesOperation) : flattenPages(data)}
-            pageSize={5}
-            emptyText={scope ? texts.emptyForBroadcast : texts.emptyForRoom}
-            onEnd={loadMore}
-            hasMore={query.hasNextPage}
-          />
-        )}
-      </QueryResult>
-    </Section>
-  )
-}
-
 type Operation = Schemas['Operation']
 
 interface OperationsTableProps {
@@ -147,7 +120,7 @@ interface OperationsTableProps {
 }
 
 /** A table of operations, showing each one's parameters, requester, reason, status, and vendor response. */
-const OperationsTable = ({ operations, withRoom, ...table }: OperationsTableProps) => {
+export const OperationsTable = ({ operations, withRoom, ...table }: OperationsTableProps) => {
   const { operations: texts, rooms, layout, fields } = useUiStrings()
   const columns: readonly TableColumn<Operation>[] = [
     {

@@ -1,7 +1,7 @@
 import type { Schemas } from '../api/client.js'
 import { useFilters } from '../components/filters.js'
 import { useMinuteFormat, useUiStrings } from '../preferences/preferences.js'
-import { useSelectedLife } from './shared.js'
+import { useSelectedLife } from './url-selection.js'
 
 interface BroadcastPickerProps {
   /** The room's whole owner trail, oldest first. */

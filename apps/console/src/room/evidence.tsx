@@ -4,7 +4,7 @@ import { QueryResult } from '../components/page.js'
 import { useEventDescriptions } from '../events/describe-event.js'
 import { JsonDetails, StoredEventJson, useStoredEvent } from '../events/stored-event.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
-import type { HistoryEntry } from './shared.js'
+import type { HistoryEntry } from './section-types.js'
 
 /** Shows the stored event behind a history entry. Users without the `audit:read` scope see only the entry itself. */
 export const HistoryEntryDetails = ({ entry }: { readonly entry: HistoryEntry }) => {

@@ -9,16 +9,9 @@ import { Table, type TableColumn } from '../components/table.js'
 import { toSearchText } from '../components/table-search.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 import { getFieldLabel } from '../texts/format.js'
-import {
-  TimeOrRange,
-  wasRecordedLate,
-  usePointInTimeParams,
-  ActorLabel,
-  ImportedBadge,
-  type HistoryEntry,
-  type RoomSectionProps,
-  type ScopedListProps,
-} from './shared.js'
+import { TimeOrRange, wasRecordedLate, ActorLabel, ImportedBadge } from '../components/provenance.js'
+import { usePointInTimeParams } from './url-selection.js'
+import type { HistoryEntry, RoomSectionProps, ScopedListProps } from './section-types.js'
 import { useOwnerTrail } from './owner-trail.js'
 import { HistoryEntryDetails } from './evidence.js'
 import { isPlainCheck, listShownChanges, type LoadedHistory, type ShownChange } from './late-changes.js'

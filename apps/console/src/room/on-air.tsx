@@ -8,7 +8,9 @@ import { Table, type TableColumn } from '../components/table.js'
 import { Timeline, type TimelineLane, type TimelineSpan } from '../components/timeline.js'
 import { useTimeFormat, useUiStrings } from '../preferences/preferences.js'
 import { useOwnerTrail } from './owner-trail.js'
-import { TimeOrRange, usePointInTimeParams, type RoomSectionProps } from './shared.js'
+import { TimeOrRange } from '../components/provenance.js'
+import { usePointInTimeParams } from './url-selection.js'
+import type { RoomSectionProps } from './section-types.js'
 
 type OnAirPeriod = Schemas['OnAirPeriod']
 type Owner = Schemas['OwnersItem']

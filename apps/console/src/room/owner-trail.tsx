@@ -7,15 +7,9 @@ import { AccountWithAvatar, Badge, EventLink } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
 import { CoverageLines } from '../coverage/coverage-lines.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
-import {
-  TimeOrRange,
-  wasRecordedLate,
-  usePointInTimeParams,
-  useSelectedLife,
-  ChangedBy,
-  ImportedBadge,
-  type RoomSectionProps,
-} from './shared.js'
+import { TimeOrRange, wasRecordedLate, ChangedBy, ImportedBadge } from '../components/provenance.js'
+import { usePointInTimeParams, useSelectedLife } from './url-selection.js'
+import type { RoomSectionProps } from './section-types.js'
 import { BroadcastPicker } from './broadcast-picker.js'
 import { OwnerTimeline } from './owner-timeline.js'
 

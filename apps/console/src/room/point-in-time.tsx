@@ -7,7 +7,7 @@ import { Button, EmptyState, Notice } from '../components/page.js'
 import { TimeField } from '../components/pickers.js'
 import { parseTypedTime } from '../preferences/typed-time.js'
 import { usePreferences, useUiStrings, useShortTimeFormat, useTimeFormat } from '../preferences/preferences.js'
-import { usePointInTimeParams, type PointInTimeParams } from './shared.js'
+import { usePointInTimeParams, type PointInTimeParams } from './url-selection.js'
 
 /** A form for viewing the room at a past time. It stores `at` and `knownAt` in the URL, where they apply to the whole room page. */
 export const PointInTimeForm = ({ roomId }: { readonly roomId: string }) => {

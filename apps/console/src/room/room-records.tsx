@@ -3,12 +3,12 @@ import type { Schemas } from '../api/client.js'
 import { flattenPages } from '../api/pagination.js'
 import { useFilters } from '../components/filters.js'
 import { LoadingIndicator } from '../components/page.js'
-import { RoomOperations } from '../operations/operations.js'
+import { RoomOperations } from './room-operations.js'
 import { useUiStrings } from '../preferences/preferences.js'
 import { createBroadcastScope, type BroadcastScope } from './broadcast-scope.js'
 import { RoomHistory } from './history.js'
 import { useOwnerTrail } from './owner-trail.js'
-import { usePointInTimeParams } from './shared.js'
+import { usePointInTimeParams } from './url-selection.js'
 
 interface RoomRecordsProps {
   readonly room: Schemas['Room']

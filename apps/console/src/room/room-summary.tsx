@@ -7,7 +7,8 @@ import { Button, Section } from '../components/page.js'
 import { AccountLink, Avatar, Badge, isEmptyValue, DescriptionItem, FieldValue } from '../components/inline.js'
 import { Time, useUiStrings, useTimeFormat } from '../preferences/preferences.js'
 import { getFieldLabel } from '../texts/format.js'
-import { TimeOrRange, usePointInTimeParams } from './shared.js'
+import { TimeOrRange } from '../components/provenance.js'
+import { usePointInTimeParams } from './url-selection.js'
 import { selectBroadcastOwners, useOwnerTrail } from './owner-trail.js'
 
 interface RoomSummaryProps {

@@ -1,14 +1,7 @@
-import type { ReactNode } from 'react'
 import { formatCredential } from '#room'
 import type { Schemas } from '../api/client.js'
-import type { paths } from '../api/schema.js'
-import { useFilters } from '../components/filters.js'
-import { AccountLink, Badge, Id, Reason } from '../components/inline.js'
-import { parseTime } from '../preferences/time-input.js'
-import { Time, usePreferences, useUiStrings, useTimeFormat } from '../preferences/preferences.js'
-import type { BroadcastScope } from './broadcast-scope.js'
-
-export type HistoryEntry = paths['/v1/rooms/{roomId}/history']['get']['responses'][200]['content']['application/json']['items'][number]
+import { Time, useUiStrings, useTimeFormat } from '../preferences/preferences.js'
+import { AccountLink, Badge, Id, Reason } from './inline.js'
 
 interface TimeOrRangeProps {
   readonly at: string | null
@@ -92,41 +85,4 @@ export const ActorLabel = ({ actor, source, requestedBy, reason, reasonErased, a
       <Reason reason={reason} reasonErased={reasonErased} />
     </>
   )
-}
-
-/** `at` selects the time of the room state to show. `knownAt` excludes events that were stored later. Both default to now. */
-export interface PointInTimeParams {
-  readonly at?: string | undefined
-  readonly knownAt?: string | undefined
-}
-
-/** Reads `at` and `knownAt` from the URL. An invalid time in a hand-edited URL is ignored here and reported by `PointInTimeForm`. */
-export const usePointInTimeParams = (): PointInTimeParams => {
-  const { zone } = usePreferences()
-  const [{ at: atText = '', knownAt: knownAtText = '' }] = useFilters()
-  const [at, knownAt] = [parseTime(atText, zone), parseTime(knownAtText, zone)]
-  return { ...(at && { at }), ...(knownAt && { knownAt }) }
-}
-
-/** Returns the broadcast number from the URL, or `latestLife` if the URL does not select one of the room's broadcasts. */
-export const useSelectedLife = (latestLife: number): number | 'all' => {
-  const [{ life }] = useFilters()
-  if (life === 'all') {
-    return life
-  }
-  return /^[1-9]\d*$/.test(life ?? '') ? Math.min(Number(life), latestLife) : latestLife
-}
-
-/** Props shared by the sections of the room page. */
-export interface RoomSectionProps {
-  readonly roomId: string
-  /** The event log position of the displayed room state. Sections send it as `minPosition`, so that their data is at least as recent. */
-  readonly position: string
-}
-
-/** Props of a list that can follow the selected broadcast. Without `scope`, it covers the whole room. */
-export interface ScopedListProps {
-  readonly scope?: BroadcastScope | undefined
-  /** Says which broadcasts the list covers. */
-  readonly description?: ReactNode
 }
