@@ -6,7 +6,7 @@ import { useCenteredItem } from '../components/use-centered-item.js'
 import { listPageScopes } from '../api/page-scopes.js'
 import { useUiStrings } from '../preferences/preferences.js'
 import { IntegrityAlert } from './integrity-check.js'
-import { SigningStoppedAlert } from './restores.js'
+import { SigningStoppedAlert } from '../health/signing-stopped.js'
 
 /** The layout shared by the audit pages. It shows a tab for each page, and a warning if the ledger cannot be trusted. */
 export const AuditLayout = ({ children }: { readonly children: ReactNode }) => {
