@@ -48,9 +48,21 @@ const storeLayers = [['eventstoredb', 'sqlite'], ['projections', 'sqlite-file'],
 const eventStoreDbLayers = [['rewriting'], ['esdb-event-store'], ['projections'], ['appending'], ['reading'], ['client']]
 /** The same for the deliveries of `libs/feed`. */
 const deliveryLayers = [['webhooks', 'forwarding'], ['engine']]
+/** The same for `apps/console`. */
+const consoleLayers = [
+  ['layout', 'overview', 'account'],
+  ['privacy'],
+  ['audit'],
+  ['room', 'room-list', 'feed', 'health', 'keys', 'webhooks'],
+  ['operations', 'broadcasts', 'callbacks', 'anomalies'],
+  ['commands', 'coverage', 'events', 'verifying'],
+  ['components'],
+  ['preferences'],
+  ['api', 'texts', 'styles', 'icon'],
+]
 
 /** Matches the files of these directories. A name can also be that of a single file. */
-const inDirectories = (parent, names) => `${parent}(${names.join('|')})(/|\\.ts$)`
+const inDirectories = (parent, names) => `${parent}(${names.join('|')})(/|\\.(ts|svg)$)`
 
 /** Each directory in `parent` must have a layer, and may import only from lower layers. */
 const layered = (title, layers, parent = lib(title)) => [
@@ -109,6 +121,7 @@ module.exports = {
     ...layered('store', storeLayers),
     ...layered('eventstoredb', eventStoreDbLayers, `${lib('store')}eventstoredb/`),
     ...layered('deliveries', deliveryLayers, `${lib('feed')}deliveries/`),
+    ...layered('console', consoleLayers, '^apps/console/src/'),
     {
       name: 'erasure-imports-no-other-writer',
       severity: 'error',
