@@ -285,6 +285,9 @@ export const createProgram = (): Command => {
     .option('--room <id>', 'only events of this room')
     .option('--batch <number>', 'the maximum number of events per delivery, from 1 to 500')
     .action(webhookAction('setWebhook'))
+  addWebhookCommand('move <name>', 'Change the URL and resume deliveries. The webhook keeps its undelivered events and its secret')
+    .requiredOption('--url <url>', 'the new URL to send events to')
+    .action(webhookAction('moveWebhook'))
   addWebhookCommand('test <name>', 'Send a test event. Exits with code 1 if the delivery fails').action(webhookAction('testWebhook'))
   addWebhookCommand('pause <name>', 'Pause deliveries').action(webhookAction('pauseWebhook'))
   addWebhookCommand('resume <name>', 'Resume deliveries and retry failed ones immediately').action(webhookAction('resumeWebhook'))
@@ -300,7 +303,7 @@ export const createProgram = (): Command => {
     webhookAction('rotateWebhookSecret'),
   )
   addWebhookCommand('attempts <name>', 'Show recent delivery attempts, newest first').action(webhookAction('listWebhookAttempts'))
-  addWebhookCommand('delete <name>', 'Delete a webhook').action(webhookAction('deleteWebhook'))
+  addWebhookCommand('delete <name>', 'Delete a webhook, and drop its undelivered events').action(webhookAction('deleteWebhook'))
 
   return groupCommands(resolveManualPaths(program))
 }

@@ -59,6 +59,9 @@ interface WebhookOptions {
   readonly keyFile: string
   readonly json?: true
 }
+interface MoveOptions extends WebhookOptions {
+  readonly url: string
+}
 interface SetOptions extends WebhookOptions {
   readonly url: string
   readonly from: string
@@ -100,6 +103,8 @@ const callAndPrintWebhook = async (options: WebhookOptions, method: string, path
 export const showWebhook = (name: string, options: WebhookOptions) => callAndPrintWebhook(options, 'GET', webhookPath(name))
 export const pauseWebhook = (name: string, options: WebhookOptions) => callAndPrintWebhook(options, 'POST', webhookPath(name, '/pause'))
 export const resumeWebhook = (name: string, options: WebhookOptions) => callAndPrintWebhook(options, 'POST', webhookPath(name, '/resume'))
+export const moveWebhook = (name: string, options: MoveOptions) =>
+  callAndPrintWebhook(options, 'POST', webhookPath(name, '/move'), { url: options.url })
 export const seekWebhook = (name: string, to: string, options: WebhookOptions) =>
   callAndPrintWebhook(options, 'POST', webhookPath(name, '/seek'), { to })
 

@@ -30,7 +30,7 @@ describe('room-ledger webhooks', () => {
   const runWebhooks = (...args: string[]) =>
     callProgram(['webhooks', ...args, '--service', url, '--key-file', join(directory, 'key')], {}, directory)
 
-  it('creates, tests, pauses, repositions, and deletes a webhook without logging secrets', async () => {
+  it('creates, tests, pauses, moves, repositions, and deletes a webhook without logging secrets', async () => {
     const target = `${receiver.url}?token=only-for-us`
     const setResult = await runWebhooks('set', 'warehouse', '--url', target, '--types', 'RoomCreated,OwnerChanged', '--batch', '10')
     expect(setResult).toMatchObject({ code: 0, stderr: '' })
@@ -49,6 +49,16 @@ describe('room-ledger webhooks', () => {
     expect((await runWebhooks('pause', 'warehouse')).stdout).toMatch(/^state +paused$/m)
     expect((await runWebhooks('seek', 'warehouse', 'start')).stdout).toMatch(/^cursor +start$/m)
     expect((await runWebhooks('resume', 'warehouse')).stdout).toMatch(/^state +active$/m)
+    const newTarget = `${receiver.url}?token=moved-for-us`
+    expect(await runWebhooks('set', 'warehouse', '--url', newTarget)).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('webhooks move'),
+    })
+    expect((await runWebhooks('move', 'warehouse', '--url', newTarget)).stdout).toContain(`url      ${newTarget}\n`)
+    expect(await runWebhooks('move', 'warehouse', '--url', 'nowhere')).toMatchObject({
+      code: 1,
+      stderr: expect.stringMatching(/must be a URL/),
+    })
     const rotatedSecret = /^secret +(whsec_\S+)$/m.exec((await runWebhooks('secret', 'warehouse')).stdout)![1]!
     expect(rotatedSecret).not.toBe(secret)
 
@@ -60,7 +70,7 @@ describe('room-ledger webhooks', () => {
     expect(JSON.parse((await runWebhooks('show', 'warehouse', '--json')).stdout)).toMatchObject({ name: 'warehouse', batch: 10 })
     expect((await runWebhooks('attempts', 'warehouse')).stdout).toMatch(/^at +delivered/)
     expect(await runWebhooks('delete', 'warehouse')).toMatchObject({ code: 0, stdout: 'Deleted: warehouse\n' })
-    for (const sensitiveValue of [secret, rotatedSecret, 'only-for-us']) {
+    for (const sensitiveValue of [secret, rotatedSecret, 'only-for-us', 'moved-for-us']) {
       expect(service.output()).not.toContain(sensitiveValue)
     }
   })

@@ -179,6 +179,7 @@ export const operationDetails: { readonly [operationId: string]: OperationDetail
     responses: { 200: [], 201: ['Location'] },
     problems: ['webhook-exists', 'address-not-allowed', 'too-many-consumers', ...cursorProblems],
   },
+  moveWebhook: { problems: ['address-not-allowed'] },
   seekWebhook: { problems: cursorProblems },
   skipEvent: { problems: cursorProblems },
   listAnomalies: { ...notFound, textExamples: { 'text/csv': 'knownAt,kind,roomId\r\n2026-03-26T17:29:16.000Z,owner-gap,live-42\r\n' } },

@@ -159,6 +159,22 @@ describe('clients', () => {
     ])
   })
 
+  it("carries over a webhook's move, and prints only the origin of its new URL", async () => {
+    const { world, get, backUp, restore } = await start()
+    const [former, receiver] = [await startReceiver(), await startReceiver()]
+    onTestFinished(async () => void (await Promise.all([former.close(), receiver.close()])))
+    const url = `${receiver.url}?token=only-for-us`
+    await world.api('put', '/v1/webhooks/moved').send({ url: former.url, from: 'now' }).expect(201)
+    await backUp()
+    await world.api('post', '/v1/webhooks/moved/move').send({ url }).expect(200)
+
+    const output = await restore()
+
+    expect(await get('/v1/webhooks/moved')).toMatchObject({ url })
+    expect(output).toContain(`webhook moved (${new URL(url).origin})`)
+    expect(output).not.toContain('only-for-us')
+  })
+
   it('tells a consumer about each restore until it seeks', async () => {
     const { world, get, recordOldBroadcast, backUp, restore } = await start()
     const path = '/v1/consumers/warehouse'

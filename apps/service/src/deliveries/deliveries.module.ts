@@ -1,6 +1,7 @@
 import { Module } from '@nestjs/common'
 import { FeedModule } from '../feed/feed.module.js'
 import { DeleteWebhookHandler } from './commands/delete-webhook.handler.js'
+import { MoveWebhookHandler } from './commands/move-webhook.handler.js'
 import { PauseWebhookHandler } from './commands/pause-webhook.handler.js'
 import { ResumeWebhookHandler } from './commands/resume-webhook.handler.js'
 import { RotateWebhookSecretHandler } from './commands/rotate-webhook-secret.handler.js'
@@ -26,6 +27,7 @@ import { WebhookRegistry } from './webhook-registry.service.js'
 
 const commandHandlers = [
   DeleteWebhookHandler,
+  MoveWebhookHandler,
   PauseWebhookHandler,
   ResumeWebhookHandler,
   RotateWebhookSecretHandler,

@@ -131,7 +131,8 @@ export class OutgoingWebhooksController {
   @HttpCode(204)
   @ApiOperation({
     summary: 'Delete a webhook',
-    description: 'If you reuse the name, the new webhook does not inherit the position of the deleted one.',
+    description:
+      'Its undelivered events are dropped. If you reuse the name, the new webhook does not inherit the position of the deleted one.',
   })
   async deleteWebhook(@NameParam('webhook') name: string, @CurrentRequester() requester: Requester): Promise<void> {
     unwrapOrThrow(await this.commandBus.execute(new DeleteWebhookCommand(name, requester)))

@@ -1,17 +1,20 @@
-import { Body, Controller, Put, Res } from '@nestjs/common'
+import { Body, Controller, HttpCode, Post, Put, Res } from '@nestjs/common'
 import { CommandBus, QueryBus } from '@nestjs/cqrs'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { FastifyReply } from 'fastify'
 import { CurrentRequester, RequireScopes, type Requester } from '#platform'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
 import { NameParam } from '../feed/name-param.js'
+import { MoveWebhookCommand } from './commands/move-webhook.handler.js'
 import { SetWebhookCommand } from './commands/set-webhook.handler.js'
+import { MoveWebhookDto } from './dto/move-webhook.dto.js'
 import { SetWebhookDto } from './dto/set-webhook.dto.js'
+import type { WebhookView } from './present-webhook.js'
 import { GetWebhookQuery } from './queries/get-webhook.handler.js'
 
 /**
- * Creates outgoing webhooks. This route is separate from `OutgoingWebhooksController` because it requires the `events:read` scope, even
- * from administrators. A webhook exposes events, so its creator must have permission to read them.
+ * Sets the URLs of outgoing webhooks. These routes are separate from `OutgoingWebhooksController` because they require the `events:read`
+ * scope, even from administrators. A webhook exposes events, so whoever chooses its URL must have permission to read them.
  */
 @ApiTags('webhooks')
 @RequireScopes('events:read')
@@ -40,5 +43,21 @@ export class SetWebhookController {
     }
     const webhook = unwrapOrThrow(await this.queryBus.execute(new GetWebhookQuery(name, requester)))
     return { ...webhook, ...(secret !== undefined && { secret }) }
+  }
+
+  @Post(':name/move')
+  @HttpCode(200)
+  @ApiOperation({
+    summary: 'Move a webhook to a new URL',
+    description:
+      'The webhook keeps its position, its undelivered events, and its secrets. It is resumed, and pending events are retried immediately.',
+  })
+  async moveWebhook(
+    @NameParam('webhook') name: string,
+    @Body() { url }: MoveWebhookDto,
+    @CurrentRequester() requester: Requester,
+  ): Promise<WebhookView> {
+    unwrapOrThrow(await this.commandBus.execute(new MoveWebhookCommand(name, url, requester)))
+    return unwrapOrThrow(await this.queryBus.execute(new GetWebhookQuery(name, requester)))
   }
 }

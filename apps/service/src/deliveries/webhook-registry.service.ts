@@ -58,9 +58,17 @@ export class WebhookRegistry extends SubscriberRegistry {
 
   /** Activates the webhook, and schedules its pending retries to run immediately. */
   async resume(name: string, requester: Requester): Promise<void> {
-    const now = new Date().toISOString()
-    await updateDeliveryState(this.consumers, name, (deliveryState) => resetRetries(deliveryState, now))
+    await this.restartRetries(name)
     await this.consumers.updatePushSettings(name, { state: 'active', why: null }, { ...requester })
+  }
+
+  /** Changes the URL, and resumes the webhook. */
+  async move(name: string, url: string, requester: Requester): Promise<void> {
+    // This comes first, so that a crash cannot leave the new URL with the backoff of the former one.
+    await this.restartRetries(name)
+    await this.consumers.updatePushSettings(name, { url, state: 'active', why: null }, { ...requester })
+    // A delivery loop may still be using the former URL. This write makes its next save conflict, so none of its results count.
+    await this.restartRetries(name)
   }
 
   async seek(name: string, to: FeedLocation): Promise<void> {
@@ -76,5 +84,10 @@ export class WebhookRegistry extends SubscriberRegistry {
 
   async replaceSecrets(name: string, secrets: WebhookSecrets, requester: Requester): Promise<void> {
     await this.consumers.updatePushSettings(name, { secrets }, { ...requester })
+  }
+
+  private async restartRetries(name: string): Promise<void> {
+    const now = new Date().toISOString()
+    await updateDeliveryState(this.consumers, name, (deliveryState) => resetRetries(deliveryState, now))
   }
 }

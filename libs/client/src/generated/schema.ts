@@ -1292,7 +1292,7 @@ export interface paths {
     post?: never
     /**
      * Delete a webhook
-     * @description If you reuse the name, the new webhook does not inherit the position of the deleted one.
+     * @description Its undelivered events are dropped. If you reuse the name, the new webhook does not inherit the position of the deleted one.
      */
     delete: operations['deleteWebhook']
     options?: never
@@ -1425,6 +1425,26 @@ export interface paths {
     put?: never
     /** Send a `room-ledger.Test` event and return the result */
     post: operations['testWebhook']
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/webhooks/{name}/move': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    get?: never
+    put?: never
+    /**
+     * Move a webhook to a new URL
+     * @description The webhook keeps its position, its undelivered events, and its secrets. It is resumed, and pending events are retried immediately.
+     */
+    post: operations['moveWebhook']
     delete?: never
     options?: never
     head?: never
@@ -1945,6 +1965,10 @@ export interface components {
       batch?: number
       /** @description The signing secret: `whsec_` followed by 24 to 64 bytes in base64. Default: a generated secret. It is returned only once. */
       secret?: string
+    }
+    MoveWebhookBody: {
+      /** @description The https:// URL that receives the events. */
+      url: string
     }
     SkipBody: {
       /** @description The callback to skip, from the `next` field of `GET /v1/forwards`. Use `now` to skip all pending callbacks. */
@@ -11235,6 +11259,86 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       404: components['responses']['not-found']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  moveWebhook: {
+    parameters: {
+      query?: never
+      header?: {
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Name of the webhook: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
+        name: string
+      }
+      cookie?: never
+    }
+    requestBody: {
+      content: {
+        /**
+         * @example {
+         *       "url": "https://example.com/events"
+         *     }
+         */
+        'application/json': components['schemas']['MoveWebhookBody']
+      }
+    }
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "name": "warehouse",
+           *       "url": "https://example.com/events",
+           *       "types": [
+           *         "OwnerChanged"
+           *       ],
+           *       "roomId": "live-42",
+           *       "batch": 1,
+           *       "from": "start",
+           *       "state": "active",
+           *       "why": null,
+           *       "createdAt": "2026-03-26T17:29:16.000Z",
+           *       "createdBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard",
+           *         "name": "warehouse"
+           *       },
+           *       "keyRemoved": true,
+           *       "position": "cm9vbS1saXZlLTQyQDQ",
+           *       "lag": 0,
+           *       "oldestWaiting": null,
+           *       "waitingRooms": [],
+           *       "lastAnswers": [
+           *         {
+           *           "at": "2026-03-26T17:29:16.000Z",
+           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *           "events": 1,
+           *           "ok": true,
+           *           "answer": "204",
+           *           "ms": 1
+           *         }
+           *       ]
+           *     }
+           */
+          'application/json': components['schemas']['Webhook']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      413: components['responses']['payload-too-large']
+      415: components['responses']['unsupported-media-type']
+      422: components['responses']['address-not-allowed']
       429: components['responses']['too-many-requests']
       503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']

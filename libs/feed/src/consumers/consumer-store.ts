@@ -164,15 +164,19 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
       return to.ok ? decide({ acked: from.place, delivered: to.place }) : to.problem
     })
 
-  /** Appends an event about a consumer to the registry. Returns false, and appends nothing, if the consumer does not exist. */
+  /**
+   * Appends an event about a consumer to the registry. Returns false, and appends nothing, if the consumer does not exist or `buildData`
+   * returns undefined.
+   */
   const appendToRegistry = async (
     name: string,
     type: string,
-    buildData: (existing: ConsumerRegistration) => JsonObject,
+    buildData: (existing: ConsumerRegistration) => JsonObject | undefined,
   ): Promise<boolean> => {
     const { result } = await registry.handle(streams.registry, (state) => {
       const existing = state.get(name)
-      return { events: existing ? [createEvent(type, buildData(existing))] : [], result: existing !== undefined }
+      const data = existing && buildData(existing)
+      return { events: data ? [createEvent(type, data)] : [], result: data !== undefined }
     })
     return result
   }
@@ -224,6 +228,13 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
      */
     updatePushSettings: (name: string, push: JsonObject, by: Json = null) =>
       appendToRegistry(name, 'ConsumerChanged', () => ({ name, push, by })),
+    /**
+     * Like `updatePushSettings`, but only if the consumer meets the condition when the change is appended.
+     * @returns Whether the settings were changed.
+     * @throws StoreUnavailableError
+     */
+    updatePushSettingsIf: (name: string, push: JsonObject, condition: (existing: ConsumerRegistration) => boolean) =>
+      appendToRegistry(name, 'ConsumerChanged', (existing) => (condition(existing) ? { name, push, by: null } : undefined)),
     /**
      * Lists all consumers, sorted by name.
      * @throws StoreUnavailableError

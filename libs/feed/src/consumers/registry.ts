@@ -27,7 +27,7 @@ export interface ConsumerRegistration {
   readonly createdBy: Json
   /** The destination for pushed events. Undefined for pull-based consumers. */
   readonly target?: JsonObject | undefined
-  /** The push settings that can be changed after registration. */
+  /** The push settings that can be changed after registration. A `url` among them replaces the one in `target`. */
   readonly push?: JsonObject | undefined
 }
 
@@ -96,7 +96,8 @@ export const checkConsumerRegistration = (
     // which is the current form of the cursor that the client sent.
     const hasSameStart =
       from === existing.from || (decodeFeedCursor(from) !== undefined && normalizeCursor(cursor) === normalizeCursor(existing.from))
-    const hasSameSettings = hasSameStart && existing.types?.join() === types?.join() && isDeepStrictEqual(existing.target, target)
+    const hasSameSettings =
+      hasSameStart && existing.types?.join() === types?.join() && isDeepStrictEqual(getCurrentTarget(existing), target)
     return hasSameSettings ? 'same' : 'exists'
   }
   if (registry.size >= maxConsumers) {
@@ -106,6 +107,9 @@ export const checkConsumerRegistration = (
   const ownedCount = [...registry.values()].filter((other) => getConsumerOwner(other) === owner).length
   return ownedCount < maxConsumersPerOwner ? 'new' : 'too-many-of-one'
 }
+
+const getCurrentTarget = ({ target, push }: ConsumerRegistration): JsonObject | undefined =>
+  push?.['url'] === undefined ? target : { ...target, url: push['url'] }
 
 /** Reduces a cursor to its stream and revision, so that current and legacy cursors for the same event compare equal. */
 const normalizeCursor = (cursor: string): string => {

@@ -92,7 +92,10 @@ const webhookRegistry = unaudited({
     target: objectWith({ url: isString }),
     push: objectWith({ secrets: webhookSecrets, state: isString }),
   },
-  ConsumerChanged: { ...consumer, push: objectWith({ secrets: optional(webhookSecrets), state: optional(isString) }) },
+  ConsumerChanged: {
+    ...consumer,
+    push: objectWith({ url: optional(isString), secrets: optional(webhookSecrets), state: optional(isString) }),
+  },
   ConsumerRemoved: consumer,
 })
 

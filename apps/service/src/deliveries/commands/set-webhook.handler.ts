@@ -1,7 +1,7 @@
 import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import type { Feed, ConsumerRegistration } from '#feed'
-import { validateTargetUrl, generateWebhookSecret, validateWebhookSecret, getWebhookSettings } from '#feed/deliveries'
+import { generateWebhookSecret, validateWebhookSecret, getWebhookSettings } from '#feed/deliveries'
 import { isRefusal } from '#ledger'
 import type { Requester, Settings } from '#platform'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
@@ -10,6 +10,7 @@ import { FEED } from '../../feed/tokens.js'
 import { SETTINGS } from '../../infrastructure/tokens.js'
 import type { SetWebhookDto } from '../dto/set-webhook.dto.js'
 import { WEBHOOKS, type Webhooks } from '../tokens.js'
+import { validateWebhookUrl } from '../validate-webhook-url.js'
 import { WebhookRegistry } from '../webhook-registry.service.js'
 
 interface SetWebhookResult {
@@ -39,7 +40,7 @@ export class SetWebhookHandler implements ICommandHandler<SetWebhookCommand> {
 
   async execute({ name, webhook, requester }: SetWebhookCommand): Promise<SetWebhookResult | ApiErrorResult> {
     const { url, roomId, batch, from, types, secret = generateWebhookSecret() } = webhook
-    const urlRefusal = this.validateUrl(url)
+    const urlRefusal = validateWebhookUrl(url, this.settings.deliveryAllow)
     if (urlRefusal) {
       return urlRefusal
     }
@@ -62,15 +63,5 @@ export class SetWebhookHandler implements ICommandHandler<SetWebhookCommand> {
     }
     await this.webhooks.syncNow()
     return outcome === 'new' ? { isNew: true, secret } : { isNew: false }
-  }
-
-  private validateUrl(url: string): ApiErrorResult | undefined {
-    // Leave malformed HTTP(S) URLs to `validateTargetUrl`, which gives more specific errors. For example, it reports that
-    // `https://[fe80::1%25eth0]` points to a private IP address.
-    if (!URL.canParse(url) && !/^https?:/i.test(url)) {
-      return { refused: 'bad-field', field: 'url', message: 'must be a URL such as https://example.com/events' }
-    }
-    const message = validateTargetUrl(url, this.settings.deliveryAllow)
-    return message ? { refused: 'bad-address', message } : undefined
   }
 }

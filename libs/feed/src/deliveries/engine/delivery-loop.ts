@@ -40,6 +40,8 @@ interface DeliveryOptions<Payload> extends Omit<PusherOptions<Payload>, 'saveSta
   readonly consumers: ConsumerStore
   /** Without an `id`, the loop also serves a later registration of the same name. */
   readonly registration: { readonly name: string; readonly id?: string }
+  /** Returns false if `send` no longer reaches the consumer's target. The loop then does not continue from any stored state. */
+  readonly hasSameTarget?: (current: ConsumerRegistration) => boolean
   /** Identifies this instance. Undefined if no other instance can share the store. */
   readonly instanceId: string | undefined
   /** Sends the items in one request. It must not throw. */
@@ -130,7 +132,7 @@ export const updateDeliveryState = async <Reason extends string = never>(
 
 /** Delivers to one consumer until the signal aborts. Only one instance delivers at a time, and the others stand by to take over. */
 export const runDeliveryLoop = async <Payload>(signal: AbortSignal, options: DeliveryOptions<Payload>): Promise<void> => {
-  const { consumers, registration, instanceId, source, idOf, maxStoredAttempts, onAttempt, logger } = options
+  const { consumers, registration, hasSameTarget = () => true, instanceId, source, idOf, maxStoredAttempts, onAttempt, logger } = options
   const backoff = new Backoff({ initialMs: 250, maxMs: 10_000 })
   /** The delivery attempts that have not been saved yet. They are included the next time the delivery state is saved. */
   let attempts: DeliveryAttempt[] = []
@@ -161,13 +163,16 @@ export const runDeliveryLoop = async <Payload>(signal: AbortSignal, options: Del
    * Waits until this instance may take over a consumer's deliveries. It may do so if no other instance is responsible for them, or if the
    * responsible instance has stopped saving its state although deliveries are pending. This approach does not compare clocks between
    * instances, and an idle instance does not have to write heartbeats.
-   * @returns The consumer, or undefined if it no longer exists or the signal has aborted.
+   * @returns The consumer, or undefined if it no longer exists, its target has changed, or the signal has aborted.
    */
   const waitForOwnership = async (): Promise<ConsumerRecord | undefined> => {
     let stalled: { readonly revision: number; readonly since: number } | undefined
     while (!signal.aborted) {
       const consumer = await consumers.find(registration.name)
       if (!consumer || (registration.id !== undefined && consumer.registration.id !== registration.id)) {
+        return undefined
+      }
+      if (!hasSameTarget(consumer.registration)) {
         return undefined
       }
       const state = getDeliveryState(consumer)

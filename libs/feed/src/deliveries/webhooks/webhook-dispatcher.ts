@@ -11,8 +11,8 @@ import { DeliveryPauseController, type LaneFilter } from '../engine/shared-pause
 import { createSignatureHeaders } from './signature.js'
 
 /**
- * A webhook's settings. `url`, `roomId`, and `batch` cannot change, and are stored in the registration's `target` field. The other
- * settings can change, and are stored in its `push` field.
+ * A webhook's settings. `roomId`, `batch`, and the first `url` are stored in the registration's `target` field, which cannot change. The
+ * other settings are stored in its `push` field. So is the `url` of a move, which older releases then use too.
  */
 type WebhookSettings = {
   readonly url: string
@@ -95,9 +95,11 @@ export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
     const settings = getWebhookSettings(registration)
     const controller = new AbortController()
     const { name, types } = registration
+    const hasSameTarget = (current: ConsumerRegistration): boolean => getWebhookSettings(current).url === settings.url
     const deactivate = async (reason: 'gone' | 'failed'): Promise<void> => {
       try {
-        await consumers.updatePushSettings(name, deactivations[reason])
+        // A response from the former URL can arrive after a move, and must not stop deliveries to the new URL.
+        await consumers.updatePushSettingsIf(name, deactivations[reason], hasSameTarget)
         controller.abort()
       } catch (error) {
         // Logging is enough here, because the next failed delivery triggers another attempt to deactivate the webhook.
@@ -108,6 +110,7 @@ export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
       runDeliveryLoop(controller.signal, {
         consumers,
         registration,
+        hasSameTarget,
         instanceId,
         retryDelays,
         giveUpMs,

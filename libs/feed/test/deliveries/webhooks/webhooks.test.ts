@@ -153,6 +153,21 @@ describe('webhook delivery loops', () => {
     expect(loopStarts).toHaveBeenCalledOnce()
   })
 
+  it('send nothing to a former URL while the dispatcher has not reloaded the list yet', async () => {
+    const store = createMemoryStore()
+    const { webhooks, consumers, delivered, stop } = await createFixture(store, () => 204)
+    onTestFinished(stop)
+    await appendEvents(store, 'room-a', buildEvent('OwnerChanged', { id: ids[0]! }))
+    vi.spyOn(consumers, 'list').mockResolvedValue(await consumers.list())
+    await consumers.updatePushSettings('one', { url: 'https://example.com/moved' })
+    const progressReads = vi.spyOn(consumers, 'find')
+
+    await webhooks.syncNow()
+
+    await expect.poll(() => progressReads.mock.calls.length).toBeGreaterThan(1)
+    expect(delivered).toEqual([])
+  })
+
   it('do not restart if a pause ends after the dispatcher has shut down', async () => {
     const { webhooks, loopStarts } = await setUp()
     await webhooks.syncNow()
