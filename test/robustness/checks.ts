@@ -16,6 +16,7 @@ import { checkKeyChanges } from './steps/keys.js'
 import { passDays } from './steps/operations.js'
 import { consume } from './steps/readers.js'
 import { listRepeatable, reconcile, retryCommands } from './steps/traffic.js'
+import { checkMovingWebhook } from './steps/webhooks.js'
 import type { System } from './system.js'
 
 /** Waits until every inbox is empty and every erasure is done. Gifts keep arriving while there is a backlog. */
@@ -151,6 +152,9 @@ export const checkEnd = async (system: System): Promise<void> => {
   }
   await checkSettled(system, instance)
   await untilFinished(() => checkDecisions(system, instance))
+  if (system.receiver) {
+    await checkMovingWebhook(system, instance)
+  }
   await untilFinished(() => checkKeyChanges(system, instance))
   await untilFinished(async () => checkCoverage(await readList(instance, '/v1/coverage'), system.model, system.firstFaultAt))
   await repeatEverything(system, instance)

@@ -13,6 +13,7 @@ import { backUp, bootWithWrongClock, crash, outage, passDays, restart, restore }
 import { consume, consumerPath, exportRoom } from './steps/readers.js'
 import { pick, type Step } from './steps/step.js'
 import { act, broadcast, command, gift, importLog, reconcile, resend, retryCommands } from './steps/traffic.js'
+import { createMovingWebhook } from './steps/webhooks.js'
 import { System, type Engine } from './system.js'
 
 /** Each lifetime has broadcasts and a random part of these groups. Its few features then meet far more often than all of them would. */
@@ -178,6 +179,10 @@ export const runLifetime = async (options: LifetimeOptions): Promise<void> => {
       const { body, text } = await system.instances[0].call('PUT', consumerPath, { from: 'start' })
       ensure('finishes', body?.name, text)
     })
+    if ('moveWebhook' in steps) {
+      await system.enableMovingReceiver()
+      await createMovingWebhook(system)
+    }
     await fc.asyncModelRun(() => ({ model: system.model, real: system }), commands)
     system.log('end')
     await failIfStuck(checkEnd(system))

@@ -11,6 +11,7 @@ import { actAsEmployee, eraseEmployee, mentionPerson } from './steps/names.js'
 import { backUp, loseServer, restore, rotateKey } from './steps/operations.js'
 import { endWhileDown } from './steps/remembered-checks.js'
 import { gift, importLog, retryCommands } from './steps/traffic.js'
+import { moveReceiver, moveWebhook } from './steps/webhooks.js'
 
 const { ROBUSTNESS_SEEDS, ROBUSTNESS_SHRINKS } = process.env
 /**
@@ -28,6 +29,7 @@ const fixedCommandSeeds = { sqlite: '1-6', eventstoredb: '1-2' }
 const fixedLostServerSeeds = '1-2'
 const fixedResolutionSeeds = { sqlite: '1-5', eventstoredb: '1' }
 const fixedForwardingSeeds = { sqlite: '1-4', eventstoredb: '1' }
+const fixedWebhookSeeds = { sqlite: '1-4', eventstoredb: '1' }
 const fixedAuditSeeds = { sqlite: '1-4', eventstoredb: '1' }
 const fixedNameSeeds = { sqlite: '1-4', eventstoredb: '1' }
 /** Each attempt is a whole lifetime, and one fault usually fails many seeds, so only a run of chosen seeds shrinks at length. */
@@ -94,6 +96,10 @@ describe.each(['sqlite', 'eventstoredb'] as const)('a random lifetime on %s', (e
 
   it.each(chooseSeeds(fixedForwardingSeeds[engine]))('follows a backend that moves with seed %i', { timeout: timeoutMs }, async (seed) => {
     await expect(runLifetime({ seed, engine, maxShrinks, extraSteps: { moveBackend, correctBackendUrl } })).resolves.toBeUndefined()
+  })
+
+  it.each(chooseSeeds(fixedWebhookSeeds[engine]))('follows a receiver that moves with seed %i', { timeout: timeoutMs }, async (seed) => {
+    await expect(runLifetime({ seed, engine, maxShrinks, extraSteps: { moveReceiver, moveWebhook } })).resolves.toBeUndefined()
   })
 
   it.each(chooseSeeds(fixedAuditSeeds[engine]))(

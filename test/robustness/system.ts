@@ -17,6 +17,7 @@ import { Model, retentionDays, type Snapshot } from './model/model.js'
 import { startBackend } from './simulation/backend.js'
 import { clock } from './simulation/clock.js'
 import { Instance } from './simulation/instance.js'
+import { startMovingReceiver } from './simulation/moving-receiver.js'
 import { loadProduct } from './simulation/product.js'
 import { giftCommand, Vendor } from './simulation/vendor.js'
 
@@ -75,6 +76,10 @@ export class System {
   proxy: TcpProxy | undefined
   /** Receives the forwarded callbacks, if the lifetime has forwarding. */
   backend: Awaited<ReturnType<typeof startBackend>> | undefined
+  /** Receives the events of the webhook that moves, if the lifetime has one. */
+  receiver: Awaited<ReturnType<typeof startMovingReceiver>> | undefined
+  /** That webhook's URL, if it is certain. */
+  webhookUrl: string | undefined
   readonly #cleanup = new AsyncDisposableStack()
 
   constructor(
@@ -151,6 +156,10 @@ export class System {
   async enableForwarding(): Promise<void> {
     this.backend = this.#cleanup.adopt(await startBackend(), (backend) => backend.close())
     this.settings['LIVE_CALLBACK_FORWARD_URL'] = this.backend.getUrl()
+  }
+
+  async enableMovingReceiver(): Promise<void> {
+    this.receiver = this.#cleanup.adopt(await startMovingReceiver(), (receiver) => receiver.close())
   }
 
   /** The room `own` is named after Ann, so erasing her renames it. */

@@ -1,0 +1,56 @@
+import fc from 'fast-check'
+import { ensure, ensureEqual } from '../model/invariants.js'
+import { read, untilFinished } from '../reading.js'
+import type { Instance } from '../simulation/instance.js'
+import type { System } from '../system.js'
+import { defineStep } from './step.js'
+
+const path = '/v1/webhooks/moving'
+
+/** Call it before the first step, so that every backup has the webhook. */
+export const createMovingWebhook = (system: System): Promise<void> =>
+  untilFinished(async () => {
+    const { body, text } = await system.instances[0].call('PUT', path, { url: system.receiver!.getUrl(), from: 'start' })
+    ensure('finishes', body?.url, text)
+    system.webhookUrl = body.url
+  })
+
+export const moveReceiver = defineStep({
+  weight: 4,
+  args: { status: fc.constantFrom(404, 410) },
+  run: async ({ receiver }, _instance, { status }) => receiver!.move(status),
+})
+
+export const moveWebhook = defineStep({
+  weight: 4,
+  args: {},
+  run: (system, instance) =>
+    system.mutex.runExclusive(path, async () => {
+      const url = system.receiver!.getUrl()
+      system.webhookUrl = undefined
+      if ((await system.call(instance, 'POST', `${path}/move`, { url })).status === 200) {
+        system.webhookUrl = url
+      }
+    }),
+})
+
+/** An erasure changes the IDs of events, but not this part of their cursors. */
+const toEventKey = (cursor: string): string => cursor.slice(0, 24)
+
+/** Checks that the last move has lasted, and that the receiver gets every event in its room's order once the webhook has its URL. */
+export const checkMovingWebhook = async (system: System, instance: Instance): Promise<void> => {
+  const { url } = await untilFinished(() => read(instance, path))
+  ensureEqual('decisionsLast', url, system.webhookUrl ?? url, 'The URL of the webhook')
+  await untilFinished(async () => {
+    if (system.webhookUrl !== system.receiver!.getUrl()) {
+      await moveWebhook.run(system, instance, {})
+    }
+    const { events } = await read(instance, '/v1/events?limit=500')
+    const arrivals = [...new Set(system.receiver!.acceptedCursors.map(toEventKey))]
+    for (const [roomId, roomEvents] of Map.groupBy(events, ({ subject }) => subject)) {
+      const keys = roomEvents.map(({ cursor }) => toEventKey(cursor))
+      const roomArrivals = arrivals.filter((key) => keys.includes(key))
+      ensureEqual('finishes', roomArrivals, keys, `The events of ${roomId} that the webhook has delivered`)
+    }
+  })
+}
