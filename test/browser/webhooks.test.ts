@@ -1,10 +1,11 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { withRequiredPrograms, findProgramPath } from '../support/runner/required-programs.js'
 import { startReceiver } from '../support/servers/receiver.js'
+import { startRoomReceiver } from '../support/servers/room-receiver.js'
 import { createRoomSteps } from '../support/steps/room-steps.js'
 import { createWorld, eventually, type World } from '../support/service/world.js'
 import { startBrowser, type TestBrowser } from './browser.js'
-import { expectAccessible, getSubmitButton, openConsole } from './console.js'
+import { expectAccessible, getSubmitButton, openConsole, switchToChinese } from './console.js'
 
 withRequiredPrograms(['chromium'], 'webhooks and status pages', () => {
   describe('the console, on the webhook and status pages', () => {
@@ -60,6 +61,51 @@ withRequiredPrograms(['chromium'], 'webhooks and status pages', () => {
       await page.getByText('No webhooks yet.').waitFor()
       await world.api('get', '/v1/webhooks/warehouse').expect(404)
       await page.close()
+    })
+
+    it.each([
+      {
+        language: 'English',
+        manage: 'Manage',
+        section: 'Move to a new URL',
+        field: 'New URL',
+        move: 'Move webhook',
+        moved: 'Events are now sent to',
+      },
+      { language: 'Chinese', manage: '管理', section: '迁移到新的 URL', field: '新的 URL', move: '迁移 Webhook', moved: '事件现在发送到' },
+    ])('moves a webhook with a blocked room to a new URL, in $language', async ({ language, ...labels }) => {
+      const roomId = `always-fails-${language}`
+      const path = `/v1/webhooks/${language}`
+      await world.api('put', path).send({ url: receiver.url, roomId, from: 'now' }).expect(201)
+      onTestFinished(async () => void (await world.api('delete', path).expect(204)))
+      await createRoomSteps(world).create(roomId).set('Prefer', 'wait=10').expect(200)
+      await eventually(async () => (await world.api('get', path)).body.waitingRooms.length === 1)
+      const newReceiver = await startRoomReceiver()
+      const newUrl = `${newReceiver.url}?token=${'0123456789abcdef'.repeat(8)}`
+      const page = await openConsole(browser, world, '/webhooks')
+      if (language === 'Chinese') {
+        await switchToChinese(page)
+      }
+      const dialog = page.getByRole('dialog')
+      const moveTo = async (url: string): Promise<void> => {
+        await dialog.getByLabel(labels.field).fill(url)
+        await dialog.getByRole('button', { name: labels.move }).click()
+      }
+      await page.getByRole('row', { name: language }).getByRole('button', { name: labels.manage, exact: true }).click()
+      await dialog.getByText(labels.section).click()
+
+      await moveTo(newReceiver.url.replace('http:', 'ftp:'))
+      await dialog.locator('[aria-invalid=true]').waitFor()
+      expect((await world.api('get', path)).body.url).toBe(receiver.url)
+      await moveTo(newUrl)
+
+      await dialog.getByRole('status').getByText(`${labels.moved} ${newUrl}`).waitFor()
+      await expectAccessible(page)
+      expect(await dialog.evaluate((element) => element.scrollWidth - element.clientWidth)).toBe(0)
+      await page.screenshot({ path: `test-results/webhook-moved-${language}.png` })
+      await page.keyboard.press('Escape')
+      await page.getByRole('row', { name: newUrl }).waitFor()
+      await expect.poll(() => newReceiver.getRevisionsByRoom()[roomId]?.slice(0, 2)).toEqual([0, 1])
     })
 
     it('counts recent callbacks and lists them with their room', async () => {

@@ -18,7 +18,7 @@ const chineseTitles: Readonly<Record<ProblemType, string>> = {
   '/problems/cursor-of-another-ledger': '此游标来自另一个账本',
   '/problems/cursor-not-in-ledger': '账本已从备份恢复，此游标不再有效',
   '/problems/consumer-exists': '已有同名的消费者，请换一个名称',
-  '/problems/webhook-exists': '已有同名的 Webhook，请换一个名称',
+  '/problems/webhook-exists': '已有同名的 Webhook。如需更换 URL，请迁移它，否则请换一个名称。删除 Webhook 会丢弃尚未投递的事件',
   '/problems/ack-backwards': '消费者已确认过更晚的事件',
   '/problems/ack-beyond-delivery': '消费者只能确认已收到的事件',
   '/problems/account-in-use': '该账号仍在使用中，暂时无法抹除',

@@ -20,6 +20,14 @@ export const webhooksPageTexts = {
     lastResponse: ['Last response', '最近的响应'],
     attemptEvents: (count: number) => (count > 1 ? [`${count} events, starting with`, `${count} 个事件，首个为`] : ['Event', '事件']),
     recentResponses: ['Recent responses', '最近的响应'],
+    changeUrl: ['Move to a new URL', '迁移到新的 URL'],
+    moveDetail: [
+      'The webhook keeps its pending events and its secret. Deliveries resume at once, even if it is paused or has failed.',
+      'Webhook 会保留等待中的事件和密钥。即使它已暂停或已失败，投递也会立即恢复。',
+    ],
+    newUrl: ['New URL', '新的 URL'],
+    move: ['Move webhook', '迁移 Webhook'],
+    moved: (url: string) => [`Events are now sent to ${url}`, `事件现在发送到 ${url}`],
     changePosition: ['Resend or skip events', '重发或跳过事件'],
     blockedRooms: ['Blocked rooms', '受阻的房间'],
     blockedRoomsDetail: [

@@ -4,6 +4,7 @@ import { Dialog, Field, Form } from '../components/form.js'
 import { Button, ErrorNotice } from '../components/page.js'
 import { Badge, EventLink, SecretValue } from '../components/inline.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
+import { MoveWebhookForm } from './move-webhook.js'
 
 export type Webhook = Schemas['Webhook']
 
@@ -18,7 +19,7 @@ interface ManageWebhookDialogProps {
   readonly onClose: () => void
 }
 
-/** A dialog for managing a webhook: test, pause, or delete it, change its feed position, rotate its secret, or skip failed events. */
+/** A dialog for managing a webhook: test, pause, move, or delete it, change its feed position, rotate its secret, or skip failed events. */
 export const ManageWebhookDialog = ({ webhook: { name, state, types, lastAnswers, waitingRooms }, onClose }: ManageWebhookDialogProps) => {
   const { webhooks: texts, feed } = useUiStrings()
   const onSuccess = useRefetchWebhooks()
@@ -79,6 +80,10 @@ export const ManageWebhookDialog = ({ webhook: { name, state, types, lastAnswers
           ))}
         </section>
       )}
+      <details>
+        <summary>{texts.changeUrl}</summary>
+        <MoveWebhookForm name={name} onMoved={onSuccess} />
+      </details>
       <details>
         <summary>{texts.changePosition}</summary>
         <Form onSubmit={(read) => seek.mutate({ params, body: { to: read('to') } })}>
