@@ -3,7 +3,7 @@ import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { callbackCommands, createLiveEngine } from '#live-engine'
 import { signCallback } from '#live-engine/wire'
 import { callProgram } from '../../support/programs/call-program.js'
-import { buildCreateCallback } from '../../support/steps/on-air-steps.js'
+import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
 import { createRoomSteps } from '../../support/steps/room-steps.js'
 import { startTcpProxy } from '../../support/faults/tcp-proxy.js'
 import { buildTestSettings } from '../../support/service/test-settings.js'
@@ -144,6 +144,77 @@ describe('reconciliation', () => {
     await loseTransfers(['hall', 'stage', 'garden'], (lose) => world.restart({}, () => lose().then(() => advance(90))))
     await expectOutage(undefined)
     expect(await listGaps()).toMatchObject([{ cause: 'not-running' }])
+  })
+
+  describe('of rooms that were reopened without their create callbacks', () => {
+    const roomIds = ['hall', 'stage']
+    const actInRooms = (action: string, fields?: object) =>
+      Promise.all(roomIds.map((roomId) => createRoomSteps(world).actAtVendor(action, roomId, fields)))
+    const waitForRooms = (expected: object) =>
+      poll(() => Promise.all(roomIds.map(createRoomSteps(world).getRoom))).toMatchObject(roomIds.map(() => expected))
+    /** Returns `overlapsGap` for each broadcast of a room, newest first. */
+    const listOverlaps = async (roomId: string) =>
+      (await get(`/v1/broadcasts?roomId=${roomId}`)).items.map(({ overlapsGap }) => overlapsGap)
+
+    const endRooms = async (): Promise<void> => {
+      await start()
+      await actInRooms('create')
+      await waitForRooms({ status: 'active' })
+      advance(5)
+      await actInRooms('dissolve')
+      await waitForRooms({ status: 'destroyed' })
+    }
+    const reopenRooms = async (): Promise<void> => {
+      await createRoomSteps(world).setFaults({ drop: 1 })
+      await actInRooms('create')
+      await createRoomSteps(world).setFaults()
+    }
+    const checkRooms = async (): Promise<void> => {
+      await Promise.all(roomIds.map((roomId) => createRoomSteps(world).reconcile(roomId).expect(200)))
+      await poll(async () => (await get('/v1/callbacks')).unreportedChanges.lastHour).toBe(roomIds.length)
+      advance(10)
+    }
+
+    it.each([
+      ['their first callbacks reveal them', { isRenamed: true, isRestarted: false }],
+      ['the service was restarted since they ended', { isRenamed: true, isRestarted: true }],
+      ['a check finds them first', { isRenamed: false, isRestarted: false }],
+    ])('marks only the new broadcasts, if %s', async (_, { isRenamed, isRestarted }) => {
+      await endRooms()
+      if (isRestarted) {
+        await world.restart({}, async () => advance(5))
+        await get('/health/ready')
+      }
+      const startedAt = Date.parse(advance(60))
+      await sendCallbacks(world, buildCreateCallback('garden', 'ben', startedAt))
+      const endedAt = Date.parse(advance(3_600))
+      await sendCallbacks(world, buildDestroyCallback('garden', endedAt))
+      advance(5)
+      await sendCallback().expect(200)
+      advance(2)
+
+      await reopenRooms()
+      advance(5)
+      if (isRenamed) {
+        await actInRooms('update', { roomName: 'Renamed' })
+        await world.sandbox.idle()
+      }
+      await checkRooms()
+
+      await poll(listGaps).toMatchObject([{ cause: 'not-arriving' }])
+      expect(Date.parse((await listGaps())[0].from)).toBeGreaterThan(endedAt)
+      expect(await listOverlaps('garden')).toEqual([false])
+      expect(await listOverlaps('hall')).toEqual([true, false])
+    })
+
+    it('does not blame the running service if they were reopened during a stop', async () => {
+      await endRooms()
+      await world.restart({}, () => reopenRooms().then(() => advance(90)))
+      await checkRooms()
+
+      await expectOutage(undefined)
+      expect(await listGaps()).toMatchObject([{ cause: 'not-running' }])
+    })
   })
 })
 

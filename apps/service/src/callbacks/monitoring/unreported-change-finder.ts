@@ -94,10 +94,14 @@ export class UnreportedChangeFinder implements LossSource {
       this.tracker.arrival.noteLoss('lostAttribute', toMs(foundAt))
       return null
     }
-    const { occurredAt, occurredAfter, roomCreatedAt } = fact?.metadata ?? {}
+    const { occurredAt = '', occurredAfter = '', roomCreatedAt = '' } = fact?.metadata ?? {}
     // Coverage is on our clock.
-    const toOurTime = (time?: string): string => (time ? addMilliseconds(time, -this.clock.vendor.getOffset().earliestMs) : foundAt)
-    const from = toOurTime(occurredAfter ?? roomCreatedAt)
+    const { earliestMs, latestMs } = this.clock.vendor.getOffset()
+    const toOurTime = (time: string, offsetMs = earliestMs): string => (time ? addMilliseconds(time, -offsetMs) : foundAt)
+    // A lost create is dated by `CreateTime`, because `occurredAfter` is the end of the room's previous life, however long ago that was.
+    // `CreateTime` is rounded down, so with the largest offset, the period never begins after the create.
+    const isCreateTimeInBounds = occurredAfter < roomCreatedAt && roomCreatedAt <= occurredAt
+    const from = isCreateTimeInBounds ? toOurTime(roomCreatedAt, latestMs) : toOurTime(occurredAfter)
     const dueAt = toMs(toOurTime(occurredAt)) + getGraceMs(this.settings.confirmationTimeoutMs)
     const wasReportedSince = facts.some(
       ({ metadata, backfilled }) =>
