@@ -1,19 +1,24 @@
 import { execFile } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { copyFile, cp, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { copyFile, cp, mkdir, mkdtemp, realpath, rm, writeFile } from 'node:fs/promises'
+import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
+import clientPackageJson from '../../node_modules/@eventstore/db-client/package.json' with { type: 'json' }
 import packageJson from '../../package.json' with { type: 'json' }
+import { startDouble } from '../double/index.js'
 import { findFreePort } from '../support/runner/free-port.js'
 import { readCodeBlock, startExternalProgram, type ExternalProgram } from '../support/programs/documented-programs.js'
 import { buildCreateCallback, sendCallbacks } from '../support/steps/on-air-steps.js'
 import { startPostgres } from '../support/servers/postgres.js'
 import { isFullTestRun } from '../support/runner/random-cases.js'
 import { withRequiredPrograms } from '../support/runner/required-programs.js'
+import { buildTestSettings, createApiCaller, writeKey } from '../support/service/test-settings.js'
 import { createWorld } from '../support/service/world.js'
+import { createCallbackClient } from '../support/vendors/vendor-load.js'
 import { root } from './support/compose-model.js'
 
 const tarballName = `room-ledger-${packageJson.version}.tgz`
@@ -31,6 +36,13 @@ const sources = [
   { name: 'a tarball', specifier: `./${tarballName}` },
   ...(isFullTestRun ? [{ name: 'a Git URL', specifier: `git+${pathToFileURL(root).href}` }] : []),
 ]
+
+const clientGrpcRange = clientPackageJson.dependencies['@grpc/grpc-js']
+/**
+ * The oldest and the newest gRPC that the EventStoreDB client accepts. The newest is the one that we pin, so that a release of gRPC cannot
+ * change the result. Only `npm run test:all` asks the registry for the newest.
+ */
+const grpcVersions = [clientGrpcRange.replace('^', ''), isFullTestRun ? clientGrpcRange : packageJson.dependencies['@grpc/grpc-js']]
 
 const minuteMs = 60_000
 
@@ -206,4 +218,37 @@ createClient({ baseUrl: '', sdkAppId: 1, adminAccount: '', secretKey: '' }).getR
       await receiver.kill()
     }
   })
+
+  // The EventStoreDB client then uses the project's gRPC instead of ours, and the adapter wraps private methods of that copy.
+  it.each(grpcVersions)(
+    'records a callback on EventStoreDB in a project that has gRPC %s',
+    async (version) => {
+      await run(systemPath, directory, 'npm', 'install', '--no-audit', `@grpc/grpc-js@${version}`)
+      const clientPath = join(directory, 'node_modules/@eventstore/db-client/package.json')
+      expect(createRequire(clientPath).resolve('@grpc/grpc-js/package.json')).toBe(
+        await realpath(join(directory, 'node_modules/@grpc/grpc-js/package.json')),
+      )
+      const double = await startDouble({ tls: true })
+      onTestFinished(() => double.close())
+      const dataDirectory = await mkdtemp(join(directory, 'data-'))
+      const callApi = createApiCaller((await writeKey(dataDirectory)).secret)
+      const port = await findFreePort()
+      const url = `http://127.0.0.1:${port}`
+      const env = { ...buildTestSettings(dataDirectory), PORT: String(port), EVENT_STORE_URL: double.url }
+
+      const program = join(directory, 'node_modules/room-ledger/bin/room-ledger.js')
+      const service = startExternalProgram(process.execPath, [program, 'serve'], { cwd: directory, env })
+      onTestFinished(() => service.kill())
+      const expectReady = async () => expect((await fetch(`${url}/health/ready`)).status, service.output()).toBe(200)
+      await vi.waitFor(expectReady, { timeout: 2 * minuteMs, interval: 250 })
+      const vendor = createCallbackClient(url, 1)
+      await vendor.send(buildCreateCallback('live-42', 'anna', Date.now()))
+      await vendor.close()
+
+      const expectOwner = async () =>
+        expect((await callApi(`${url}/v1/rooms/live-42/owners`, 'GET')).body.items).toMatchObject([{ to: 'anna' }])
+      await vi.waitFor(expectOwner, { timeout: minuteMs, interval: 250 })
+    },
+    10 * minuteMs,
+  )
 })

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net'
-import type { ChannelOptions } from '@grpc/grpc-js'
+import type { ChannelCredentials, ChannelOptions } from '@grpc/grpc-js'
 import { withTimeout } from '#async'
 import { loadClientGrpc } from './client-grpc.js'
 
@@ -20,10 +20,13 @@ interface SecureConnector {
   readonly connect: (socket: Socket) => Promise<unknown>
 }
 
+/** Before version 1.13, gRPC passes its credentials in place of the connector. The project that installs us can have such a version. */
+type ConnectorOrCredentials = SecureConnector | ChannelCredentials
+
 /** The private part of gRPC that opens a connection. */
 interface TransportModule {
   readonly Http2SubchannelConnector: {
-    readonly prototype: { connect: (address: unknown, connector: SecureConnector, options: ChannelOptions) => Promise<unknown> }
+    readonly prototype: { connect: (address: unknown, connector: ConnectorOrCredentials, options: ChannelOptions) => Promise<unknown> }
   }
 }
 
@@ -45,7 +48,7 @@ export const enableGrpcConnectionTimeouts = (): void => {
   const { connect } = prototype
   prototype.connect = async function (address, connector, options) {
     const failure = new AbortController()
-    const abortableConnector = closeSocketOnAbort(connector, failure.signal)
+    const abortableConnector = 'waitForReady' in connector ? closeSocketOnAbort(connector, failure.signal) : connector
     try {
       return await withTimeout(handshakeTimeoutMs, () => connect.call(this, address, abortableConnector, shortenKeepalive(options)))
     } catch (error) {
