@@ -56,10 +56,10 @@ const resetFiles = (): void => {
 beforeEach(resetFiles)
 
 /** Returns false if the restore has fewer steps, and has therefore finished. The steps begin with the first that names `firstPath`. */
-const killRestore = async (step: number, firstPath: string, settings = {}): Promise<boolean> => {
+const killRestore = async (step: number, firstPath: string, settings = {}, args = restore): Promise<boolean> => {
   const NODE_OPTIONS = `--import=${resolve('test/support/programs/kill-before-step.mjs')}`
   const faults = { NODE_OPTIONS, KILL_BEFORE_STEP: String(step), FIRST_STEP_PATH: firstPath, ...settings }
-  return (await runProgram(restore, { ...env, ...faults }, directory).ended).signal === 'SIGKILL'
+  return (await runProgram(args, { ...env, ...faults }, directory).ended).signal === 'SIGKILL'
 }
 /** The main file has left, but its write-ahead log has not. */
 const killWhileMoving = async (): Promise<void> => {
@@ -130,6 +130,14 @@ describe('a restore that is killed, and then run again', () => {
     fs.cpSync(pathTo('backup'), pathTo('second-backup'), { recursive: true })
 
     expect(await run(['restore', 'second-backup'])).toMatchObject({ code: 0 })
+    await expectDecisionsKept()
+  })
+
+  it('keeps them, and records a reason that only the second run gives', async () => {
+    expect(await killRestore(1, 'data/room-ledger.db-wal', {}, ['restore', 'backup', '--move-to', 'old'])).toBe(true)
+
+    expect(await run(['restore', 'backup', '--reason', 'Drill'])).toMatchObject({ code: 0 })
+    expect(await listTypes(ledgerFile)).toContain('RestoreAcknowledged')
     await expectDecisionsKept()
   })
 

@@ -145,6 +145,18 @@ describe('a connection to a frozen node', () => {
 
     await expectEventually('the end of the subscription', () => errors.length > 0)
   })
+
+  // The other setting keeps the client's default of 10 s.
+  it.each(['keepAliveInterval', 'keepAliveTimeout'])('follows a URL that sets only %s', async (name) => {
+    const { errors } = await subscribeAndFreeze(`&${name}=60000`)
+
+    await vi.advanceTimersByTimeAsync(69_000)
+    await setImmediate()
+    expect(errors).toEqual([])
+
+    await vi.advanceTimersByTimeAsync(1_000)
+    await expectEventually('the end of the subscription', () => errors.length > 0)
+  })
 })
 
 describe('a discovery that fails', () => {
