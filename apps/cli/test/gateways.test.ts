@@ -9,7 +9,7 @@ import { selectProxy, toGrpcNoProxy } from '#outbound'
 import { loadSettings } from '#platform/settings'
 import { callProgram } from '../../../test/support/programs/call-program.js'
 import { buildTestSettings } from '../../../test/support/service/test-settings.js'
-import { sendTestCallback } from '../src/connect/test-callback.js'
+import { sendTestCallback } from '../src/doctor/test-callback.js'
 import { checkProxy } from '../src/doctor/check-proxy.js'
 
 const listen = async (server: Server): Promise<string> => {

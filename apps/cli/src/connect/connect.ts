@@ -18,7 +18,7 @@ import { parseUrlOption } from '../common/service-client.js'
 import { readEnv } from '../common/settings.js'
 import { waitForVendorCallback } from './wait-for-callback.js'
 import { updateCallbackConfig, hasDesiredUrlAndCallbackTypes, hasSameToken } from './update-callback-config.js'
-import { sendTestCallback } from './test-callback.js'
+import { sendTestCallback } from '../doctor/test-callback.js'
 
 interface ConnectOptions {
   readonly url: string

@@ -1,7 +1,7 @@
 import { correctSetting, findConfigFaults, findWorkingSetting, isKnownToWork, type ConfigFault } from '#ledger/coverage'
 import { callbackPath, createLiveEngine, findMissingCommands, listEssentialCommands, type CallbackConfigReading } from '#live-engine'
 import { getLocalUrl, type Settings } from '#platform/settings'
-import { sendTestCallback } from '../connect/test-callback.js'
+import { sendTestCallback } from './test-callback.js'
 import { checkArrival, tryReadArrivalReport } from './check-arrival.js'
 import { checkBeforeHooks } from './check-before-hooks.js'
 import { createErrorFinding, createNoteFinding, createOkFinding, createSkippedFinding, type DoctorFinding } from './finding.js'

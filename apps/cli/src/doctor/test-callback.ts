@@ -1,6 +1,6 @@
 import { postTestCallback } from '#live-engine'
 import type { Settings } from '#platform/settings'
-import { createErrorFinding, createNoteFinding, createOkFinding, type DoctorFinding } from '../doctor/finding.js'
+import { createErrorFinding, createNoteFinding, createOkFinding, type DoctorFinding } from './finding.js'
 import { getErrorCode } from '../common/run-command.js'
 
 const helpPage = 'docs/how-to/find-a-missing-callback.md'
