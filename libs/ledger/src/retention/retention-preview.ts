@@ -1,5 +1,6 @@
 import type { EventLog } from '#store'
 import { HoldMatcher } from '../legal-holds/hold-matcher.js'
+import type { RoomExpiry } from '../rewrite/journal-entries.js'
 import {
   countExpiredEvents,
   createOldEventScanner,
@@ -29,20 +30,35 @@ export const previewRetention = async (log: EventLog, cutoff: string, signal: Ab
   const holdMatcher = await HoldMatcher.load(log)
   const readOldEvents = createOldEventScanner(log, signal)
   for await (const roomId of findRooms(readOldEvents, [selectOldLifeEnds(cutoff)])) {
-    const plan = (before: string): ReturnType<typeof planRoomExpiry> => planRoomExpiry(log, { roomId, cutoff: before })
-    const expiry = await plan(cutoff)
-    if (!expiry) {
-      continue
+    const planBefore = (before: string): ReturnType<typeof planRoomExpiry> => planRoomExpiry(log, { roomId, cutoff: before })
+    const fullExpiry = await planBefore(cutoff)
+    if (fullExpiry) {
+      addRoom(preview, fullExpiry, await withoutHeldData(fullExpiry, cutoff, holdMatcher, planBefore))
     }
-    const unheld = await withoutHeldData(expiry, cutoff, holdMatcher, plan)
-    const events = countExpiredEvents(unheld?.streams ?? [])
-    const totals = expiry.isWholeRoom ? preview.rooms : preview.lives
-    totals.count += expiry.isWholeRoom ? Number(unheld === expiry) : (unheld?.lives ?? 0)
-    totals.events += events
-    preview.heldRooms += Number(events < countExpiredEvents(expiry.streams))
   }
   for await (const _event of readExpiredCallbacks(log, cutoff, readOldEvents)) {
     preview.callbacks += 1
   }
   return preview
+}
+
+/**
+ * Adds one room to the totals.
+ * @param fullExpiry What would expire in the room if there were no legal holds.
+ * @param allowedExpiry The part that the holds allow to expire, if any. For a room without a hold, it is `fullExpiry` itself.
+ */
+const addRoom = (preview: RetentionPreview, fullExpiry: RoomExpiry, allowedExpiry: RoomExpiry | undefined): void => {
+  const hasHold = allowedExpiry !== fullExpiry
+  const eventCount = countExpiredEvents(allowedExpiry?.streams ?? [])
+  if (fullExpiry.isWholeRoom) {
+    // A room with a hold stays, although the events of its broadcasts before the hold can expire.
+    preview.rooms.count += hasHold ? 0 : 1
+    preview.rooms.events += eventCount
+  } else {
+    preview.lives.count += allowedExpiry?.lives ?? 0
+    preview.lives.events += eventCount
+  }
+  if (eventCount < countExpiredEvents(fullExpiry.streams)) {
+    preview.heldRooms += 1
+  }
 }
