@@ -1,3 +1,7 @@
+/**
+ * Reads a room's owner trail from its timeline. A timeline is a chronological array of segments, so that a query of a long history loads
+ * only some of its facts. An ownership belongs to the segment in which it begins, and can last through any number of later segments.
+ */
 import { yieldIfBusy } from '#async'
 import {
   buildOwnershipPeriods,
@@ -15,6 +19,8 @@ import {
 import type { RoomTimeline } from './timeline/room-timeline.js'
 import { getOrBuildOwnerships } from './timeline/segment-ownerships.js'
 
+type Segments = RoomTimeline['segments']
+
 /** Returns the owner trail entry of each fact. */
 export type TrailEntrySource = (facts: readonly RecordedFact[]) => Promise<readonly OwnerTrailEntry[]>
 
@@ -25,19 +31,19 @@ export interface OwnerTrailOptions {
   readonly at?: string | undefined
   /** The index of the segment to start with. Default: 0. */
   readonly firstSegment?: number
-  readonly readEntries?: TrailEntrySource
+  readonly readEntries?: TrailEntrySource | undefined
 }
 
-/** Yields the items of a room's owner trail in chronological order, one segment at a time. It skips segments without an owner change. */
+/** Yields the items of a room's owner trail in chronological order, one segment at a time. It skips segments in which no ownership begins. */
 export async function* readOwnerships(
   timeline: RoomTimeline,
   { at, firstSegment = 0, readEntries }: OwnerTrailOptions = {},
 ): AsyncGenerator<readonly OwnerTrailItem[]> {
   const { segments } = timeline
-  const lastSegment = at === undefined ? segments.length - 1 : findNextWithOwnerships(timeline, findSegmentAt(segments, at))
-  for (let index = firstSegment; index <= lastSegment; index += 1) {
-    if (segments[index]!.hasOwnerships) {
-      yield getOwnerTrailAsOf(await readSegmentOwnerships(timeline, index, at, readEntries), at)
+  const lastIndex = at === undefined ? segments.length - 1 : findLastSegmentNeededAt(segments, at)
+  for (let segmentIndex = firstSegment; segmentIndex <= lastIndex; segmentIndex += 1) {
+    if (segments[segmentIndex]!.hasOwnerships) {
+      yield getOwnerTrailAsOf(await readSegmentOwnerships(timeline, segmentIndex, { at, readEntries }), at)
     }
   }
 }
@@ -45,12 +51,12 @@ export async function* readOwnerships(
 /** Returns the part of the owner trail around the given time. It includes every ownership that may have been in effect at that time. */
 export const readOwnershipsAroundTime = async (timeline: RoomTimeline, at: string): Promise<readonly OwnerTrailItem[]> => {
   const { segments } = timeline
-  const index = findSegmentAt(segments, at)
-  const previous = segments.findLastIndex((segment, earlier) => earlier < index && segment.hasOwnerships)
+  const currentIndex = findSegmentAt(segments, at)
+  const nearbyIndexes = [findPreviousWithOwnerships(segments, currentIndex), currentIndex, findNextWithOwnerships(segments, currentIndex)]
   const items: (readonly OwnerTrailItem[])[] = []
-  for (const nearby of new Set([previous, index, findNextWithOwnerships(timeline, index)])) {
-    if (segments[nearby]?.hasOwnerships) {
-      items.push(await readSegmentOwnerships(timeline, nearby, undefined))
+  for (const segmentIndex of nearbyIndexes) {
+    if (segmentIndex !== undefined && segments[segmentIndex]!.hasOwnerships) {
+      items.push(await readSegmentOwnerships(timeline, segmentIndex))
     }
   }
   return items.flat()
@@ -65,31 +71,43 @@ export const readOwnerAt = async (timeline: RoomTimeline, at: string): Promise<O
   return findOwnerInTrail(items, [...segment.snapshot.earlierFacts, ...buildSegmentTimeline(segment.snapshot, facts)], at)
 }
 
-/**
- * Returns the index of the next segment in which an ownership begins, or `index` if there is none. Queries need that segment because an
- * ownership with an uncertain start may have begun earlier. For example, an owner who was discovered at 10:05 may have taken over at 10:01.
- */
-const findNextWithOwnerships = ({ segments }: RoomTimeline, index: number): number => {
-  const next = segments.findIndex((segment, later) => later > index && segment.hasOwnerships)
-  return Math.max(index, next)
+/** Returns the index of the last earlier segment in which an ownership begins. That ownership may still last in the given segment. */
+const findPreviousWithOwnerships = (segments: Segments, segmentIndex: number): number | undefined => {
+  const previousIndex = segments.findLastIndex((segment, index) => index < segmentIndex && segment.hasOwnerships)
+  return previousIndex === -1 ? undefined : previousIndex
 }
 
+/**
+ * Returns the index of the first later segment in which an ownership begins. If its start is uncertain, that ownership may have begun in the
+ * given segment. For example, an owner who was discovered at 10:05 may have taken over at 10:01.
+ */
+const findNextWithOwnerships = (segments: Segments, segmentIndex: number): number | undefined => {
+  const nextIndex = segments.findIndex((segment, index) => index > segmentIndex && segment.hasOwnerships)
+  return nextIndex === -1 ? undefined : nextIndex
+}
+
+/** Returns the index of the last segment with an ownership that may have begun by `at`. */
+const findLastSegmentNeededAt = (segments: Segments, at: string): number => {
+  const currentIndex = findSegmentAt(segments, at)
+  return findNextWithOwnerships(segments, currentIndex) ?? currentIndex
+}
+
+/** Returns the ownerships that begin in one segment. The last one gets its end from the later segments. */
 const readSegmentOwnerships = async (
   { roomId, segments, reader }: RoomTimeline,
-  index: number,
-  at: string | undefined,
-  readEntries = convertFacts,
+  segmentIndex: number,
+  { at, readEntries = convertFacts }: Pick<OwnerTrailOptions, 'at' | 'readEntries'> = {},
 ): Promise<readonly OwnerTrailItem[]> => {
   await yieldIfBusy()
-  const segment = segments[index]!
+  const segment = segments[segmentIndex]!
+  const segmentEnd = segments[segmentIndex + 1]?.snapshot.start
   // The cached items are valid for this query only if there is no `at` time, or if the whole segment precedes that time.
-  const nextStart = segments[index + 1]?.snapshot.start
-  const isCacheable = at === undefined || (nextStart !== undefined && nextStart <= at)
+  const isCacheable = at === undefined || (segmentEnd !== undefined && segmentEnd <= at)
   const build = async (): Promise<readonly OwnerTrailItem[]> => {
     const entries = await readEntries(await reader.readOwnerFacts(roomId, segment))
     await yieldIfBusy()
     return buildOwnershipPeriods(segment.snapshot, entries, at)
   }
   const ownerships = await (isCacheable ? getOrBuildOwnerships(segment, build) : build())
-  return updateOwnershipsFromLaterSegments(segments, index, ownerships, at)
+  return updateOwnershipsFromLaterSegments(segments, segmentIndex, ownerships, at)
 }
