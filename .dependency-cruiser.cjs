@@ -60,6 +60,13 @@ const consoleLayers = [
   ['preferences'],
   ['api', 'texts', 'styles', 'icon'],
 ]
+/** The same for the command line. Most directories hold one command. */
+const cliLayers = [
+  ['adopt', 'backup', 'connect', 'erase', 'export', 'init', 'serve', 'sync'],
+  ['doctor', 'keys', 'lists', 'migrate'],
+  ['import'],
+  ['common'],
+]
 
 /** Matches the files of these directories. A name can also be that of a single file. */
 const inDirectories = (parent, names) => `${parent}(${names.join('|')})(/|\\.(ts|svg)$)`
@@ -122,6 +129,7 @@ module.exports = {
     ...layered('eventstoredb', eventStoreDbLayers, `${lib('store')}eventstoredb/`),
     ...layered('deliveries', deliveryLayers, `${lib('feed')}deliveries/`),
     ...layered('console', consoleLayers, '^apps/console/src/'),
+    ...layered('cli', cliLayers, '^apps/cli/src/'),
     {
       name: 'erasure-imports-no-other-writer',
       severity: 'error',

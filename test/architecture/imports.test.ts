@@ -32,6 +32,8 @@ const plantedViolations = [
   ['components-imports-no-higher-layer', 'apps/console/src/components/planted.ts', '../layout/navigation.js'],
   ['room-imports-no-higher-layer', 'apps/console/src/room/planted.ts', '../room-list/use-rooms.js'],
   ['console-directories-have-a-layer', 'apps/console/src/unlisted/planted.ts', '../api/client.js'],
+  ['doctor-imports-no-higher-layer', 'apps/cli/src/doctor/planted.ts', '../connect/wait-for-callback.js'],
+  ['cli-directories-have-a-layer', 'apps/cli/src/unlisted/planted.ts', '../common/run-command.js'],
   ['libs-do-not-import-nest', 'libs/ledger/src/planted.ts', '@nestjs/common'],
   ['sandbox-imports-only-the-wire-format', 'apps/sandbox/src/planted.ts', '#room'],
   ['common-imports-no-other-service-directory', 'apps/service/src/common/planted.ts', '../rooms/tokens.js'],
