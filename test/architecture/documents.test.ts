@@ -5,6 +5,8 @@ import { expect, it } from 'vitest'
 import { callbackCommands } from '#live-engine'
 import { getFactRank } from '#room'
 
+const documents = globSync(['*.md', '{deploy,docs,test}/**/*.md', 'libs/*/*.md'], { exclude: ['**/node_modules'] })
+
 it('docs/README.md lists every document', async () => {
   const indexPage = await readFile('docs/README.md', 'utf8')
   const pages = (await readdir('docs', { recursive: true })).filter((file) => /^[\w-]+\/.+\.md$/.test(file))
@@ -21,23 +23,14 @@ const listHeadingAnchors = (text: string) =>
   )
 
 it('the documentation links only to pages and headings that exist', async () => {
-  const pages = [
-    'README.md',
-    'README.zh-CN.md',
-    'CONTRIBUTING.md',
-    'CHANGELOG.md',
-    ...(await readdir('docs', { recursive: true })).map((file) => `docs/${file}`),
-  ]
   const links = await Promise.all(
-    pages
-      .filter((page) => page.endsWith('.md'))
-      .map(async (page) =>
-        [...(await readFile(page, 'utf8')).matchAll(/\]\((?!\w+:)([^)#\s]*)#?([^)\s]*)\)/g)].map(([link, path, heading]) => ({
-          link: `${page}: ${link}`,
-          target: path ? join(dirname(page), path) : page,
-          heading,
-        })),
-      ),
+    documents.map(async (page) =>
+      [...(await readFile(page, 'utf8')).matchAll(/\]\((?!\w+:)([^)#\s]*)#?([^)\s]*)\)/g)].map(([link, path, heading]) => ({
+        link: `${page}: ${link}`,
+        target: path ? join(dirname(page), path) : page,
+        heading,
+      })),
+    ),
   )
   const brokenLinks = await Promise.all(
     links.flat().map(async ({ link, target, heading }) => {
@@ -60,14 +53,18 @@ it('messages, alerts, and deployment files name only pages and headings that exi
   expect(brokenLinks.map(([link]) => link)).toEqual([])
 })
 
-it.each(['docs/explanation/architecture.md', 'CONTRIBUTING.md', 'docs/contributing/recipes.md'])(
-  '%s mentions only files and directories that exist',
-  async (page) => {
-    const paths = [...(await readFile(page, 'utf8')).matchAll(/`((?:apps|deploy|libs|test)\/[\w./-]+)`/g)].map(([, path]) => path!)
-    expect(paths.length).toBeGreaterThan(10)
-    expect(paths.filter((path) => !existsSync(path))).toEqual([])
-  },
-)
+it('the code spans of the documentation name only files and directories that exist', () => {
+  const mentions = documents.flatMap((page) =>
+    [...readFileSync(page, 'utf8').matchAll(/`((?:\.ci|\.github|apps|bin|deploy|docs|libs|scripts|test)\/[^`\s]*)`/g)].map(([, path]) => ({
+      page,
+      path,
+    })),
+  )
+
+  expect(mentions.length).toBeGreaterThan(150)
+  // A path can be a pattern, such as `libs/*/test`.
+  expect(mentions.filter(({ path }) => globSync(path).length === 0)).toEqual([])
+})
 
 it('the architecture page describes every library', async () => {
   const [, table] = (await readFile('docs/explanation/architecture.md', 'utf8')).split('## Libraries')
