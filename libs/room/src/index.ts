@@ -49,6 +49,7 @@ export * from './history/owner-lookup.js'
 export * from './anomalies/flags.js'
 export * from './anomalies/room-anomalies.js'
 export * from './anomalies/new-anomalies.js'
+export * from './anomalies/unknown-time.js'
 // Broadcasts: the periods from a room's creation to its destruction.
 export * from './broadcasts/broadcasts.js'
 export * from './broadcasts/life-lookup.js'

@@ -3,6 +3,19 @@ import { countInboxBacklog, hasIndexLag } from '../api/completeness.js'
 import { downloadCsv } from '../components/download.js'
 import type { SearchParams } from '../components/filters.js'
 
+const columns = [
+  'roomId',
+  'roomName',
+  'owner',
+  'status',
+  'life',
+  'createdAt',
+  'updatedAt',
+  'destroyedAt',
+  'flags',
+  'pendingOperations',
+] as const
+
 /**
  * Saves the rooms that match the filters now. The pages on the screen cannot be continued, because a room that changes moves to a page
  * that has already been read. Like the service's own files, this file is withheld if it would be incomplete.
@@ -15,7 +28,12 @@ export const downloadRooms = async (filters: SearchParams): Promise<'saved' | 'i
     }
     rooms.push(...page.items)
   }
-  const rows = rooms.map((room) => ({ ...room, roomName: room.info.roomName }))
-  downloadCsv('rooms.csv', ['roomId', 'roomName', 'owner', 'status', 'life', 'createdAt', 'updatedAt', 'destroyedAt'], rows)
+  const rows = rooms.map((room) => ({
+    ...room,
+    roomName: room.info.roomName,
+    flags: room.flags.join(' '),
+    pendingOperations: room.pendingOperations.length,
+  }))
+  downloadCsv('rooms.csv', columns, rows)
   return 'saved'
 }

@@ -3,7 +3,7 @@ import { Query, QueryBus, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import { writeCsvTable, type CsvColumns } from '#formats'
 import type { RoomIndex } from '#index'
 import { isRefusal } from '#ledger'
-import { defaultLateCallbackMs, formatCredential, maxTimestamp, type Anomaly, type Review } from '#room'
+import { addMilliseconds, defaultLateCallbackMs, formatCredential, hasUnknownTime, maxTimestamp, type Anomaly, type Review } from '#room'
 import { unwrapOrThrow, type ApiErrorResult } from '../../common/errors/refusals.js'
 import { includeMoved } from '../../common/streaming/include-moved.js'
 import { readAllPagesAsync } from '../../common/streaming/read-all-pages.js'
@@ -15,7 +15,7 @@ type FieldName<Union> = Union extends unknown ? keyof Union : never
 type FieldValue<Union, Name> = Union extends unknown ? (Name extends keyof Union ? Union[Name] : never) : never
 
 /** An anomaly with the fields of every kind. Those of the other kinds are absent. */
-type AnomalyRow = { readonly [Name in FieldName<Anomaly>]?: FieldValue<Anomaly, Name> }
+type AnomalyRow = Anomaly & { readonly [Name in FieldName<Anomaly>]?: FieldValue<Anomaly, Name> }
 
 /** Puts each review on its own line of the cell, so that an anomaly stays one row. */
 const formatReviewsCell = (reviews: readonly Review[] | undefined, format: (review: Review) => string): string | undefined =>
@@ -24,13 +24,19 @@ const formatReviewsCell = (reviews: readonly Review[] | undefined, format: (revi
 const formatReviewer = ({ by }: Review): string =>
   by.onBehalfOf === undefined ? formatCredential(by) : `${formatCredential(by)} for ${by.onBehalfOf}`
 
-const columns: CsvColumns<AnomalyRow> = {
+/** An `owner-gap` has no `within`, so its lower bound comes from the owner change that no callback reported. */
+const findStartOfGap = (roomIndex: RoomIndex, { roomId, occurredAt, eventIds }: AnomalyRow): string | null | undefined => {
+  const { items } = unwrapOrThrow(roomIndex.listOwnerChanges({ roomId, from: occurredAt, to: addMilliseconds(occurredAt, 1), limit: 500 }))
+  return items.find(({ link, eventId }) => link === 'inferred' && eventId === eventIds.at(-1))?.sinceWithin?.after
+}
+
+const buildColumns = (roomIndex: RoomIndex): CsvColumns<AnomalyRow> => ({
   knownAt: ({ knownAt }) => knownAt,
   kind: ({ kind }) => kind,
   roomId: ({ roomId }) => roomId,
   life: ({ life }) => life,
   occurredAt: ({ occurredAt }) => occurredAt,
-  occurredAfter: ({ within }) => within?.after,
+  occurredAfter: (anomaly) => (anomaly.kind === 'owner-gap' ? findStartOfGap(roomIndex, anomaly) : anomaly.within?.after),
   recordedAt: ({ recordedAt }) => recordedAt,
   expected: ({ expected }) => expected,
   found: ({ found }) => found,
@@ -54,8 +60,9 @@ const columns: CsvColumns<AnomalyRow> = {
   claimedAt: ({ claimedAt }) => claimedAt,
   destroyedAt: ({ destroyedAt }) => destroyedAt,
   missing: ({ missing }) => missing,
-  eventIds: ({ eventIds }) => eventIds?.join(' '),
-}
+  eventIds: ({ eventIds }) => eventIds.join(' '),
+  occurredBy: (anomaly) => (hasUnknownTime(anomaly) ? anomaly.occurredAt : undefined),
+})
 
 const getKey = ({ kind, eventIds }: Anomaly): string => `${kind} ${eventIds.at(-1)}`
 
@@ -84,6 +91,7 @@ export class ExportAnomaliesHandler implements IQueryHandler<ExportAnomaliesQuer
     const isSortedByKnownAt = lateMs === defaultLateCallbackMs || roomId !== undefined
     const canMove = isSortedByKnownAt && cursor === undefined && (until === undefined || changedSince < until)
     const readChanged = async () => unwrapOrThrow(await this.readAll({ ...options, since: changedSince }))
+    const columns = buildColumns(this.roomIndex)
     return writeCsvTable(columns, canMove ? includeMoved(anomalies, readChanged, getKey) : anomalies, { bom, ids })
   }
 

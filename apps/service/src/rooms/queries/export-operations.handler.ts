@@ -34,6 +34,8 @@ const columns: CsvColumns<PresentedOperation> = {
   cause: ({ cause }) => cause,
   confirmedAt: ({ confirmation }) => confirmation?.occurredAt,
   confirmationSource: ({ confirmation }) => confirmation?.source,
+  attribution: ({ confirmation }) => confirmation?.attribution,
+  unverified: ({ confirmation }) => confirmation?.unverified?.join(' '),
 }
 
 /** Returns the lines of a CSV file with all matching operations. */

@@ -33,6 +33,8 @@ const columns: Readonly<Record<string, readonly string[]>> = {
   leafHash: ['leafHash'],
   imported: ['imported'],
   requestedByName: ['event.data.requestedBy.name'],
+  attribution: ['event.metadata.attribution'],
+  occurredAfter: ['event.metadata.occurredAfter'],
 }
 export const csvColumns: readonly string[] = Object.keys(columns)
 
