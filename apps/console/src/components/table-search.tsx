@@ -1,5 +1,6 @@
 import { useMemo, useState } from 'react'
 import { useUiStrings } from '../preferences/preferences.js'
+import { useShownTexts, type ShownTexts } from './shown-texts.js'
 
 /** The state of a table's search box. */
 export interface TableSearch<Row> {
@@ -7,6 +8,8 @@ export interface TableSearch<Row> {
   readonly setText: (text: string) => void
   /** The rows that contain every word of the text. */
   readonly matches: readonly Row[]
+  /** Only `Table` can fill these in, because it has the cells. */
+  readonly shownTexts: ShownTexts<Row>
 }
 
 /** Joins all values nested in an object or array into one string, leaving out the keys. */
@@ -14,27 +17,28 @@ export const toSearchText = (value: unknown): string =>
   typeof value === 'object' && value !== null ? Object.values(value).map(toSearchText).join(' ') : String(value ?? '')
 
 /**
- * Searches a table's rows. `Table` does this by itself. A page that has an action on several rows calls this hook instead and passes the
- * result to `Table`, so that the action can leave out the rows that the search hides.
+ * Searches the values and the displayed text of a table's rows. `Table` does this by itself. A page that has an action on several rows calls
+ * this hook instead and passes the result to `Table`, so that the action can leave out the rows that the search hides.
  */
 export const useTableSearch = <Row,>(rows: readonly Row[], getSearchText: (row: Row) => string = toSearchText): TableSearch<Row> => {
   const [text, setText] = useState('')
+  const shownTexts = useShownTexts(rows, text.trim() !== '')
   const matches = useMemo(() => {
     const words = text.toLowerCase().split(/\s+/).filter(Boolean)
     if (words.length === 0) {
       return rows
     }
-    return rows.filter((row) => {
-      const rowText = getSearchText(row).toLowerCase()
+    return rows.filter((row, index) => {
+      const rowText = `${getSearchText(row)} ${shownTexts.texts[index] ?? ''}`.toLowerCase()
       return words.every((word) => rowText.includes(word))
     })
-  }, [rows, getSearchText, text])
-  return { text, setText, matches }
+  }, [rows, getSearchText, shownTexts, text])
+  return { text, setText, matches, shownTexts }
 }
 
 interface TableSearchBoxProps {
   readonly tableLabel: string
-  readonly search: TableSearch<unknown>
+  readonly search: Omit<TableSearch<unknown>, 'shownTexts'>
   /** The number of loaded rows, if the list has more. */
   readonly partialRowCount: number | undefined
   readonly hasDownload: boolean | undefined

@@ -6,6 +6,7 @@ import { flattenPages, useLoadMore, type PagedQuery } from '../api/pagination.js
 import { useUiStrings } from '../preferences/preferences.js'
 import { useFilters } from './filters.js'
 import { Button, EmptyState, QueryResult } from './page.js'
+import { ShownTextReader } from './shown-texts.js'
 import { TableSearchBox, useTableSearch, type TableSearch } from './table-search.js'
 import { useIsPrinting } from './use-is-printing.js'
 
@@ -47,7 +48,7 @@ interface TableProps<Row> {
   readonly total?: number | undefined
   /** A row of totals, which ends every page. It requires `pageSize`. */
   readonly totalRow?: Row | undefined
-  /** Returns a row's searchable text. The default is all of the row's values. */
+  /** Returns the values that the search finds besides the row's displayed text. The default is all of the row's values. */
   readonly getSearchText?: (row: Row) => string
   /** The result of `useTableSearch` for `rows`, on a page that needs to know the matches. It replaces `getSearchText`. */
   readonly search?: TableSearch<Row>
@@ -93,6 +94,7 @@ export const Table = <Row,>(props: TableProps<Row>) => {
           hasDownload={hasDownload}
         />
       )}
+      {search.shownTexts.unreadRows.length > 0 && <ShownTextReader shownTexts={search.shownTexts} columns={props.columns} />}
       {pageSize === undefined ? (
         <VirtualTable {...props} rows={rows} />
       ) : (

@@ -18,8 +18,8 @@ export const auditListTexts = {
     unknownOwner: ['Unknown', '未知'],
     count: (count: number) => [pluralize(count, 'owner change', 'owner changes'), `${formatNumber(count)} 次房主变更`],
     searchHint: [
-      'The search covers the rooms, accounts, people, and reasons of the changes that match the filters.',
-      '搜索范围是符合筛选条件的变更中的房间、账号、人员和原因。',
+      'The search covers the changes that match the filters, except for their times.',
+      '搜索范围是符合筛选条件的变更，不包括时间。',
     ],
     empty: [
       'No owner changes match these filters. People and accounts must match exactly, and a room needs its ID, not its name.',
@@ -36,8 +36,8 @@ export const auditListTexts = {
     result: ['Result', '结果'],
     count: (count: number) => [pluralize(count, 'command', 'commands'), `${formatNumber(count)} 条命令`],
     searchHint: [
-      'The search covers the rooms, owners, requested values, people, and reasons of the commands that match the filters.',
-      '搜索范围是符合筛选条件的命令中的房间、房主、请求的值、人员和原因。',
+      'The search covers the commands that match the filters, except for their times.',
+      '搜索范围是符合筛选条件的命令，不包括时间。',
     ],
     empty: [
       'No commands match these filters. People must match exactly, and a room needs its ID, not its name.',
@@ -66,8 +66,8 @@ export const auditListTexts = {
     },
     count: (count: number) => [pluralize(count, 'action', 'actions'), `${formatNumber(count)} 次操作`],
     searchHint: [
-      'The search covers the events, room IDs, people, and reasons of this person’s actions in this period.',
-      '搜索范围是此人在该时段内各项操作的事件、房间号、人员和原因。',
+      'The search covers this person’s actions in this period, except for their times.',
+      '搜索范围是此人在该时段内的各项操作，不包括时间。',
     ],
     empty: ['No actions are recorded for this exact name in this period.', '该时段内没有与此名称完全匹配的操作记录。'],
     accessLogHint: [

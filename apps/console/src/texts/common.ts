@@ -23,8 +23,8 @@ export const commonTexts = {
   searchRows: ['Search this table', '在此表中搜索'],
   noMatchingRows: (text: string) => [`No row of this table contains “${text}”.`, `此表中没有包含“${text}”的行。`],
   searchedValues: [
-    'The search covers recorded values, such as IDs and names. It may not find a label, a time, or a figure as it is displayed.',
-    '搜索范围是记录的值，例如 ID 和名称。按显示的形式输入标签、时间或数字，可能无法找到。',
+    'The search covers the words in the rows, and recorded values such as IDs. It may not find a time or a duration as it is displayed.',
+    '搜索范围是各行显示的文字，以及 ID 等记录的值。按显示的形式输入时间或时长，可能无法找到。',
   ],
   downloadIgnoresSearch: ['A download also has the rows that this search hides.', '下载的文件也包含被此搜索隐藏的行。'],
   moreSuggestions: ['There are more matches. Keep typing to narrow them.', '还有更多匹配项，请继续输入以缩小范围。'],

@@ -9,8 +9,8 @@ export const feedTexts = {
     paused: (count: number) => [`Paused, ${pluralize(count, 'event', 'events')} waiting`, `已暂停，${formatNumber(count)} 个事件等待显示`],
     waiting: ['No events yet. New events appear here as they are recorded.', '还没有事件。新事件记录后会显示在这里。'],
     searchHint: [
-      "It has only recent events, and the search covers their JSON values. A room's History has the earlier events.",
-      '此表只包含最近的事件，搜索范围是其 JSON 中的值。更早的事件见房间的“历史”。',
+      "It has only recent events, and the search covers their words and JSON values. A room's History has the earlier events.",
+      '此表只包含最近的事件，搜索范围是其显示的文字和 JSON 中的值。更早的事件见房间的“历史”。',
     ],
     recorded: ['Recorded', '记录时间'],
     type: ['Type', '类型'],
