@@ -166,6 +166,15 @@ withRequiredPrograms(['chromium'], 'the review of commands', () => {
       expect(await downloadCsv(page)).toMatchObject([{ owner: 'carla' }, { owner: 'anna' }])
     })
 
+    it('says that the period of anomalies selects by detection, even if it has none', async () => {
+      const page = await openConsoleAs('auditor', setup, '/audit/anomalies?period=custom&from=2020-12-01&to=2020-12-31')
+      await page.getByText('No anomalies match these filters.').waitFor()
+
+      expect(await page.getByText('The period selects by the time of detection.').count()).toBe(1)
+      await switchToChinese(page)
+      await page.getByText('时段按发现时间筛选').waitFor()
+    })
+
     it('downloads the anomalies that match the filters, with their reviews', async () => {
       const { world } = setup
       await sendCallbacks(world, ...['reviewed', 'waiting'].map((roomId) => buildCreateCallback(roomId, 'anna', Date.now() - 3_600_000)))

@@ -94,7 +94,7 @@ withRequiredPrograms(['chromium'], 'the overview, feed, and event pages', () => 
       await page.getByText(`${requestedBy.id} changed the owner from anna to ben.`).waitFor()
       await page.getByText(`Requested by${requestedBy.id} (API key)`).waitFor()
       await page.getByText('Vendor accountadministrator').waitFor()
-      expect(await page.getByRole('link', { name: 'stage' }).getAttribute('href')).toBe('/rooms/stage')
+      expect(await page.getByRole('link', { name: 'stage' }).getAttribute('href')).toMatch(/^\/rooms\/stage\?occurredAt=.*&eventId=/)
       const json = page.getByText('"revision"')
       expect(await json.isVisible()).toBe(false)
       await page.getByText('Show JSON').click()

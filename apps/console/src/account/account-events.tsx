@@ -42,7 +42,12 @@ export const AccountEvents = ({ account }: { readonly account: string }) => {
         </EventLink>
       ),
     },
-    { title: rooms.room, className: 'when self-evident', cell: ({ data }) => data.roomId && <RoomLink roomId={data.roomId} /> },
+    {
+      title: rooms.room,
+      className: 'when self-evident',
+      cell: ({ id, data: { roomId }, metadata }) =>
+        roomId && <RoomLink roomId={roomId} broadcastOf={{ occurredAt: metadata.occurredAt ?? metadata.recordedAt, eventId: id }} />,
+    },
     {
       title: history.time,
       className: 'when self-evident',

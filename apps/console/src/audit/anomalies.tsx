@@ -1,13 +1,14 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { CircleCheck } from 'lucide-react'
 import { useState } from 'react'
+import { hasUnknownTime } from '#room'
 import { apiClient, toProblem } from '../api/client.js'
 import { buildCsvUrl } from '../api/download-urls.js'
 import { flattenPages, useLoadMore } from '../api/pagination.js'
 import { SelectFilter, FilterBar, TextFilter, useFilters } from '../components/filters.js'
 import { Checkbox, Field, DialogForm, type FieldReader } from '../components/form.js'
 import { DownloadLink, EmptyState, ErrorNotice, Notice, QueryResult } from '../components/page.js'
-import { Badge, Erased, EventLink, RoomLink } from '../components/inline.js'
+import { Badge, Erased, EventLink } from '../components/inline.js'
 import { PeriodPicker } from '../components/period-picker.js'
 import { Sentence, toPlainText } from '../components/sentence.js'
 import { Table, type TableColumn } from '../components/table.js'
@@ -15,6 +16,7 @@ import { toSearchText, useTableSearch } from '../components/table-search.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 import { TimeOrRange } from '../components/provenance.js'
 import { kindsBySeverity, toneByKind, useAnomaliesBySeverity } from '../anomalies/anomalies-by-severity.js'
+import { AnomalyRoomLink } from '../anomalies/anomaly-room-link.js'
 import { AuditLayout } from './audit-layout.js'
 import { useAuditPeriod } from './audit-list.js'
 import { getAnomalyKey, useAnomalySummary, type Anomaly } from '../anomalies/open-anomalies.js'
@@ -79,7 +81,7 @@ const AnomalyInbox = () => {
       ),
     },
     { title: history.event, className: 'wide', cell: (anomaly) => <AnomalyDescription anomaly={anomaly} /> },
-    { title: rooms.room, className: 'narrow self-evident', cell: ({ roomId }) => <RoomLink roomId={roomId} /> },
+    { title: rooms.room, className: 'narrow self-evident', cell: (anomaly) => <AnomalyRoomLink anomaly={anomaly} /> },
     { title: event.occurred, className: 'when inline', cell: (anomaly) => <OccurrenceTime anomaly={anomaly} /> },
     { title: texts.detected, className: 'recent inline', cell: ({ knownAt }) => <Time at={knownAt} isRelative /> },
   ]
@@ -102,6 +104,7 @@ const AnomalyInbox = () => {
           onChange={({ target }) => setFilters({ ...search, routine: target.checked ? 'show' : undefined })}
         />
       </FilterBar>
+      <p className="quiet small">{texts.periodSelectsByDetection}</p>
       {query.data && (
         <p className="row">
           <DownloadLink kind="plain" label={downloadCsv} href={buildCsvUrl('/v1/audit/anomalies', filter)} />
@@ -146,13 +149,15 @@ const AnomalyInbox = () => {
   )
 }
 
-/** For a change that no callback reported, `occurredAt` is only the time by which it had happened. */
 const OccurrenceTime = ({ anomaly }: { readonly anomaly: Anomaly }) => {
   if (anomaly.kind === 'owner-change-unreported') {
     return <TimeOrRange at={null} within={anomaly.within} />
   }
-  const isUpperBound = anomaly.kind === 'owner-gap' || anomaly.kind === 'confirmed-by-reconciliation'
-  return isUpperBound ? <TimeOrRange at={null} within={{ after: null, by: anomaly.occurredAt }} /> : <Time at={anomaly.occurredAt} />
+  return hasUnknownTime(anomaly) ? (
+    <TimeOrRange at={null} within={{ after: null, by: anomaly.occurredAt }} />
+  ) : (
+    <Time at={anomaly.occurredAt} />
+  )
 }
 
 interface ReviewFormProps {

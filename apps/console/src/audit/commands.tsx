@@ -31,7 +31,7 @@ export const CommandsPage = () => {
     {
       title: rooms.room,
       className: 'stacked',
-      cell: (operation) => <RoomLink roomId={operation.roomId} name={operation.roomName ?? null} />,
+      cell: ({ roomId, roomName, operationId }) => <RoomLink roomId={roomId} name={roomName ?? null} broadcastOf={{ operationId }} />,
     },
     { title: texts.owner, className: 'owner', cell: (operation) => <OwnerAtThatTime operation={operation} /> },
     {

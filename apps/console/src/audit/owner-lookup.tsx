@@ -143,7 +143,7 @@ const ResultActions = ({ lookup: { roomId, at, sentence } }: LookupProps) => {
       <EvidencePageLink search={{ roomId }} />
       <CopyButton text={sentence} label={texts.copyStatement} />
       {canReadRooms && (
-        <Link className="button plain" to="/rooms/$roomId" params={{ roomId }}>
+        <Link className="button plain" to="/rooms/$roomId" params={{ roomId }} search={{ occurredAt: at }}>
           <DoorOpen />
           {texts.viewRoom}
         </Link>

@@ -52,7 +52,10 @@ const Activity = ({ person }: { readonly person: string }) => {
         </>
       ),
     },
-    { title: rooms.room, cell: ({ roomId }) => roomId && <RoomLink roomId={roomId} /> },
+    {
+      title: rooms.room,
+      cell: ({ roomId, eventId, at }) => roomId && <RoomLink roomId={roomId} broadcastOf={{ occurredAt: at, eventId }} />,
+    },
     {
       title: texts.role,
       cell: ({ role, requestedBy }) => (

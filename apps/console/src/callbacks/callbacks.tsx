@@ -96,7 +96,7 @@ const RecentCallbacks = ({ arrivals }: { readonly arrivals: Report['recent'] }) 
     {
       title: rooms.room,
       className: 'self-evident',
-      cell: ({ roomId }) => (roomId ? <RoomLink roomId={roomId} /> : '–'),
+      cell: ({ roomId, at }) => (roomId ? <RoomLink roomId={roomId} broadcastOf={{ recordedBy: at }} /> : '–'),
     },
     {
       title: texts.result,

@@ -41,17 +41,31 @@ export const Id = ({ value, children }: { readonly value: string; readonly child
   )
 }
 
+/** Something that belongs to a broadcast. The room's page finds the broadcast's number, which most lists do not have. */
+export type BroadcastReference =
+  | { readonly operationId: string }
+  | { readonly occurredAt: string; readonly eventId?: string | undefined }
+  /** The room's last fact that had been recorded by then. */
+  | { readonly recordedBy: string }
+
 interface RoomLinkProps {
   readonly roomId: string
   /** The room's name, shown next to its ID. Pass null for a room that has no name. */
   readonly name?: string | null
-  readonly life?: number
+  /** The broadcast to open. Without `life` or `broadcastOf`, the link opens the room as it is now. */
+  readonly life?: number | undefined
+  readonly broadcastOf?: BroadcastReference | undefined
   readonly children?: ReactNode
 }
 
-export const RoomLink = ({ roomId, name, life, children = roomId }: RoomLinkProps) => (
+export const RoomLink = ({ roomId, name, life, broadcastOf, children = roomId }: RoomLinkProps) => (
   <Id value={roomId}>
-    <PageLink to="/rooms/$roomId" params={{ roomId }} search={{ life: life?.toString() }} title={name ? `${name}\n${roomId}` : roomId}>
+    <PageLink
+      to="/rooms/$roomId"
+      params={{ roomId }}
+      search={{ life: life?.toString(), ...broadcastOf }}
+      title={name ? `${name}\n${roomId}` : roomId}
+    >
       {name === undefined ? children : <strong dir="auto">{name || roomId}</strong>}
       {name && <span className="quiet room-id"> {roomId}</span>}
     </PageLink>

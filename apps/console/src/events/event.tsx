@@ -37,6 +37,7 @@ const EventDetails = ({ event }: { readonly event: Schemas['KeptEvent'] }) => {
   const { actor, source, attribution, occurredAt, occurredAfter, operationId = data.operationId } = content.metadata as EventMetadata
   const describedEvent = { type: content.type, data, actor, source, operationId, attribution }
   const roomId = getRoomIdOfStream(content.stream) ?? storedData.roomId
+  const reference = { occurredAt: occurredAt ?? recordedAt, eventId: content.id }
   const within = occurredAt && occurredAfter ? { after: occurredAfter, by: occurredAt } : undefined
   return (
     <>
@@ -45,7 +46,7 @@ const EventDetails = ({ event }: { readonly event: Schemas['KeptEvent'] }) => {
           <EventSummary event={describedEvent} />
         </p>
         <dl className="properties">
-          <DescriptionItem name={rooms.room} value={roomId && <RoomLink roomId={roomId} />} />
+          <DescriptionItem name={rooms.room} value={roomId && <RoomLink roomId={roomId} broadcastOf={reference} />} />
           <DescriptionItem
             name={operations.operation}
             value={operationId && <OperationLink operationId={operationId}>{operationId}</OperationLink>}

@@ -49,7 +49,11 @@ const LiveEvents = ({ filter }: FilterProps) => {
   const frozenIds = new Set(frozenEvents?.map(({ id }) => id))
   const columns: readonly TableColumn<FeedEvent>[] = [
     { title: history.event, cell: (event) => <EventCell event={event} /> },
-    { title: rooms.room, className: 'account self-evident', cell: ({ subject }) => <RoomLink roomId={subject} /> },
+    {
+      title: rooms.room,
+      className: 'account self-evident',
+      cell: ({ subject, id, time }) => <RoomLink roomId={subject} broadcastOf={{ occurredAt: time, eventId: id }} />,
+    },
     { title: texts.recorded, className: 'when self-evident', cell: ({ recordedtime }) => <Time at={recordedtime} /> },
   ]
   return (

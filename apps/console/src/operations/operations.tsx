@@ -122,6 +122,11 @@ interface OperationsTableProps {
 /** A table of operations, showing each one's parameters, requester, reason, status, and vendor response. */
 export const OperationsTable = ({ operations, withRoom, ...table }: OperationsTableProps) => {
   const { operations: texts, rooms, layout, fields } = useUiStrings()
+  const roomColumn: TableColumn<Operation> = {
+    title: rooms.room,
+    className: 'self-evident',
+    cell: ({ roomId, operationId }) => <RoomLink roomId={roomId} broadcastOf={{ operationId }} />,
+  }
   const columns: readonly TableColumn<Operation>[] = [
     {
       title: texts.operation,
@@ -133,7 +138,7 @@ export const OperationsTable = ({ operations, withRoom, ...table }: OperationsTa
         </>
       ),
     },
-    ...(withRoom ? [{ title: rooms.room, className: 'self-evident', cell: ({ roomId }: Operation) => <RoomLink roomId={roomId} /> }] : []),
+    ...(withRoom ? [roomColumn] : []),
     { title: fields.status, className: 'narrow corner', cell: (operation) => <OperationStatus operation={operation} /> },
     {
       title: texts.requestedBy,

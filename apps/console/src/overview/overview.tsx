@@ -4,6 +4,7 @@ import { useState, type ReactNode } from 'react'
 import { api, type Schemas } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
 import { fetchMostSeriousAnomalies } from '../anomalies/anomalies-by-severity.js'
+import { AnomalyRoomLink } from '../anomalies/anomaly-room-link.js'
 import { getAnomalyKey, useAnomalySummary, useOpenAnomalyCount } from '../anomalies/open-anomalies.js'
 import { SigningStoppedAlert } from '../health/signing-stopped.js'
 import { AccountWithAvatar, EventLink, OperationLink, RoomLink } from '../components/inline.js'
@@ -175,7 +176,7 @@ const OpenAnomalies = () => {
         <Sentence text={summarize(anomaly)} />
       </Link>
     ),
-    detail: <RoomLink roomId={anomaly.roomId} />,
+    detail: <AnomalyRoomLink anomaly={anomaly} />,
     aside: <TimeAgo at={anomaly.occurredAt} />,
   })
   return (
@@ -192,7 +193,7 @@ const FailedOperations = ({ operations }: { readonly operations: readonly Schema
     title: <OperationLink operationId={operationId}>{texts.kinds[kind]}</OperationLink>,
     detail: (
       <>
-        <RoomLink roomId={roomId} /> ·{' '}
+        <RoomLink roomId={roomId} broadcastOf={{ operationId }} /> ·{' '}
         {texts.causes[cause ?? ''] ?? (problems.vendorError(vendor ?? {}) || cause || texts.statuses.rejected)}
       </>
     ),

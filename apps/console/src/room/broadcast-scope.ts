@@ -1,4 +1,5 @@
 import type { Schemas } from '../api/client.js'
+import { createBroadcastFinder } from './broadcast-finder.js'
 
 type Owner = Schemas['OwnersItem']
 type Entry = Schemas['RoomHistoryItem']
@@ -16,16 +17,9 @@ export interface BroadcastScope {
   readonly includesOperation: (operation: Operation) => boolean
 }
 
-/**
- * An operation belongs to the broadcast of the fact that confirmed it. Without such a fact, it belongs to the last broadcast that had begun
- * when it was requested.
- * @param owners The room's whole owner trail, oldest first. It lacks any broadcast whose owner is unknown.
- */
+/** @param owners The room's whole owner trail, oldest first. It lacks any broadcast whose owner is unknown. */
 export const createBroadcastScope = (owners: readonly Owner[], life: number, latestLife: number): BroadcastScope => {
-  const startMs = findStartMs(owners, life)
-  const nextStartMs = life < latestLife ? findStartMs(owners, life + 1) : Infinity
-  const includesTime = (time: string): boolean => Date.parse(time) >= startMs && Date.parse(time) < nextStartMs
-  const livesByEvent = new Map(owners.map((owner) => [owner.eventId, owner.life]))
+  const finder = createBroadcastFinder(owners, latestLife)
   const previousOwner = owners.findLast((owner) => owner.life < life)
   const nextOwner = owners.find((owner) => owner.life > life)
   return {
@@ -43,29 +37,11 @@ export const createBroadcastScope = (owners: readonly Owner[], life: number, lat
         const related = entriesByOperation.get(entry.operationId)!
         const fact = related.find((other) => other.life !== null)
         const request = related.find(({ type }) => type.endsWith('Requested')) ?? entry
-        return fact ? fact.life === life : includesTime(request.occurredAt)
+        return (fact?.life ?? finder.findByRequestTime(request.occurredAt)) === life
       })
     },
-    includesOperation: ({ confirmation, requestedAt }) => {
-      if (confirmation && livesByEvent.has(confirmation.eventId)) {
-        return livesByEvent.get(confirmation.eventId) === life
-      }
-      // A check can confirm an operation much later, even during the next broadcast.
-      return includesTime(confirmation?.source === 'callback' ? confirmation.occurredAt : requestedAt)
-    },
+    includesOperation: (operation) => finder.findByOperation(operation) === life,
   }
-}
-
-/** Returns the first millisecond that belongs to a broadcast. The time between two broadcasts belongs to the earlier one. */
-const findStartMs = (owners: readonly Owner[], life: number): number => {
-  if (life === 1) {
-    return -Infinity
-  }
-  const firstOwner = owners.find((owner) => owner.life === life)
-  const previousOwner = owners.findLast((owner) => owner.life < life)
-  const start = firstOwner?.since ?? firstOwner?.sinceWithin?.after
-  const previousEnd = previousOwner?.until ?? previousOwner?.untilWithin?.by
-  return Math.max(start ? Date.parse(start) : -Infinity, previousEnd ? Date.parse(previousEnd) + 1 : -Infinity)
 }
 
 const shiftTime = (time: string | null | undefined, offsetMs: number): string | undefined =>

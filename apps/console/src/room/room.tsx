@@ -5,19 +5,26 @@ import { RoomOperationsProgress } from '../commands/progress.js'
 import { api, toProblem } from '../api/client.js'
 import { useLiveRoom } from '../api/live-events.js'
 import { RoomOperations } from './room-operations.js'
+import { useFilters } from '../components/filters.js'
 import { CopyableText, EmptyState, ErrorNotice, QueryResult, LoadingIndicator, Page } from '../components/page.js'
 import { useUiStrings } from '../preferences/preferences.js'
 import { RoomActions, ReconcileButton } from './actions.js'
 import { usePointInTimeParams, useSelectedLife } from './url-selection.js'
+import { hasBroadcastReference, LinkedBroadcast } from './linked-broadcast.js'
 import { OnAirSection } from './on-air.js'
 import { NotYetKnown, PointInTimeForm } from './point-in-time.js'
 import { OwnerTrail } from './owner-trail.js'
 import { RoomRecords } from './room-records.js'
 import { RoomSummary } from './room-summary.js'
 
-/** Shows everything that the ledger knows about a room, either now or at another point in time. */
 export const RoomPage = () => {
   const { roomId } = useParams({ from: '/rooms/$roomId' })
+  const [search] = useFilters()
+  return hasBroadcastReference(search) ? <LinkedBroadcast roomId={roomId} /> : <RoomDetails roomId={roomId} />
+}
+
+/** Shows everything that the ledger knows about a room, either now or at another point in time. */
+const RoomDetails = ({ roomId }: { readonly roomId: string }) => {
   const { room: texts, trail } = useUiStrings()
   const asOf = usePointInTimeParams()
   const isNow = !asOf.at && !asOf.knownAt

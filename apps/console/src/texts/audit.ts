@@ -94,6 +94,10 @@ export const auditTexts = {
     noMatch: ['No anomalies match these filters.', '没有符合筛选条件的异常。'],
     kind: ['Type', '类型'],
     detected: ['Detected', '发现时间'],
+    periodSelectsByDetection: [
+      'The period selects by the time of detection. An anomaly can be detected long after it occurred.',
+      '时段按发现时间筛选。异常可能在发生很久之后才被发现。',
+    ],
     reviewed: { false: ['Not reviewed', '未审核'], true: ['Reviewed', '已审核'] },
     reviewStatus: ['Review status', '审核状态'],
     select: ['Select', '选择'],
