@@ -28,13 +28,16 @@ it('gives the new URL of a failed webhook three days of its own, and delivers ev
   onTestFinished(() => void vi.useRealTimers())
   await world.restart({}, () => vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 4 * dayMs, shouldAdvanceTime: true }))
   await waitForWebhook(({ state }) => state === 'failed')
+  const movedAt = new Date().toISOString()
 
   await world
     .api('post', '/v1/webhooks/failed/move')
     .send({ url: `${receiver.url}/new` })
     .expect(200)
 
-  const afterFailure = await waitForWebhook(({ state, waitingRooms }) => state !== 'active' || waitingRooms.length === 5)
+  const afterFailure = await waitForWebhook(
+    ({ state, waitingRooms }) => state !== 'active' || waitingRooms.filter(({ since }) => since >= movedAt).length === 5,
+  )
   expect(afterFailure).toMatchObject({ state: 'active', why: null })
   isNewUrlReady = true
   await waitForWebhook(({ lag }) => lag === 0)
