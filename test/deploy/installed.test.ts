@@ -239,7 +239,10 @@ createClient({ baseUrl: '', sdkAppId: 1, adminAccount: '', secretKey: '' }).getR
       const program = join(directory, 'node_modules/room-ledger/bin/room-ledger.js')
       const service = startExternalProgram(process.execPath, [program, 'serve'], { cwd: directory, env })
       onTestFinished(() => service.kill())
-      const expectReady = async () => expect((await fetch(`${url}/health/ready`)).status, service.output()).toBe(200)
+      const expectReady = async () => {
+        const response = await fetch(`${url}/health/ready`).catch(() => undefined)
+        expect(response?.status, service.output()).toBe(200)
+      }
       await vi.waitFor(expectReady, { timeout: 2 * minuteMs, interval: 250 })
       const vendor = createCallbackClient(url, 1)
       await vendor.send(buildCreateCallback('live-42', 'anna', Date.now()))
