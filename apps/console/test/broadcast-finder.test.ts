@@ -24,3 +24,16 @@ describe('the broadcast of a destroy that a check confirmed', () => {
     expect(findLife(at(5_000), { eventId: 'check', occurredAt: at(20_000) })).toBe(1)
   })
 })
+
+describe('the broadcast of a create that a check confirmed', () => {
+  it('is the new one, also after its late callback has arrived', () => {
+    const owners = [
+      { life: 1, eventId: 'first', since: at(0), until: at(5_000), recordedAt: at(10) },
+      { life: 2, eventId: 'late callback', operationId: 'create', since: at(10_020), until: null, recordedAt: at(70_000) },
+    ]
+    const confirmation = { source: 'reconciliation', eventId: 'check', occurredAt: at(40_000) }
+    const create = { operationId: 'create', kind: 'create-room', requestedAt: at(10_000), confirmation }
+
+    expect(createBroadcastFinder(owners, 2).findByOperation(create)).toBe(2)
+  })
+})

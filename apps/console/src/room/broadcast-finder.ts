@@ -22,6 +22,7 @@ interface Start {
 export const createBroadcastFinder = (owners: readonly Owner[], latestLife: number): BroadcastFinder => {
   const starts = listStarts(owners, latestLife)
   const livesByEvent = new Map<string | undefined, number>(owners.map(({ eventId, life }) => [eventId, life]))
+  const livesByOperation = new Map(owners.map(({ operationId, life }) => [operationId, life]))
   const findByTime = (clock: keyof Start, time: string): number => {
     const timeMs = Date.parse(time)
     return starts.findLastIndex((start) => start[clock] <= timeMs) + 1
@@ -30,7 +31,11 @@ export const createBroadcastFinder = (owners: readonly Owner[], latestLife: numb
   return {
     findByEvent,
     findByRequestTime: (requestedAt) => findByTime('ourMs', requestedAt),
-    findByOperation: ({ kind, confirmation, requestedAt }) => {
+    findByOperation: ({ operationId, kind, confirmation, requestedAt }) => {
+      // If a create's callback arrives after a check has confirmed it, the callback replaces that check in the trail.
+      if (kind === 'create-room' && livesByOperation.has(operationId)) {
+        return livesByOperation.get(operationId)!
+      }
       const requestLife = findByTime('ourMs', requestedAt)
       if (!confirmation) {
         return requestLife
