@@ -11,7 +11,7 @@ export const currentProcess = new AsyncLocalStorage<SimulatedProcess>()
 
 const tickMs = 50
 /** Time also advances while the event loop is never idle, but slower than real time. */
-const maxRealMsPerTick = 250
+const defaultMaxRealMsPerTick = 250
 /** Each reading takes a little time, so that time slices end and timestamps differ. */
 const readingMs = 0.01
 
@@ -112,7 +112,7 @@ export const createTimeoutSignal = (delayMs: number): AbortSignal => {
 /** Counts file operations and child processes, which leave the event loop idle although work is going on. */
 const countOutsideWork = (): number => process.getActiveResourcesInfo().filter((type) => /^(FSReq|CloseReq|Process)/.test(type)).length
 
-const waitUntilIdle = async (idleMs: number, outsideWorkBaseline: number): Promise<void> => {
+const waitUntilIdle = async (idleMs: number, outsideWorkBaseline: number, maxRealMsPerTick: number): Promise<void> => {
   for (const deadline = performance.now() + maxRealMsPerTick; performance.now() < deadline;) {
     const before = performance.eventLoopUtilization()
     await sleepInRealTime(idleMs)
@@ -131,13 +131,13 @@ export const clock = {
   skip: (ms: number): void => void (elapsedMs += ms),
 
   /** @param idleMs how long the process must be idle before each tick. A server in another process needs this time to respond. */
-  start: (idleMs: number): AsyncDisposable => {
+  start: (idleMs: number, maxRealMsPerTick = defaultMaxRealMsPerTick): AsyncDisposable => {
     epochMs = Date.now() - elapsedMs
     const outsideWorkBaseline = process.getActiveResourcesInfo().filter((type) => type === 'ProcessWrap').length
     const stopping = new AbortController()
     const run = async (): Promise<void> => {
       while (!stopping.signal.aborted) {
-        await waitUntilIdle(isRealSpeed ? tickMs : idleMs, outsideWorkBaseline)
+        await waitUntilIdle(isRealSpeed ? tickMs : idleMs, outsideWorkBaseline, maxRealMsPerTick)
         elapsedMs += tickMs
         const dueTimers = [...timers].filter(({ dueAt }) => dueAt <= elapsedMs)
         // A timer that throws must be an uncaught exception, and must not stop the clock.

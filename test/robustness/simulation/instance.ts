@@ -8,7 +8,7 @@ import type { RunningService } from '../../../apps/service/src/startup/start.js'
 import { readFilesIn } from '../../support/checks/file-search.js'
 import { startTcpProxy, type TcpProxy } from '../../support/faults/tcp-proxy.js'
 import { currentProcess, type SimulatedProcess } from './clock.js'
-import { loadProduct } from './product.js'
+import { loadProduct, type Limits } from './product.js'
 
 interface InstanceOptions {
   readonly dataDir: string
@@ -16,6 +16,7 @@ interface InstanceOptions {
   /** Read at each start. Without `EVENT_STORE_URL`, the store is the SQLite file in the data directory. */
   readonly settings: Readonly<Record<string, string>>
   readonly log: (line: string) => void
+  readonly limits?: Limits
 }
 
 const noResponse = { status: 0, headers: {}, text: '', body: undefined }
@@ -54,7 +55,7 @@ export class Instance {
       proxies.push(this.#storeProxy)
       env['EVENT_STORE_URL'] = storeUrl.replace(new URL(storeUrl).host, new URL(this.#storeProxy.url).host)
     }
-    const { startService } = await loadProduct()
+    const { startService } = await loadProduct(this.options.limits)
     const process = { hasExited: false, clockErrorMs, log }
     const service = await this.#transit(process, () => startService(env, { inboxOnly: mode === 'inbox-only' }))
     this.#running = { service, process, proxies, agent: new Agent({ keepAlive: true }) }
@@ -158,7 +159,7 @@ export class Instance {
 
   /** Runs a `room-ledger` command with this instance's settings. */
   async runCommand(...args: string[]) {
-    const { runCommand } = await loadProduct()
+    const { runCommand } = await loadProduct(this.options.limits)
     return runCommand(args, { ...this.options.settings, DATA_DIR: this.dataDir }, dirname(this.dataDir))
   }
 }

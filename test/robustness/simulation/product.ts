@@ -32,20 +32,23 @@ const loweredLimits = {
 }
 
 const timersModule = 'simulated-timers'
-const replacements = new Map<RegExp, string>([
-  ...Object.entries(loweredLimits).map(([name, value]) => [new RegExp(`(?<=const ${name} = )\\d.*`), String(value)] as const),
+const limitReplacements = Object.entries(loweredLimits).map(([name, value]) => [new RegExp(`(?<=const ${name} = )\\d.*`), String(value)])
+const clockReplacements = [
   [/node:timers\/promises/, timersModule],
   [/AbortSignal\.timeout/g, 'simulation.createTimeoutSignal'],
   [/(?<=DestinationStream = )process\.stdout/, 'simulation.logDestination'],
   // A worker thread would not share the clock, so the read models run on the main thread, as they do from source.
   [/import\.meta\.url\.endsWith\('\.ts'\)(?= \? runOnCurrentThread)/, 'true'],
-])
+]
 const entries = { service: 'apps/service/src/startup/start.ts', cli: 'apps/cli/src/program.ts' }
 
-const createPlugin = (): Plugin => {
+export type Limits = 'lowered' | 'real'
+
+const createPlugin = (limits: Limits): Plugin => {
+  const replacements = new Map<RegExp, string>([...(limits === 'lowered' ? limitReplacements : []), ...clockReplacements])
   const unusedPatterns = new Set(replacements.keys())
   return {
-    name: 'simulation',
+    name: `simulation-with-${limits}-limits`,
     enforce: 'pre',
     config: (config) => {
       config.define = Object.fromEntries(Object.keys(simulatedGlobals).map((name) => [name, `simulation.${name}`]))
@@ -80,8 +83,8 @@ const createPlugin = (): Plugin => {
   }
 }
 
-const buildAndLoad = async () => {
-  const directory = await buildProgram({ plugin: createPlugin(), source: 'test/robustness/simulation/product.ts' })
+const buildAndLoad = async (limits: Limits) => {
+  const directory = await buildProgram({ plugin: createPlugin(limits), source: 'test/robustness/simulation/product.ts' })
   const logDestination = { write: (line: string) => currentProcess.getStore()?.log(line) }
   Object.assign(globalThis, { roomLedgerSimulation: { ...simulatedGlobals, sleep: clock.sleep, createTimeoutSignal, logDestination } })
   // Vitest would transform an imported bundle again.
@@ -94,7 +97,7 @@ const buildAndLoad = async () => {
   }
 }
 
-let product: ReturnType<typeof buildAndLoad> | undefined
+const products: Partial<Record<Limits, ReturnType<typeof buildAndLoad>>> = {}
 
-/** Loads the real service and command into this process, with the simulated clock and lowered limits. */
-export const loadProduct = () => (product ??= buildAndLoad())
+/** Loads the real service and command into this process, with the simulated clock. */
+export const loadProduct = (limits: Limits = 'lowered') => (products[limits] ??= buildAndLoad(limits))

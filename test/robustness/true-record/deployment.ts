@@ -9,7 +9,7 @@ import { adminAccount, buildTestSettings, token, writeKey } from '../../support/
 import { openTestStore, realServerUrl } from '../../support/service/test-store.js'
 import { clock } from '../simulation/clock.js'
 import { Instance } from '../simulation/instance.js'
-import { loadProduct } from '../simulation/product.js'
+import { loadProduct, type Limits } from '../simulation/product.js'
 import type { Engine } from '../system.js'
 import { UntidyVendor, type Quirks } from './untidy-vendor.js'
 
@@ -20,6 +20,10 @@ export interface Conditions extends Quirks {
   readonly engine: Engine
   /** How far each instance's clock is ahead of the vendor's. Only EventStoreDB can have two. */
   readonly clockErrorsMs: readonly number[]
+  readonly limits?: Limits
+  readonly settings?: Readonly<Record<string, string>>
+  /** How long the simulated clock waits for a busy process before it ticks anyway. */
+  readonly maxRealMsPerTick?: number
 }
 
 const clockErrorsMs = [10_000, -10_000, 50_000, -50_000, 4_000, -300, 0]
@@ -49,11 +53,11 @@ export const getConditionsWithBadDate = (seed: number, overrides: Partial<Condit
 
 /** Starts the real service with its default grace period and a fast scan, on the simulated clock. */
 export const deploy = async (conditions: Conditions) => {
-  await loadProduct()
+  await loadProduct(conditions.limits)
   await using cleanup = new AsyncDisposableStack()
   const directory = cleanup.adopt(await mkdtemp(join(tmpdir(), 'room-ledger-')), (path) => rm(path, { recursive: true }))
   const isShared = conditions.engine === 'eventstoredb'
-  cleanup.use(clock.start(isShared && realServerUrl ? 10 : 1))
+  cleanup.use(clock.start(isShared && realServerUrl ? 10 : 1, conditions.maxRealMsPerTick))
   const createRandom = (name: string) => {
     const sequence = new SeededRandom(`${conditions.seed} ${name}`)
     return () => sequence.next()
@@ -61,6 +65,7 @@ export const deploy = async (conditions: Conditions) => {
   const vendor = cleanup.use(new UntidyVendor(conditions, createRandom))
   const { secret: apiKey } = await writeKey(directory, { mayActFor: true })
   const settings = { ...buildTestSettings(directory, await vendor.listen()), LIVE_RECORD_ON_AIR: 'true', RECONCILE_RATE: '2' }
+  Object.assign(settings, conditions.settings)
   if (isShared) {
     const store = cleanup.adopt(await openTestStore(directory, 'eventstoredb'), (opened) => opened.close())
     Object.assign(settings, store.env, { EVENT_STORE_PREFIX: `t${randomBytes(6).toString('hex')}` })
@@ -72,6 +77,7 @@ export const deploy = async (conditions: Conditions) => {
       dataDir: join(directory, String(index)),
       apiKey,
       settings,
+      limits: conditions.limits,
       log: (line) => logLines.push(JSON.parse(line)),
     })
     instances.push(cleanup.adopt(instance, () => instance.stop()))

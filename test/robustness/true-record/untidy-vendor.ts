@@ -48,12 +48,20 @@ export class UntidyVendor {
   readonly lostCallbacks: object[] = []
   /** The next write to these rooms takes effect, and then gets a 502. */
   readonly unclearRooms = new Set<string>()
+  /** The next write to these rooms has no effect, and gets a 502. */
+  readonly failingRooms = new Set<string>()
+  /** The next write to these rooms gets an OK, but has no effect and no callback. */
+  readonly ignoringRooms = new Set<string>()
+  /** Every read of these rooms gets a 502. */
+  readonly unreadableRooms = new Set<string>()
   /** A check that someone asked for trusts its read, so reads of these rooms do not lag. */
   readonly requestedChecks = new Set<{ roomId: string }>()
   readonly reads: { roomId: string; at: number; isWrong: boolean }[] = []
   isLosingCallbacks = false
   /** Selects further callbacks to lose, by their position among those of their room. */
   isLost: (roomId: string, index: number) => boolean = () => false
+  /** How long the vendor takes before it carries out a call. */
+  getLatencyMs: (roomId: string, isRead: boolean) => number = () => 0
   deliver: (body: object) => Promise<void>
   readonly #versions: { at: number; life: TrueLife }[] = []
   readonly #deliveries = new Set<Promise<unknown>>()
@@ -88,9 +96,9 @@ export class UntidyVendor {
     return this.lives.find((life) => life.roomId === roomId && life.endedAt === undefined)
   }
 
-  create(roomId: string, owner: string, operator = owner): TrueLife {
+  create(roomId: string, owner: string, operator = owner, fields = {}): TrueLife {
     const startedAt = clock.now()
-    const life = { roomId, startedAt, owners: [{ account: owner, since: startedAt }], seatings: [], info: defaultInfo }
+    const life = { roomId, startedAt, owners: [{ account: owner, since: startedAt }], seatings: [], info: { ...defaultInfo, ...fields } }
     this.lives.push(life)
     const RoomInfo = { ...this.#toCallbackInfo(life), Owner_Account: owner, CreateTime: Math.floor(startedAt / 1000) }
     this.#report(life, startedAt, 'Live.CallbackAfterCreateRoom', { Operator_Account: operator, RoomInfo })
@@ -190,12 +198,18 @@ export class UntidyVendor {
     const { RoomInfo, ...body } = await json(request)
     await this.#pause
     const { RoomId: roomId, ...fields } = { ...body, ...RoomInfo }
-    const result = api.startsWith('get_') ? this.#callRead(api, roomId) : this.#callWrite(api, roomId, fields)
+    const isRead = api.startsWith('get_')
+    const latencyMs = this.getLatencyMs(roomId, isRead)
+    if (latencyMs > 0) {
+      await clock.sleep(latencyMs)
+    }
+    const fails = isRead ? this.unreadableRooms.has(roomId) : this.failingRooms.delete(roomId)
+    const result = !fails && (isRead ? this.#callRead(api, roomId) : this.#callWrite(api, roomId, fields))
     response.sendDate = false
     if (this.quirks.hasDate) {
       response.setHeader('Date', new Date(this.#drawDate()).toUTCString())
     }
-    response.statusCode = !api.startsWith('get_') && this.unclearRooms.delete(roomId) ? 502 : 200
+    response.statusCode = fails || (!isRead && this.unclearRooms.delete(roomId)) ? 502 : 200
     response.end(response.statusCode === 200 ? JSON.stringify({ ActionStatus: 'OK', ErrorCode: 0, ErrorInfo: '', ...result }) : '')
   }
 
@@ -222,6 +236,12 @@ export class UntidyVendor {
 
   #callWrite(api: string, roomId: string, fields): object {
     const life = this.findOpenLife(roomId)
+    if (!life && api !== 'create_room') {
+      return roomNotFound
+    }
+    if (this.ignoringRooms.delete(roomId)) {
+      return {}
+    }
     const actions = {
       create_room: () => this.create(roomId, fields.Owner_Account, adminAccount),
       change_room_owner: () => this.transfer(life, fields.NewOwner_Account, adminAccount),

@@ -34,7 +34,7 @@ interface Variant {
  * @returns the directory that contains the bundle's `dist` directory
  */
 export const buildProgram = async (variant?: Variant): Promise<string> => {
-  const buildDirectory = join(cacheDirectory, await computeCacheKey(variant ? [...sources, variant.source] : sources))
+  const buildDirectory = join(cacheDirectory, await computeCacheKey(variant))
   if (!existsSync(buildDirectory)) {
     await buildOnce(buildDirectory, variant?.plugin)
   }
@@ -42,10 +42,12 @@ export const buildProgram = async (variant?: Variant): Promise<string> => {
 }
 
 /** Hashes the name, size, and modification time of each source file into a cache key. */
-const computeCacheKey = async (names: readonly string[]): Promise<string> => {
+const computeCacheKey = async (variant?: Variant): Promise<string> => {
   // A bundle links to its checkout, and two copies of a source archive have the same modification times.
-  const hash = createHash('sha256').update(root)
-  for (const name of names) {
+  const hash = createHash('sha256')
+    .update(root)
+    .update(variant?.plugin.name ?? '')
+  for (const name of variant ? [...sources, variant.source] : sources) {
     const relativePaths = (await stat(join(root, name))).isDirectory() ? await readdir(join(root, name), { recursive: true }) : ['']
     for (const path of relativePaths.toSorted()) {
       const stats = await stat(join(root, name, path))
