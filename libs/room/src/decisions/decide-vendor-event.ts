@@ -2,7 +2,7 @@
 import { getInitialLifecycle, isRemovedByRetention } from '../state/emptied-lives.js'
 import type { Actor, Fact, Outcome, RecordedFact, Request, RoomEventMetadata } from '../events/events.js'
 import { isFact } from '../events/fact-types.js'
-import { findMatchingOperations } from './match-operations.js'
+import { findMatchingOperation } from './match-operations.js'
 import { evolveOperations } from '../state/operations.js'
 import { FullHistoryRequiredError, type RoomState } from '../state/room-state.js'
 import { evolveRoomLife, getFactContentKey, tryAppendToTimeline } from '../state/fold.js'
@@ -61,11 +61,8 @@ export const decideVendorEvent = (
     return []
   }
   const { id, fact, occurredAt, timeSource, occurredAfter, claimedAt, ignored = [], source, actor, operationId, callback } = incoming
-  const matches =
-    operationId === undefined
-      ? findMatchingOperations(state, incoming)
-      : state.operations.filter((operation) => operation.operationId === operationId)
-  const [cause] = matches
+  const match = operationId === undefined ? findMatchingOperation(state, incoming) : undefined
+  const cause = operationId === undefined ? match?.operation : state.operations.find((operation) => operation.operationId === operationId)
   const metadata = {
     occurredAt,
     timeSource,
@@ -78,7 +75,7 @@ export const decideVendorEvent = (
     actor,
     ...(cause && {
       operationId: cause.operationId,
-      attribution: matches.length > 1 ? ('ambiguous' as const) : ('unique' as const),
+      attribution: match?.isAmbiguous ? ('ambiguous' as const) : ('unique' as const),
       $causationId: cause.requestEventId,
     }),
     $correlationId: cause?.operationId ?? id,
