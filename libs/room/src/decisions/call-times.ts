@@ -1,7 +1,19 @@
 /** Compares the time of a fact with the time in which the vendor had an operation's request. */
+import type { RoomEventMetadata } from '../events/events.js'
 import type { Operation } from '../state/operations.js'
 import { addMilliseconds } from '../time/timeline.js'
 import { estimateErrorMs, getVendorRequestTime, toVendorTime } from '../time/vendor-time.js'
+
+type FactTimes = Pick<RoomEventMetadata, 'occurredAt' | 'timeSource' | 'clockOffsetMs'>
+
+/** True if the vendor dated the fact between the request and the response, allowing 1.5 s on either side. */
+export const wasCallInProgress = (operation: Operation, { occurredAt, timeSource, clockOffsetMs: factOffsetMs }: FactTimes): boolean => {
+  // The offset of the clocks may have become known only through this fact.
+  const { requestedAt, answeredAt, clockOffsetMs = factOffsetMs ?? 0 } = operation
+  const isAfterRequest = occurredAt >= addMilliseconds(requestedAt, clockOffsetMs - estimateErrorMs)
+  const isBeforeResponse = answeredAt === null || occurredAt <= addMilliseconds(answeredAt, clockOffsetMs + estimateErrorMs)
+  return timeSource !== 'received' && isAfterRequest && isBeforeResponse
+}
 
 /** True from the request to the response. It allows only for an estimate of the vendor's clock that is too early. */
 export const isStrictlyDuringCall = (operation: Operation, vendorTime: string): boolean => {

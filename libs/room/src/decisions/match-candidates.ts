@@ -1,5 +1,5 @@
 /** Finds the operations that may have caused a fact. `match-operations.ts` chooses among them. */
-import { isStrictlyDuringCall } from './call-times.js'
+import { isStrictlyDuringCall, wasCallInProgress } from './call-times.js'
 import type { Fact, OperationParameters, RecordedFact, RoomEventMetadata, RoomInfo } from '../events/events.js'
 import {
   getMatchingFields,
@@ -31,6 +31,8 @@ export interface Candidate {
    * - `unreported`: The operation is an update, and the callback has none of its fields.
    */
   readonly match: 'open' | 'overdue' | 'confirmed' | 'unreported'
+  /** True if the fact is a callback that the vendor dated during the operation's call. */
+  readonly isInProgress: boolean
 }
 
 /** A callback without a time of its own is dated by its receipt, so it can follow the check that saw its change by this long. */
@@ -40,7 +42,10 @@ const maxReceiptDelayMs = 60_000
 export const findCandidates = (room: KnownRoom, incoming: FactToMatch): readonly Candidate[] =>
   room.operations.flatMap((operation) => {
     const match = findMatch(room, operation, incoming)
-    return match && wasRequestedBefore(operation, incoming) ? [{ operation, match }] : []
+    if (!match || !wasRequestedBefore(operation, incoming)) {
+      return []
+    }
+    return [{ operation, match, isInProgress: incoming.source === 'callback' && wasCallInProgress(operation, incoming) }]
   })
 
 const findMatch = (room: KnownRoom, operation: Operation, incoming: FactToMatch): Candidate['match'] | undefined => {

@@ -1,6 +1,7 @@
 /** Infers which operation caused a fact. The vendor echoes none of our IDs, so only the values and the times can tell. */
 import { isAfterCall, isStrictlyDuringCall } from './call-times.js'
-import { changesRoom, findCandidates, type Candidate, type FactToMatch, type KnownRoom } from './match-candidates.js'
+import { changesRoom, findCandidates, wasCheckedAfter, type Candidate, type FactToMatch, type KnownRoom } from './match-candidates.js'
+import type { Fact } from '../events/events.js'
 import type { Operation } from '../state/operations.js'
 
 interface Situation {
@@ -27,6 +28,22 @@ export const matchingCases: readonly MatchingCase[] = [
       isStrictlyDuringCall(operation, occurredAt) &&
       candidates.every((other) => other.match === 'unreported' || isAfterCall(other.operation, occurredAt)),
     isConclusive: true,
+  },
+  {
+    // The vendor may report a command that changed nothing. The change is then the work of the earlier command.
+    name: 'Repetition of an accepted command',
+    appliesTo: (candidate, { incoming, candidates }) =>
+      awaitsCallback(candidate) &&
+      candidate.operation.vendor?.errorCode === 0 &&
+      mayBeRepetition(incoming.fact) &&
+      candidates.findIndex(({ isInProgress }) => isInProgress) > candidates.indexOf(candidate),
+  },
+  { name: 'Call in progress', appliesTo: (candidate) => awaitsCallback(candidate) && candidate.isInProgress },
+  {
+    // The check for an earlier, failed command has recorded this command's change, so its own check found nothing new.
+    name: 'Call in progress, checked since',
+    appliesTo: ({ operation, match, isInProgress }, { incoming }) =>
+      match === 'confirmed' && isInProgress && wasCheckedAfter(operation, incoming.occurredAt),
   },
   { name: 'Overdue callback', appliesTo: ({ match }) => match === 'overdue' },
   { name: 'Open operation', appliesTo: ({ match }) => match === 'open' },
@@ -59,3 +76,7 @@ export const findMatchingOperation = (room: KnownRoom, incoming: FactToMatch): A
 }
 
 const awaitsCallback = ({ match }: Candidate): boolean => match === 'open' || match === 'overdue'
+
+/** An update's callback has no previous values, so it does not tell whether anything changed. */
+const mayBeRepetition = (fact: Fact): boolean =>
+  fact.type === 'RoomUpdated' || (fact.type === 'OwnerChanged' && fact.data.from === fact.data.to)
