@@ -1,6 +1,7 @@
 import { Link } from '@tanstack/react-router'
 import { UserSearch } from 'lucide-react'
 import { api, type Schemas } from '../api/client.js'
+import { DoubtLine } from '../commands/doubt-line.js'
 import { toneByStatus } from '../commands/progress.js'
 import { FilterBar, TextFilter, useFilters } from '../components/filters.js'
 import { Badge, EventLink, Reason, RoomLink } from '../components/inline.js'
@@ -68,7 +69,12 @@ const Activity = ({ person }: { readonly person: string }) => {
     {
       title: fields.status,
       className: 'narrow corner',
-      cell: ({ status, call }) => status && <Badge tone={toneByStatus[status]}>{call ? audit.denied : operations.statuses[status]}</Badge>,
+      cell: ({ type, status, doubtful, call }) => (
+        <>
+          {status && <Badge tone={toneByStatus[status]}>{call ? audit.denied : operations.statuses[status]}</Badge>}
+          <DoubtLine doubtful={doubtful} isDestroy={type === 'RoomDestructionRequested'} />
+        </>
+      ),
     },
   ]
   const getSearchText = ({ type, roomId, newOwner, requestedBy, call, reason }: Schemas['ActivityItem']): string =>

@@ -12,6 +12,7 @@ import { useStartedOperations } from './command.js'
 import { CommandDialog } from './command-dialog.js'
 import { fetchRoomState, type RoomState } from './conflicts.js'
 import { roomDialogs } from './dialogs.js'
+import { DoubtLine } from './doubt-line.js'
 import { VendorError } from './vendor-error.js'
 
 type Operation = Schemas['Operation']
@@ -74,7 +75,7 @@ const OperationProgress = ({ operationId }: Pick<Operation, 'operationId'>) => {
 /** Shows the status of one operation, and refetches its room when it has ended. */
 export const ProgressLine = ({ operation, withRoom }: { readonly operation: Operation; readonly withRoom?: boolean }) => {
   const texts = useUiStrings().operations
-  const { roomId, kind, status, confirmation, cause, vendor } = operation
+  const { roomId, kind, status, confirmation, cause, vendor, doubtful } = operation
   const queryClient = useQueryClient()
   const hasEnded = !isOpen(status)
   useEffect(() => {
@@ -89,6 +90,7 @@ export const ProgressLine = ({ operation, withRoom }: { readonly operation: Oper
       {withRoom && <RoomLink roomId={roomId} />} {texts.kinds[kind]} <Badge tone={toneByStatus[status]}>{texts.statuses[status]}</Badge>{' '}
       <span className="quiet">{(isRejected && texts.causes[cause ?? '']) || detail}</span>{' '}
       {isRejected && vendor?.errorCode ? <VendorError vendor={vendor} /> : null} <RetryButton operation={operation} />
+      <DoubtLine doubtful={doubtful} isDestroy={kind === 'destroy-room'} />
     </p>
   )
 }

@@ -1,5 +1,6 @@
 import { formatCredential } from '#room'
 import type { Schemas } from '../api/client.js'
+import { DoubtLine } from '../commands/doubt-line.js'
 import { toneByStatus } from '../commands/progress.js'
 import { Badge, Reason } from '../components/inline.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
@@ -16,7 +17,7 @@ export const RequesterAndReason = ({ operation: { requestedBy, reason, reasonEra
 )
 
 /** Shows an operation's status, what confirmed it, and any doubt about that confirmation. */
-export const OperationStatus = ({ operation: { status, confirmation, doubtful } }: CellProps) => {
+export const OperationStatus = ({ operation: { kind, status, confirmation, doubtful } }: CellProps) => {
   const { operations: texts, sources } = useUiStrings()
   return (
     <>
@@ -27,7 +28,7 @@ export const OperationStatus = ({ operation: { status, confirmation, doubtful } 
         </span>
       )}
       {confirmation?.unverified && <span className="line quiet">{texts.unverified(confirmation.unverified)}</span>}
-      {doubtful && <span className="line unsure small">{texts.doubtful}</span>}
+      <DoubtLine doubtful={doubtful} isDestroy={kind === 'destroy-room'} />
     </>
   )
 }

@@ -68,7 +68,10 @@ export const operationsPageTexts = {
       timeout: ['The vendor did not respond in time.', '服务商响应超时。'],
     } as Readonly<Record<string, readonly string[]>>,
     unverified: (fields: readonly string[]) => [`Could not verify: ${fields.join(', ')}`, `未核实：${fields.join('、')}`],
-    doubtful: ['Doubtful: the room has ended, but its host may have ended it.', '存疑：房间已结束，但可能是主播自己结束的。'],
+    doubtful: (isDestroy: boolean) =>
+      isDestroy
+        ? ['Doubtful: the room has ended, but its host may have ended it.', '存疑：房间已结束，但可能是主播自己结束的。']
+        : ['Doubtful: the room is as requested, but someone else may have changed it.', '存疑：房间已符合请求，但可能是其他人更改的。'],
     emptyForBroadcast: ['No operations in this broadcast.', '本场直播没有操作。'],
     throttledAttempts: ['Throttled attempts', '被限流的尝试'],
     retriedOptions: { false: ['Hide if the retry succeeded', '重试成功则隐藏'], true: ['Only if the retry succeeded', '仅显示重试成功的'] },

@@ -1,12 +1,15 @@
 import { encodeRoomPosition, wasThrottled, type RoomBeforeOperation } from '#ledger'
 import { Problem, type ProblemOptions } from '#platform'
-import { isDoubtfulDestroy, notAppliedRejectionCause, type Operation } from '#room'
+import { isDoubtfulOperation, notAppliedRejectionCause, type Operation } from '#room'
 import { describeVendorError } from '../common/errors/vendor-problem.js'
 
 export interface PresentedOperation extends ReturnType<typeof presentOperation>, Partial<RoomBeforeOperation> {}
 
 interface DoubtMark {
-  /** Present for a confirmed destroy for which the vendor did not respond with OK. The room has ended, but its host may have ended it. */
+  /**
+   * Present for a confirmed operation that may have had no effect. The room is as requested, but the vendor did not respond with OK, and no
+   * callback is certainly the operation's own. A destroy without an OK is always doubtful.
+   */
   readonly doubtful?: true
 }
 
@@ -14,7 +17,7 @@ export const presentOperation = (operation: Operation) => {
   const { operationId, roomId, kind, status, requestedBy, requestedAt, reason, parameters, vendor, confirmation, cause } = operation
   const position = encodeRoomPosition(roomId, operation.revision)
   const erasureMark: Pick<Operation, 'reasonErased'> = operation.reasonErased ? { reasonErased: true } : {}
-  const doubtMark: DoubtMark = isDoubtfulDestroy(operation) ? { doubtful: true } : {}
+  const doubtMark: DoubtMark = isDoubtfulOperation(operation) ? { doubtful: true } : {}
   return {
     ...erasureMark,
     operationId,

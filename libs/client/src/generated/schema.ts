@@ -2350,6 +2350,8 @@ export interface components {
        * @enum {string}
        */
       status?: 'accepted' | 'requested' | 'confirmed' | 'rejected' | 'unresolved'
+      /** @description Present if the operation is confirmed, but may have had no effect. */
+      doubtful?: boolean
       /** @description The credential that sent the command. */
       requestedBy?: components['schemas']['Requester']
       /** @description The account that an owner change made the owner, or that a request asked for. */
@@ -4504,7 +4506,7 @@ export interface components {
       source: 'callback' | 'command' | 'reconciliation'
     }
     Operation: {
-      /** @description Present for a confirmed destroy for which the vendor did not respond with OK. The room has ended, but its host may have ended it. */
+      /** @description Present for a confirmed operation that may have had no effect. The room is as requested, but the vendor did not respond with OK, and no callback is certainly the operation's own. A destroy without an OK is always doubtful. */
       doubtful?: boolean
       operationId: string
       roomId: string

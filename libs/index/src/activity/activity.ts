@@ -1,5 +1,13 @@
 import { packTime, unpackColumn } from '#index/projectors'
-import type { Fact, Operation, OperationStatus, Request, Requester, StatedReason } from '#room'
+import {
+  isDoubtfulOperation,
+  type Fact,
+  type Operation,
+  type OperationStatus,
+  type Request,
+  type Requester,
+  type StatedReason,
+} from '#room'
 import { parseViewColumn, periodConditions, type PagedQuery, type PageRequest, type Row } from '../common/paging.js'
 
 export interface ActivityFilter {
@@ -26,6 +34,8 @@ export interface ActivityItem extends StatedReason {
   readonly operationId?: string
   /** The current status of the operation. A denied write has no operation, and is always `rejected`. */
   readonly status?: OperationStatus
+  /** Present if the operation is confirmed, but may have had no effect. */
+  readonly doubtful?: true
   /** The credential that sent the command. */
   readonly requestedBy?: Requester
   /** The account that an owner change made the owner, or that a request asked for. */
@@ -68,6 +78,7 @@ export const toActivityItem = (row: Row): ActivityItem => {
     role,
     ...(row['operation_id'] !== null && { operationId: String(row['operation_id']) }),
     ...(operation && { status: operation.status }),
+    ...(operation && isDoubtfulOperation(operation) && { doubtful: true }),
     ...(typeof operation?.reason === 'string' && { reason: operation.reason }),
     ...(operation?.reasonErased && { reasonErased: true }),
     ...(operation && { requestedBy: operation.requestedBy }),

@@ -8,7 +8,8 @@ const operations = `*, view ->> '$.requestedBy.name'`
 
 /**
  * Only the events tell whether an operation without a reason lost it to an erasure (before 0.6.0), whether an update that a check confirmed
- * lacks a callback, and whether a destroy callback closely followed the check that ended a broadcast (both before 0.10.0).
+ * lacks a callback, and whether a destroy callback closely followed the check that ended a broadcast (both before 0.10.0). The same holds for
+ * whether a late callback was ambiguous, if the vendor did not respond with OK and the room has an operation of the same kind within a day (before 0.13.0).
  */
 export const unmigratableRowsSql = `
   SELECT 1 FROM pragma_user_version, operations WHERE user_version < 28 AND folded_reason IS NULL AND instr(view, 'erased:')
@@ -17,7 +18,14 @@ export const unmigratableRowsSql = `
     AND view ->> '$.confirmation.source' = 'reconciliation' AND view ->> 'changedNothing' IS NULL
   UNION ALL
   SELECT 1 FROM pragma_user_version, broadcast_figures WHERE user_version < 30 AND is_uncertain
-    AND cause <> 'Superseded' AND to_ms < latest_ms`
+    AND cause <> 'Superseded' AND to_ms < latest_ms
+  UNION ALL
+  SELECT 1 FROM pragma_user_version, operations AS unclear WHERE user_version < 32 AND view ->> 'hasCallback'
+    AND view ->> '$.vendor.errorCode' IS NOT 0 AND EXISTS (
+      SELECT 1 FROM operations AS other
+      WHERE other.room_id = unclear.room_id AND other.operation_id <> unclear.operation_id
+        AND +(other.view ->> 'kind') = unclear.view ->> 'kind' AND abs(julianday(other.requested_at) - julianday(unclear.requested_at)) < 1
+    )`
 
 export const migrations: ReadModelSchema['migrations'] = {
   // Version 0.3.0 stored times, IDs, and views as text.
@@ -48,6 +56,8 @@ export const migrations: ReadModelSchema['migrations'] = {
   29: {},
   // Versions 0.10.0 and 0.11.0 lack only the index of operations by kind.
   30: {},
+  // Version 0.12.0 has the same tables.
+  31: {},
 }
 
 export const finishMigration = (db: DatabaseSync): void => {

@@ -7,7 +7,7 @@ import { packJson, unpackJson } from '#index/projectors'
 import { openRoomIndex } from '../../src/index.js'
 import { recordMigrationEvents } from '../support/migration-events.js'
 import { createTempDirectory, getPageItems, openTempStore, startTestIndex, waitUntilCaughtUp } from '../support/open.js'
-import { created, destroyed, ownerChanged, ownerChangeRequested, record, roomEvent } from '../support/room-events.js'
+import { created, destroyed, observed, ownerChanged, ownerChangeRequested, record, roomEvent } from '../support/room-events.js'
 
 const createOldIndex = async (damageSql = '') => {
   const store = await openTempStore()
@@ -176,5 +176,34 @@ describe('the room index of version 0.11.0', () => {
     expect(roomIndex.position()).toBe(await store.head())
     expect(getPageItems(roomIndex.listOperations({ kind: ['change-owner'], limit: 9 }))).toMatchObject([{ operationId: 'op1' }])
     expect(readTables(file)).toEqual(readTables(currentFile))
+  })
+})
+
+describe('the room index of version 0.12.0', () => {
+  const openDowngradedIndex = async (downgradeSql: string, ...events) => {
+    const store = await openTempStore()
+    await record(store, 'show', roomEvent(created('show', 'anna'), 0), ...events)
+    const { file, currentFile } = await copyCurrentIndex(store)
+    const db = new DatabaseSync(file)
+    db.exec(`${downgradeSql}; PRAGMA user_version = 31`)
+    db.close()
+    const roomIndex = await startTestIndex(store, { file })
+    await waitUntilCaughtUp(roomIndex)
+    expect(readTables(file).operations).toEqual(readTables(currentFile).operations)
+    return roomIndex
+  }
+  const dropAmbiguity = `UPDATE operations SET view = json_remove(view, '$.hasAmbiguousCallback')`
+  const request = (operationId: string, second: number) => roomEvent(ownerChangeRequested('show', operationId, { newOwner: 'ben' }), second)
+  const check = roomEvent(observed('show', 'ben'), 5, { source: 'reconciliation', operationId: 'op1' })
+  const lateCallback = (attribution) => roomEvent(ownerChanged('show', 'anna', 'ben'), 4, { operationId: 'op1', attribution })
+
+  it('is rebuilt if an unclear command may have the callback of its repetition', async () => {
+    const roomIndex = await openDowngradedIndex(dropAmbiguity, request('op1', 1), request('op2', 4), check, lateCallback('ambiguous'))
+    expect(roomIndex.messages.join()).toContain('Rebuilding')
+  })
+
+  it('is not rebuilt for the late callback of a lone unclear command', async () => {
+    const roomIndex = await openDowngradedIndex(dropAmbiguity, request('op1', 1), check, lateCallback('unique'))
+    expect(roomIndex.messages.join()).not.toContain('Rebuilding')
   })
 })

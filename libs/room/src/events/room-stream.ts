@@ -48,7 +48,7 @@ export const toRoomEvent = ({ id, type, data, metadata, revision, foreign }: Sto
 
 /**
  * Prepares the stored events of a room's stream for folding.
- * @param deniesRoom Checks whether a vendor response means "room not found". It is injected because the domain knows no vendor error codes.
+ * @param deniesRoom Checks whether a vendor response means "room not found".
  */
 export const readRoomEvents = (stored: readonly StoredEvent[], deniesRoom: (response: VendorAnswer) => boolean): readonly RoomEvent[] =>
   stored.map(toRoomEvent).map((event) => {

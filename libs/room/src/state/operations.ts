@@ -67,6 +67,8 @@ export interface Operation {
   readonly changedNothing?: true
   /** Set if the operation has a callback, although that callback did not confirm it: it came after the check, or lacked a field. */
   readonly hasCallback?: true
+  /** Set if another operation may have caused such a callback. */
+  readonly hasAmbiguousCallback?: true
   readonly requestEventId: string
   /** The revision of the last event that belongs to this operation. */
   readonly revision: number
@@ -100,13 +102,31 @@ export const notAppliedRejectionCause = 'accepted-but-not-done'
 /** True if the operation is still pending, meaning that it has not been confirmed or rejected yet. */
 export const isOperationOpen = ({ status }: Pick<Operation, 'status'>): boolean => status !== 'confirmed' && status !== 'rejected'
 
+/** The vendor's response to a create if the same owner already has a live room with that ID. */
+export const roomExistsErrorCode = 100010
+
+/** True for a create that the vendor did not carry out, because the room was already live. It causes no callback. */
+export const foundExistingRoom = ({ kind, vendor }: Pick<Operation, 'kind' | 'vendor'>): boolean =>
+  kind === 'create-room' && vendor?.errorCode === roomExistsErrorCode
+
 /** True if only a reconciliation check confirmed the operation, although it should have caused a callback. A `notice` alone need not. */
 export const lacksCallback = ({ confirmation, changedNothing, hasCallback, parameters }: Operation): boolean =>
   confirmation?.source === 'reconciliation' && !changedNothing && !hasCallback && Object.keys(parameters).join() !== 'notice'
 
-/** True for a confirmed destroy for which the vendor did not respond with OK. The room has ended, but its host may have ended it. */
-export const isDoubtfulDestroy = ({ kind, status, vendor }: Operation): boolean =>
-  kind === 'destroy-room' && status === 'confirmed' && vendor?.errorCode !== 0
+/**
+ * True for a confirmed operation that may have had no effect. The room is as requested, but the vendor did not respond with OK, so someone
+ * else may have made the change. The operation's own callback removes the doubt, except for a destroy.
+ */
+export const isDoubtfulOperation = (operation: Operation): boolean => {
+  const { kind, status, vendor } = operation
+  if (status !== 'confirmed' || vendor?.errorCode === 0 || foundExistingRoom(operation)) {
+    return false
+  }
+  return kind === 'destroy-room' || !hasCertainCallback(operation)
+}
+
+const hasCertainCallback = ({ confirmation, hasCallback, hasAmbiguousCallback }: Operation): boolean =>
+  (confirmation?.source === 'callback' && confirmation.attribution === 'unique') || (hasCallback === true && !hasAmbiguousCallback)
 
 /** True if the vendor accepted the operation but did not carry it out, or did not report it. */
 export const isAnomalousOperation = (operation: Operation): boolean =>
@@ -208,7 +228,11 @@ const evolveOperation = (previous: Operation, event: RoomEvent, operations: read
   const operation = { ...previous, revision: event.revision }
   if (isFact(event)) {
     const updated = isOperationOpen(operation) ? applyAttributedFact(operation, event, operations) : operation
-    return event.metadata.source === 'callback' && updated.confirmation?.eventId !== event.id ? { ...updated, hasCallback: true } : updated
+    const { source, attribution } = event.metadata
+    if (source !== 'callback' || updated.confirmation?.eventId === event.id) {
+      return updated
+    }
+    return { ...updated, hasCallback: true, ...(attribution === 'ambiguous' && { hasAmbiguousCallback: true }) }
   }
   // The vendor's response can be the first sign that the clocks differ.
   const responded = {

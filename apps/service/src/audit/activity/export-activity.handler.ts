@@ -26,6 +26,7 @@ const buildColumns = (person: string): CsvColumns<ActivityItem> => ({
   onBehalfOf: ({ requestedBy }) => requestedBy?.onBehalfOf,
   requestedByName: ({ requestedBy }) => requestedBy?.name,
   call: ({ call }) => call,
+  doubtful: ({ doubtful }) => doubtful ?? false,
 })
 
 /** Returns the lines of a CSV file with all matching actions. */
