@@ -172,7 +172,7 @@ const readRecord = async ({ call }: Deployment, roomId: string) => {
 
 /** Waits until every callback has arrived and no operation is open, and then checks the room. */
 const finishStory = async ({ call, read }: Deployment, roomId: string, story: Story): Promise<void> => {
-  await clock.sleep(defaultPauseMs + (findFault(story)?.callbackDelayMs ?? 0))
+  await clock.sleep(defaultPauseMs + Math.max(...story.map(({ fault }) => fault?.callbackDelayMs ?? 0)))
   while ((await read(`/v1/rooms/${roomId}`)).pendingOperations.length > 0) {
     await clock.sleep(defaultPauseMs)
   }
@@ -182,7 +182,7 @@ const finishStory = async ({ call, read }: Deployment, roomId: string, story: St
   }
 }
 
-const playOnNewLedger = async (stories: readonly Story[], conditions: StoryConditions): Promise<PlayedStory[]> => {
+export const playOnNewLedger = async (stories: readonly Story[], conditions: StoryConditions): Promise<PlayedStory[]> => {
   await using deployment = await deploy(toConditions(conditions))
   const currentSteps = interceptCallbacks(deployment, conditions)
   addLatencies(deployment, currentSteps)
