@@ -78,7 +78,7 @@ describe('the service, when determining the outcome of an operation', () => {
 
   it('confirms a create command for an existing room only if that room matches the request', async () => {
     await steps.setFaults({ drop: 1 })
-    await steps.actAtVendor('create', 'already-mine', { roomName: 'First' })
+    await steps.actAtVendor('create', 'already-mine', { roomName: 'First', seatTemplate: 'Karaoke' })
     const matchingResponse = await steps.create('already-mine').set('Prefer', 'wait=30')
     expect(matchingResponse.status).toBe(200)
     expect(matchingResponse.body).toMatchObject({
@@ -100,7 +100,7 @@ describe('the service, when determining the outcome of an operation', () => {
 
   it('leaves a create command for an existing room unresolved until the room can be fetched from the vendor', async () => {
     await steps.setFaults({ drop: 1 })
-    await steps.actAtVendor('create', 'mine-unseen', { roomName: 'First' })
+    await steps.actAtVendor('create', 'mine-unseen', { roomName: 'First', seatTemplate: 'Karaoke' })
     await steps.setFaults({ drop: 1, failWith: 100001, commands: ['get_room_info'] })
     const response = await steps.create('mine-unseen')
     expect(response.status).toBe(202)

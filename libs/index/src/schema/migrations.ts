@@ -1,6 +1,6 @@
 import type { DatabaseSync } from 'node:sqlite'
 import type { ReadModelSchema } from '#index/projectors'
-import { accessLogStream, isLostHeartbeat, type OnAirEvent } from '#room'
+import { accessLogStream, isLostHeartbeat, roomExistsErrorCode, type OnAirEvent } from '#room'
 import { createBroadcastsWriter } from '../broadcasts/broadcasts-writer.js'
 import { parseViewColumn } from '../common/paging.js'
 
@@ -9,7 +9,8 @@ const operations = `*, view ->> '$.requestedBy.name'`
 /**
  * Only the events tell whether an operation without a reason lost it to an erasure (before 0.6.0), whether an update that a check confirmed
  * lacks a callback, and whether a destroy callback closely followed the check that ended a broadcast (both before 0.10.0). The same holds for
- * whether a late callback was ambiguous, if the vendor did not respond with OK and the room has an operation of the same kind within a day (before 0.13.0).
+ * whether a late callback was ambiguous, if the vendor did not respond with OK and the room has an operation of the same kind within a day,
+ * and for the anomalies of a room that was already live at a create (both before 0.13.0).
  */
 export const unmigratableRowsSql = `
   SELECT 1 FROM pragma_user_version, operations WHERE user_version < 28 AND folded_reason IS NULL AND instr(view, 'erased:')
@@ -25,7 +26,10 @@ export const unmigratableRowsSql = `
       SELECT 1 FROM operations AS other
       WHERE other.room_id = unclear.room_id AND other.operation_id <> unclear.operation_id
         AND +(other.view ->> 'kind') = unclear.view ->> 'kind' AND abs(julianday(other.requested_at) - julianday(unclear.requested_at)) < 1
-    )`
+    )
+  UNION ALL
+  SELECT 1 FROM pragma_user_version, operations WHERE user_version < 32 AND status = 'confirmed'
+    AND view ->> '$.vendor.errorCode' = ${roomExistsErrorCode}`
 
 export const migrations: ReadModelSchema['migrations'] = {
   // Version 0.3.0 stored times, IDs, and views as text.

@@ -7,7 +7,16 @@ import { packJson, unpackJson } from '#index/projectors'
 import { openRoomIndex } from '../../src/index.js'
 import { recordMigrationEvents } from '../support/migration-events.js'
 import { createTempDirectory, getPageItems, openTempStore, startTestIndex, waitUntilCaughtUp } from '../support/open.js'
-import { created, destroyed, observed, ownerChanged, ownerChangeRequested, record, roomEvent } from '../support/room-events.js'
+import {
+  created,
+  creationRequested,
+  destroyed,
+  observed,
+  ownerChanged,
+  ownerChangeRequested,
+  record,
+  roomEvent,
+} from '../support/room-events.js'
 
 const createOldIndex = async (damageSql = '') => {
   const store = await openTempStore()
@@ -199,6 +208,16 @@ describe('the room index of version 0.12.0', () => {
 
   it('is rebuilt if an unclear command may have the callback of its repetition', async () => {
     const roomIndex = await openDowngradedIndex(dropAmbiguity, request('op1', 1), request('op2', 4), check, lateCallback('ambiguous'))
+    expect(roomIndex.messages.join()).toContain('Rebuilding')
+  })
+
+  it('is rebuilt if a create has found a live room, which was an anomaly', async () => {
+    const roomIndex = await openDowngradedIndex(
+      'SELECT 1',
+      roomEvent(creationRequested('show', 'op1', { owner: 'anna' }), 1),
+      roomEvent({ type: 'RequestAccepted', data: { operationId: 'op1', vendor: { errorCode: 100010 } } }, 2),
+      roomEvent(observed('show', 'anna'), 2, { source: 'reconciliation', operationId: 'op1' }),
+    )
     expect(roomIndex.messages.join()).toContain('Rebuilding')
   })
 

@@ -69,5 +69,5 @@ const checkExistingRoom = async (deps: VendorCallDeps, operation: Operation, ven
     return ['unknown', 'held', 'throttled'].includes(observation.failure.outcome) ? { outcome } : undefined
   }
   const outcome: Outcome = { type: 'RequestAccepted', data: { operationId, vendor } }
-  return matchesRequestedState(operation, observation) ? { outcome, observation } : undefined
+  return matchesRequestedState({ ...operation, vendor }, observation) ? { outcome, observation } : undefined
 }

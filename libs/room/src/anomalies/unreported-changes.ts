@@ -3,7 +3,7 @@ import { getOwnerPeriodsInLife, groupByRoomLife } from '../state/as-of.js'
 import { getInitialLifecycle } from '../state/emptied-lives.js'
 import type { RecordedFact, RoomInfo } from '../events/events.js'
 import { getErasedFields, getMatchingFields } from '../state/compare-reports.js'
-import type { Operation } from '../state/operations.js'
+import { foundExistingRoom, type Operation } from '../state/operations.js'
 import type { RoomState, TimeBounds } from '../state/room-state.js'
 import {
   getReportedInfo,
@@ -53,13 +53,16 @@ export const findReconciledOwnerChanges = (placed: readonly RoomTimelineEntry<Re
 
 /**
  * True if an owner change that a reconciliation check found was requested through this service. An operation counts only if it requested
- * the same owner, was not rejected, and had not been confirmed before the check.
+ * the same owner, was not rejected, and had not been confirmed before the check. A create for a live room changes no owner.
  */
 export const wasOwnerChangeRequested = (
   operations: readonly Operation[],
   { found, occurredAt, recordedAt }: ReconciledOwnerChange,
 ): boolean =>
   operations.some((operation) => {
+    if (foundExistingRoom(operation)) {
+      return false
+    }
     const { kind, status, parameters, confirmation } = operation
     // A create command that does not specify an owner matches any owner.
     const requestedOwner = kind === 'create-room' ? (parameters.owner ?? found) : parameters.newOwner
@@ -143,7 +146,7 @@ const isReportedByOperation = (operations: readonly Operation[], finding: Record
   )
 
 const isCreatedByUs = (operations: readonly Operation[], { metadata: { operationId } }: RecordedFact): boolean =>
-  operations.some((operation) => operation.operationId === operationId && operation.kind === 'create-room')
+  operations.some((operation) => operation.operationId === operationId && operation.kind === 'create-room' && !foundExistingRoom(operation))
 
 /**
  * True if a callback reports the same change that reconciliation found. The callback's event time must fall after the old value was last

@@ -9,7 +9,7 @@ import {
   isSameValue,
   withoutUnknownSeatMode,
 } from '../state/compare-reports.js'
-import { isOperationOpen, type Operation } from '../state/operations.js'
+import { foundExistingRoom, isOperationOpen, type Operation } from '../state/operations.js'
 import type { RoomState } from '../state/room-state.js'
 import { addMilliseconds, getReportedInfo, getReportedOwners } from '../time/timeline.js'
 import { clockToleranceMs, estimateErrorMs, wasRequestedBy } from '../time/vendor-time.js'
@@ -42,7 +42,7 @@ const maxReceiptDelayMs = 60_000
 export const findCandidates = (room: KnownRoom, incoming: FactToMatch): readonly Candidate[] =>
   room.operations.flatMap((operation) => {
     const match = findMatch(room, operation, incoming)
-    if (!match || !wasRequestedBefore(operation, incoming)) {
+    if (!match || foundExistingRoom(operation) || !wasRequestedBefore(operation, incoming)) {
       return []
     }
     return [{ operation, match, isInProgress: incoming.source === 'callback' && wasCallInProgress(operation, incoming) }]

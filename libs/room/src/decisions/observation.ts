@@ -13,11 +13,12 @@ import {
   type ObservedRoom,
 } from '../state/compare-reports.js'
 import { computeOccurredAfter, type UnchangedRoomObservation } from './occurred-after.js'
-import { isOperationOpen, type Operation } from '../state/operations.js'
+import { foundExistingRoom, isOperationOpen, type Operation } from '../state/operations.js'
 import { needsReconciliation } from './reconciliation-needs.js'
 import { wasRecreated, type CreateTimes } from './recreated-room.js'
 import { decideEarlierLifeStart } from './reopened-room.js'
 import { FullHistoryRequiredError, type Life, type RoomState } from '../state/room-state.js'
+import { areDifferentSeatTemplates } from '../state/seat-templates.js'
 import { foldFacts } from '../state/fold.js'
 import {
   addMilliseconds,
@@ -294,9 +295,14 @@ export const findMissedChanges = (
  *
  * The check must not contradict the request (see `getContradictedFields`). That is enough for a create or destroy command, and for a room
  * that no longer exists. Otherwise, the check or an event since the request must also have reported at least one requested field.
+ *
+ * The seat template counts only if the room was live before a create. A room that the create made has the requested one.
  */
 export const matchesRequestedState = (operation: Operation, observed: ObservedRoom): boolean => {
   if (getContradictedFields(operation, observed).length > 0) {
+    return false
+  }
+  if (foundExistingRoom(operation) && areDifferentSeatTemplates(operation.parameters.seatTemplate, observed.info?.seatTemplate)) {
     return false
   }
   if (!observed.exists || operation.kind === 'create-room' || operation.kind === 'destroy-room') {

@@ -110,8 +110,13 @@ export const foundExistingRoom = ({ kind, vendor }: Pick<Operation, 'kind' | 've
   kind === 'create-room' && vendor?.errorCode === roomExistsErrorCode
 
 /** True if only a reconciliation check confirmed the operation, although it should have caused a callback. A `notice` alone need not. */
-export const lacksCallback = ({ confirmation, changedNothing, hasCallback, parameters }: Operation): boolean =>
-  confirmation?.source === 'reconciliation' && !changedNothing && !hasCallback && Object.keys(parameters).join() !== 'notice'
+export const lacksCallback = (operation: Operation): boolean => {
+  const { confirmation, changedNothing, hasCallback, parameters } = operation
+  if (confirmation?.source !== 'reconciliation' || hasCallback) {
+    return false
+  }
+  return !changedNothing && !foundExistingRoom(operation) && Object.keys(parameters).join() !== 'notice'
+}
 
 /**
  * True for a confirmed operation that may have had no effect. The room is as requested, but the vendor did not respond with OK, so someone

@@ -106,3 +106,16 @@ it('links the callback of an edit to it, and not to an earlier edit that changed
   ]
   expect(findLink(events, updated({ roomName: 'a', coverUrl: 'c' }), 10_120)).toEqual(['cover', 'unique'])
 })
+
+it('never links a callback to a create that found the room already live', () => {
+  const foundRoom = recorded(
+    { type: 'RequestAccepted', data: { operationId: 'second', vendor: { errorCode: 100010 } } },
+    { occurredAt: at(11_200) },
+  )
+  const events = [
+    ...call('create', 'first', 10_000),
+    ...call('create', 'second', 11_000, () => foundRoom),
+    observed(true, 'ben').at(11_300, check('second', 11_300)),
+  ]
+  expect(findLink(events, created('ben'), 10_100, { timeSource: 'received' })).toEqual(['first', 'unique'])
+})
