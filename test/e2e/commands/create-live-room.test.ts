@@ -40,6 +40,15 @@ describe('a create for a live room of the same owner', () => {
     expect(await listMissingCallbacks('older')).toEqual([])
   })
 
+  it('does not hide the lost callback of an earlier create', async () => {
+    await steps.setFaults({ drop: 1 })
+    await steps.create('reconnected').expect(202)
+
+    await create('reconnected').expect(200)
+
+    expect(await listMissingCallbacks('reconnected')).toHaveLength(1)
+  })
+
   it('does not hide an unreported transfer to that owner', async () => {
     await create('handed-over').expect(200)
     await steps.setFaults({ drop: 1 })

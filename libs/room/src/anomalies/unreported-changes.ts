@@ -145,8 +145,12 @@ const isReportedByOperation = (operations: readonly Operation[], finding: Record
       Object.keys(getReportedInfo(finding)).every((field) => field in parameters),
   )
 
-const isCreatedByUs = (operations: readonly Operation[], { metadata: { operationId } }: RecordedFact): boolean =>
-  operations.some((operation) => operation.operationId === operationId && operation.kind === 'create-room' && !foundExistingRoom(operation))
+/** True if the check belongs to a create, and that create or an earlier one made the room. A repeated create finds the room live. */
+const isCreatedByUs = (operations: readonly Operation[], { metadata: { operationId } }: RecordedFact): boolean => {
+  const creates = operations.filter(({ kind }) => kind === 'create-room')
+  const checkedIndex = creates.findIndex((create) => create.operationId === operationId)
+  return creates.slice(0, checkedIndex + 1).some((create) => create.status !== 'rejected' && !foundExistingRoom(create))
+}
 
 /**
  * True if a callback reports the same change that reconciliation found. The callback's event time must fall after the old value was last
