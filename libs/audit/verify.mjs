@@ -4748,30 +4748,104 @@ async function* splitLines(chunks) {
 // libs/audit/src/export/verify/report/comparison.ts
 var describeMarks = ({ marks = [] }, { say }) => marks.map((mark) => say("remark", { remark: { code: `mark-${mark}` } }));
 var hasChangesToReview = ({ comparison, earlier }) => comparison !== void 0 && comparison.rewritten + comparison.emptied + comparison.backdated + (earlier?.leftOut ?? 0) > 0;
-/** Says what has changed since the earlier audit. The verdict must have a comparison. */
-var describeComparison = (verdict, wording, maxRooms) => {
-	const { say, format } = wording;
-	const { isEnclosed, size, uncompared, backdated } = verdict.comparison;
-	const { earlier } = verdict;
-	const warnings = [isEnclosed && say("enclosed-checkpoint"), size === verdict.checkpoint.size && say("same-checkpoint")];
-	const paragraphs = [
-		...earlier?.erasures.length ? [say("ask-for-requests"), say("names-erased-people")] : [],
-		(uncompared > 0 || backdated > 0 && !earlier) && say("compare-reports"),
-		earlier?.filterNote !== void 0 && format(earlier.filterNote),
-		...verdict.notes.filter(({ code }) => code === "continues").map(format),
-		!isEnclosed && say(earlier ? "own-export" : "own-checkpoint"),
-		verdict.filtered && say("comparison-filtered")
-	];
-	return {
-		title: say("title-comparison"),
-		items: [...warnings, ...describeCounts(verdict, wording, maxRooms)].filter((line) => line !== false),
-		paragraphs: paragraphs.filter((line) => line !== false)
-	};
+/**
+* Says what has changed since the earlier audit. The verdict must have a comparison.
+* @param maxItems The most rooms or people that one sentence names.
+*/
+var describeComparison = (verdict, wording, maxItems) => ({
+	title: wording.say("title-comparison"),
+	items: [
+		...warnAboutCheckpoint(verdict, wording),
+		...describeEarlierEvents(verdict, wording, maxItems),
+		...describeAddedEvents(verdict, wording, maxItems)
+	],
+	paragraphs: [...adviseAuditor(verdict, wording), ...describeBasis(verdict, wording)]
+});
+/** Warns of an older checkpoint that proves nothing, because it came with the export, or because it is as new as the export. */
+var warnAboutCheckpoint = ({ comparison, checkpoint }, { say }) => {
+	const { isEnclosed, size } = comparison;
+	const warnings = [];
+	if (isEnclosed) warnings.push(say("enclosed-checkpoint"));
+	if (size === checkpoint.size) warnings.push(say("same-checkpoint"));
+	return warnings;
 };
+/** Says what has become of the events that the older checkpoint covers. */
+var describeEarlierEvents = ({ comparison, earlier }, wording, maxItems) => {
+	const { say, formatTime } = wording;
+	const { unchanged, uncompared, uncomparedRooms, emptied, newestEmptiedAt } = comparison;
+	const { erasures = [], leftOut = 0 } = earlier ?? {};
+	const lines = [];
+	if (unchanged > 0) lines.push(say("unchanged-events", { eventsWere: countEvents(unchanged) }));
+	for (const erasure of erasures) lines.push(describeErasure(erasure, wording, maxItems));
+	if (uncompared > 0) {
+		const sentence = say("rewritten-events", { eventsWere: countEvents(uncompared) });
+		lines.push(appendRooms(sentence, uncomparedRooms, wording, maxItems));
+	}
+	if (leftOut > 0) lines.push(say("left-out-events", { eventsWere: countEvents(leftOut) }));
+	if (emptied > 0) lines.push(say("emptied-events", {
+		eventsWere: countEvents(emptied),
+		time: newestEmptiedAt ? formatTime(newestEmptiedAt) : "–"
+	}));
+	return lines;
+};
+/** Counts the events that were added after the older checkpoint, and the backdated facts among them. */
+var describeAddedEvents = ({ comparison }, wording, maxItems) => {
+	const { say, formatTime } = wording;
+	const { added, earliestAddedAt, backdated, backdatedRooms, coveredUntil } = comparison;
+	const lines = [];
+	if (added > 0) {
+		const sentence = say("added-events", { eventsWere: countEvents(added) });
+		lines.push(earliestAddedAt ? say("earliest-fact", {
+			sentence,
+			time: formatTime(earliestAddedAt)
+		}) : sentence);
+	}
+	if (backdated > 0) {
+		const sentence = say("backdated-facts", {
+			count: backdated,
+			time: formatTime(coveredUntil)
+		});
+		lines.push(appendRooms(sentence, backdatedRooms, wording, maxItems));
+	}
+	return lines;
+};
+/** Tells the auditor how to check the changes that the verifier cannot judge. */
+var adviseAuditor = ({ comparison, earlier }, { say }) => {
+	const { uncompared, backdated } = comparison;
+	const paragraphs = [];
+	if (earlier && earlier.erasures.length > 0) paragraphs.push(say("ask-for-requests"), say("names-erased-people"));
+	if (uncompared > 0 || backdated > 0 && !earlier) paragraphs.push(say("compare-reports"));
+	return paragraphs;
+};
+/** Says what the export was compared with, and how a filter limits the comparison. */
+var describeBasis = ({ comparison, earlier, notes, filtered }, { say, format }) => {
+	const paragraphs = [];
+	if (earlier?.filterNote !== void 0) paragraphs.push(format(earlier.filterNote));
+	const consistencyNotes = notes.filter(({ code }) => code === "continues");
+	paragraphs.push(...consistencyNotes.map(format));
+	if (!comparison.isEnclosed) paragraphs.push(say(earlier ? "own-export" : "own-checkpoint"));
+	if (filtered) paragraphs.push(say("comparison-filtered"));
+	return paragraphs;
+};
+/** Returns the subject and verb of a sentence, such as "3 events were". */
 var countEvents = (count) => ({
 	code: count === 1 ? "one-event-was" : "events-were",
 	values: { count }
 });
+var appendRooms = (sentence, roomIds, { say }, maxItems) => {
+	if (roomIds.size === 0) return sentence;
+	const rooms = [...roomIds].slice(0, maxItems).join(", ");
+	const omittedCount = roomIds.size - maxItems;
+	return omittedCount > 0 ? say("in-many-rooms", {
+		sentence,
+		rooms,
+		count: omittedCount
+	}) : say("in-rooms", {
+		sentence,
+		rooms
+	});
+};
+/** An erasure that left no placeholder has only removed names or text, and is described as a removal. */
 var describeErasure = ({ placeholder, erasureId, people, events, unrelatedPlaces }, { say }, maxItems) => {
 	const join = (items) => {
 		const list = items.slice(0, maxItems).join(", ") || "–";
@@ -4819,40 +4893,6 @@ var describeBackdatedFacts = (facts, { say, formatTime }, maxRows) => ({
 	},
 	paragraphs: [...facts.length > maxRows ? [say("more-owner-changes", { count: facts.length - maxRows })] : [], say("ask-for-imports")]
 });
-var describeCounts = (verdict, wording, maxRooms) => {
-	const { say, formatTime } = wording;
-	const comparison = verdict.comparison;
-	const { erasures = [], leftOut = 0 } = verdict.earlier ?? {};
-	const { unchanged, uncompared, uncomparedRooms, emptied, newestEmptiedAt } = comparison;
-	const { added, earliestAddedAt, backdated, backdatedRooms, coveredUntil } = comparison;
-	const withRooms = (sentence, roomIds) => {
-		const values = {
-			sentence,
-			rooms: [...roomIds].slice(0, maxRooms).join(", "),
-			count: roomIds.size - maxRooms
-		};
-		return roomIds.size === 0 ? sentence : say(values.count > 0 ? "in-many-rooms" : "in-rooms", values);
-	};
-	const addedSentence = say("added-events", { eventsWere: countEvents(added) });
-	return [
-		unchanged > 0 && say("unchanged-events", { eventsWere: countEvents(unchanged) }),
-		...erasures.map((erasure) => describeErasure(erasure, wording, maxRooms)),
-		uncompared > 0 && withRooms(say("rewritten-events", { eventsWere: countEvents(uncompared) }), uncomparedRooms),
-		leftOut > 0 && say("left-out-events", { eventsWere: countEvents(leftOut) }),
-		emptied > 0 && say("emptied-events", {
-			eventsWere: countEvents(emptied),
-			time: newestEmptiedAt ? formatTime(newestEmptiedAt) : "–"
-		}),
-		added > 0 && (earliestAddedAt ? say("earliest-fact", {
-			sentence: addedSentence,
-			time: formatTime(earliestAddedAt)
-		}) : addedSentence),
-		backdated > 0 && withRooms(say("backdated-facts", {
-			count: backdated,
-			time: formatTime(coveredUntil)
-		}), backdatedRooms)
-	];
-};
 // libs/audit/src/export/verify/report/owner-table.ts
 var columnTitles = [
 	"column-time",
