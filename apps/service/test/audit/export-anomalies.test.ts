@@ -7,6 +7,7 @@ it('writes each anomaly once, although late facts move some of them during the d
   const anomalies = [3, 2, 1].map((second) => ({
     kind: 'owner-gap',
     roomId: `room-${second}`,
+    occurredAt: at(second),
     knownAt: at(second),
     eventIds: [`e${second}`],
   }))
@@ -16,7 +17,7 @@ it('writes each anomaly once, although late facts move some of them during the d
     const [item] = matches.toSorted((a, b) => b.knownAt.localeCompare(a.knownAt))
     return { items: item ? [{ ...item }] : [], nextCursor: matches.length > 1 ? item.knownAt : null }
   }
-  const handler = new ExportAnomaliesHandler({ execute }, { recordedUntil: () => at(3) })
+  const handler = new ExportAnomaliesHandler({ execute }, { recordedUntil: () => at(3), listOwnerChanges: () => ({ items: [] }) })
 
   const lines = await handler.execute(new ExportAnomaliesQuery({ format: 'csv' }))
   anomalies[0].knownAt = at(10)
