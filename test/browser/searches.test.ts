@@ -29,7 +29,7 @@ withRequiredPrograms(['chromium'], "the console's searches", () => {
       }
 
       it('names reasons among the things that it has searched', async () => {
-        const page = await openConsoleAs('analyst', setup)
+        const page = await openConsoleAs('analyst', setup, '/overview')
         expect(await (await suggest(page, 'OPS-9999')).innerText()).toMatch(/No results.*reasons.*“OPS-9999”/s)
         await switchToChinese(page)
         expect(await (await suggest(page, 'OPS-9999')).innerText()).toMatch(/没有结果.*原因.*“OPS-9999”/s)
@@ -41,7 +41,7 @@ withRequiredPrograms(['chromium'], "the console's searches", () => {
         ['hall_', ['There are more rooms that match. View all']],
         ['host_20', []],
       ])('says whether %s has more matches than it lists', async (text, notes) => {
-        const suggestions = await suggest(await openConsoleAs('analyst', setup), text)
+        const suggestions = await suggest(await openConsoleAs('analyst', setup, '/overview'), text)
         await suggestions.waitFor()
 
         expect(await suggestions.getByText('There are more').allTextContents()).toEqual(notes)
