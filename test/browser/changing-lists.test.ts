@@ -204,7 +204,7 @@ withRequiredPrograms(['chromium'], 'lists that keep changing', () => {
     })
 
     it('says what the global search has searched, and where earlier titles are', async () => {
-      const page = await openConsoleAs('analyst', setup)
+      const page = await openConsoleAs('analyst', setup, '/overview')
       const search = page.getByRole('search')
       await search.getByRole('searchbox').fill('Topic 7')
       await expect.poll(() => search.innerText()).toMatch(/No results.*current names.*“Topic 7”.*Broadcasts.*History/s)
