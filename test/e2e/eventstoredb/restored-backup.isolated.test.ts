@@ -25,7 +25,8 @@ describe('a running service whose EventStoreDB is restored from an older backup'
     await eventually(listRoomIds, (ids) => ids.length === 1)
     expect((await steps.getRoom('kept')).owner).toBe('anna')
     expect((await get('/v1/rooms/lost')).status).toBe(404)
-    const { checkpoint } = await eventually(getStatus, (current) => current.checkpoint.refused !== null)
+    // A checkpoint that was being made during the restore first reports that its tree is behind.
+    const { checkpoint } = await eventually(getStatus, (current) => current.checkpoint.refused?.includes('has a checkpoint') === true)
     expect(checkpoint.refused).toMatch(/has a checkpoint of \d+ events.*restored backup/)
     expect(Number(/checkpoint of (\d+)/.exec(checkpoint.refused)![1])).toBeGreaterThanOrEqual(before.last.size)
     await steps.changeOwner('kept', 'carla').set('Prefer', 'wait=10').expect(200)
