@@ -42,7 +42,12 @@ const stories = {
     steps: [withFault(transfer, { callbackDelayMs: 2_000 }), { ...transfer, afterMs: 1_000 }],
     callbacks: [1],
   },
-  'an accepted edit loses its callback, and the vendor reports its repetition': { steps: loseAndRepeat(edit), callbacks: [1] },
+  'an accepted edit loses its callback, and the vendor reports its repetition': {
+    steps: loseAndRepeat(edit),
+    callbacks: [1],
+    // A stated limit: only the repetition's callback shows the lost edit.
+    errors: ['the title before command 2 is red'],
+  },
   'an accepted transfer loses its callback, and the vendor reports its repetition': { steps: loseAndRepeat(transfer), callbacks: [1] },
   'the vendor dates a lone command 4 s after its response': { steps: [withFault(transfer, { eventTimeErrorMs: 4_000 })], callbacks: [1] },
   'a slow callback without a time arrives just after the repetition': {
