@@ -37,6 +37,17 @@ export interface Erasure {
 
 const mayHaveExpired = ({ status, mayExpire }: Callback): boolean => status === 'expired' || mayExpire
 
+/**
+ * If a create is first recorded after an erasure has renamed its room, the ledger must take it for another person's room. True if a callback
+ * of such a broadcast is recorded once in the renamed room, and once under the original ID.
+ */
+const isInBothRooms = ({ life, time }: Callback, eventsByTime: ReadonlyMap<number, readonly LoggedEvent[]>): boolean => {
+  const listRoomIds = (at: number) => (eventsByTime.get(at) ?? []).map(({ data }) => data.roomId ?? '')
+  const roomIds = listRoomIds(time)
+  const isCreateOnlyInOriginal = listRoomIds(life.startedAt).join() === life.roomId
+  return isCreateOnlyInOriginal && roomIds.length === 2 && roomIds.includes(life.roomId) && roomIds.some((id) => id.includes('erased:'))
+}
+
 export type Snapshot = ReturnType<Model['takeSnapshot']>
 
 /**
@@ -208,7 +219,7 @@ export class Model {
     this.#checks = events.filter(({ type, data }) => type === 'RoomObserved' && data.owner !== undefined)
     const eventsByTime = groupByCallback(events)
     for (const callback of this.callbacks) {
-      this.#checkCallback(callback, eventsByTime.get(callback.time) ?? [])
+      this.#checkCallback(callback, eventsByTime)
     }
     for (const callback of this.callbacks) {
       if (eventsByTime.delete(callback.time)) {
@@ -230,12 +241,14 @@ export class Model {
     }
   }
 
-  #checkCallback(callback: Callback, copies: readonly LoggedEvent[]): void {
+  #checkCallback(callback: Callback, eventsByTime: ReadonlyMap<number, readonly LoggedEvent[]>): void {
+    const copies = eventsByTime.get(callback.time) ?? []
     const label = describeCallback(callback)
     if (copies.length === 0) {
       return ensure(this.findHolds(callback).length > 0 ? 'holdsProtect' : 'countsOnce', !isOwed(callback), `${label} is missing`)
     }
-    ensure('countsOnce', copies.length === 1, `${label} is recorded ${copies.length} times`)
+    const isCountRight = copies.length === 1 || isInBothRooms(callback, eventsByTime)
+    ensure('countsOnce', isCountRight, `${label} is recorded ${copies.length} times`)
     ensure('staysExpired', callback.status !== 'expired' || callback.mayReturn, `${label} is back`)
     const { owner, from, to, seats } = copies[0].data
     const accounts = [owner, from, to, seats?.[0]?.account].filter(Boolean)
