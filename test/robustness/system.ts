@@ -12,6 +12,7 @@ import { buildTestSettings, token, writeKey } from '../support/service/test-sett
 import { openTestStore, realServerUrl, type TestStore } from '../support/service/test-store.js'
 import { Auditor } from './auditor.js'
 import { describeCallback, isGift, type Callback } from './model/callback.js'
+import { graceMs } from './model/coverage.js'
 import { ensure } from './model/invariants.js'
 import { Model, retentionDays, type Snapshot } from './model/model.js'
 import { startBackend } from './simulation/backend.js'
@@ -103,7 +104,7 @@ export class System {
       LOG_LEVEL: 'warn',
       LIVE_CALLBACK_KEEP: giftCommand,
       LIVE_RECORD_ON_AIR: 'true',
-      CONFIRMATION_TIMEOUT_MS: '2000',
+      CONFIRMATION_TIMEOUT_MS: String(graceMs),
       DELIVERY_ALLOW: '127.0.0.1',
     })
     if (isShared) {

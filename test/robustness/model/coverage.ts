@@ -23,20 +23,33 @@ export interface ArrivalHistory {
   isolatedLosses: number
 }
 
+/** The simulated service's `CONFIRMATION_TIMEOUT_MS`, which is also how long it waits before it counts a callback as lost. */
+export const graceMs = 2_000
 /** A gap may be this much longer than the real one. */
 const maxExcessMs = 60_000
 const maxProbedExcessMs = 180_000
 /** One reading of the configuration before the outage and one after it, and the vendor's delay. */
 const maxConfigExcessMs = 270_000
+const essentialTypes = new Set(['RoomCreated', 'RoomDestroyed', 'OwnerChanged'])
 
 const getEnd = ({ to }: Gap): number => (to === null ? Infinity : Date.parse(to))
 
 const contains = (gap: Gap, { from, to }: Period): boolean => Date.parse(gap.from) <= from && to <= getEnd(gap)
 
-const checkArrival = (
-  gaps: readonly Gap[],
-  { outages, declaredGaps, resolvedGaps, unresolvedGaps, isolatedLosses }: ArrivalHistory,
-): void => {
+/**
+ * Each create advances the clock, so overlapping steps can delay callbacks beyond the grace period. True if that happened to several
+ * creates, destroys, or owner changes during the gap, and the gap ended with their arrival.
+ */
+const isExplainedByDelays = (gap: Gap, { callbacks, vendorClockOffsetMs }: Model): boolean => {
+  const overdue = callbacks.filter(({ type, time, sentAt: [firstSentAt] }) => {
+    const dueAt = time - vendorClockOffsetMs + graceMs
+    return essentialTypes.has(type) && firstSentAt > dueAt && contains(gap, { from: dueAt, to: dueAt })
+  })
+  return overdue.length >= 2 && overdue.some(({ sentAt: [firstSentAt] }) => getEnd(gap) <= firstSentAt + graceMs)
+}
+
+const checkArrival = (gaps: readonly Gap[], model: Model): void => {
+  const { outages, declaredGaps, resolvedGaps, unresolvedGaps, isolatedLosses } = model.arrival
   const detected = gaps.filter(({ cause }) => cause === 'not-arriving')
   const declared = gaps.filter(({ cause }) => cause === 'declared')
   for (const [periods, candidates] of [
@@ -60,7 +73,7 @@ const checkArrival = (
     const outage = outages.find((period) => contains(gap, period))
     const isTight =
       outage && getEnd(gap) - Date.parse(gap.from) <= outage.to - outage.from + (outage.isProbed ? maxProbedExcessMs : maxConfigExcessMs)
-    ensure('gapsAreReported', isTight, `No outage explains all of ${JSON.stringify(gap)}`)
+    ensure('gapsAreReported', isTight || isExplainedByDelays(gap, model), `No outage explains all of ${JSON.stringify(gap)}`)
   }
 }
 
@@ -80,13 +93,14 @@ export const restoreStatements = ({ declaredGaps, resolvedGaps }: Statements, ba
   unresolvedGaps: [...backup.unresolvedGaps, ...declaredGaps.filter((gap) => !backup.declaredGaps.includes(gap))],
 })
 
-export const checkCoverage = (gaps: readonly Gap[], { callbacks, cutoff, arrival }: Model, firstFaultAt: number): void => {
+export const checkCoverage = (gaps: readonly Gap[], model: Model, firstFaultAt: number): void => {
+  const { callbacks, cutoff } = model
   const isInGap = (time: number): boolean => gaps.some((gap) => Date.parse(gap.from) <= time && time <= getEnd(gap))
   const missed = callbacks.filter(({ status, sentAt, time }) => status === 'absent' && sentAt.length > 0 && time >= cutoff)
   for (const callback of missed) {
     ensure('gapsAreReported', callback.sentAt.some(isInGap), `${describeCallback(callback)} is in none of ${JSON.stringify(gaps)}`)
   }
-  checkArrival(gaps, arrival)
+  checkArrival(gaps, model)
   // A gap that reconciliation found stays open until the next callback.
   for (const gap of gaps.filter(({ cause }) => cause !== 'not-arriving')) {
     ensure('gapsAreReported', getEnd(gap) >= firstFaultAt - maxExcessMs, `No fault explains ${JSON.stringify(gap)}`)

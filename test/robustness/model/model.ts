@@ -71,7 +71,7 @@ export class Model {
     readonly callbacks: readonly Callback[],
     private readonly now: () => number,
     private readonly hasOneInstance: boolean,
-    private readonly vendorClockOffsetMs: number,
+    readonly vendorClockOffsetMs: number,
   ) {}
 
   get cutoff(): number {
