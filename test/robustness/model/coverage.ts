@@ -37,15 +37,21 @@ const getEnd = ({ to }: Gap): number => (to === null ? Infinity : Date.parse(to)
 const contains = (gap: Gap, { from, to }: Period): boolean => Date.parse(gap.from) <= from && to <= getEnd(gap)
 
 /**
- * Each create advances the clock, so overlapping steps can delay callbacks beyond the grace period. True if that happened to several
- * creates, destroys, or owner changes during the gap, and the gap ended with their arrival.
+ * Each create advances the clock, so overlapping steps can delay callbacks beyond the grace period. True if several creates, destroys, or
+ * owner changes were overdue at once, and the gap lasts only from the last callback before those changes to their arrival.
  */
 const isExplainedByDelays = (gap: Gap, { callbacks, vendorClockOffsetMs }: Model): boolean => {
-  const overdue = callbacks.filter(({ type, time, sentAt: [firstSentAt] }) => {
-    const dueAt = time - vendorClockOffsetMs + graceMs
-    return essentialTypes.has(type) && firstSentAt > dueAt && contains(gap, { from: dueAt, to: dueAt })
+  const sendTimes = callbacks.flatMap(({ sentAt }) => sentAt)
+  const delays = callbacks
+    .filter(({ type }) => essentialTypes.has(type))
+    .map(({ time, sentAt }) => ({ from: time - vendorClockOffsetMs, to: sentAt[0] }))
+  const dueTimes = delays.map(({ from }) => from + graceMs).filter((dueAt) => contains(gap, { from: dueAt, to: dueAt }))
+  return dueTimes.some((dueAt) => {
+    const overdue = delays.filter(({ from, to }) => from + graceMs <= dueAt && dueAt < to)
+    const lastCallbackAt = Math.max(...sendTimes.filter((sentAt) => overdue.every(({ from }) => sentAt <= from)))
+    const arrivedAt = Math.max(...overdue.map(({ to }) => to))
+    return overdue.length >= 2 && Date.parse(gap.from) >= lastCallbackAt - graceMs && getEnd(gap) <= arrivedAt + graceMs
   })
-  return overdue.length >= 2 && overdue.some(({ sentAt: [firstSentAt] }) => getEnd(gap) <= firstSentAt + graceMs)
 }
 
 const checkArrival = (gaps: readonly Gap[], model: Model): void => {

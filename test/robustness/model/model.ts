@@ -250,12 +250,14 @@ export class Model {
     const isCountRight = copies.length === 1 || isInBothRooms(callback, eventsByTime)
     ensure('countsOnce', isCountRight, `${label} is recorded ${copies.length} times`)
     ensure('staysExpired', callback.status !== 'expired' || callback.mayReturn, `${label} is back`)
-    const { owner, from, to, seats } = copies[0].data
-    const accounts = [owner, from, to, seats?.[0]?.account].filter(Boolean)
-    const isIntact = callback.accounts.every(
-      (account, index) => accounts[index] === account || (this.mayBeErased(account) && accounts[index]?.startsWith('erased:')),
-    )
-    ensure('figuresAreTrue', isIntact, `${label} names ${accounts.join()}`)
+    for (const { data } of copies) {
+      const { owner, from, to, seats } = data
+      const accounts = [owner, from, to, seats?.[0]?.account].filter(Boolean)
+      const isIntact = callback.accounts.every(
+        (account, index) => accounts[index] === account || (this.mayBeErased(account) && accounts[index]?.startsWith('erased:')),
+      )
+      ensure('figuresAreTrue', isIntact, `${label} names ${accounts.join()}`)
+    }
   }
 
   /** Retention waits for its own inbox, but only for a limited time for that of another instance. */
