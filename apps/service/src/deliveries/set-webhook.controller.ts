@@ -14,7 +14,7 @@ import { GetWebhookQuery } from './queries/get-webhook.handler.js'
 
 /**
  * Sets the URLs of outgoing webhooks. These routes are separate from `OutgoingWebhooksController` because they require the `events:read`
- * scope, even from administrators. A webhook exposes events, so whoever chooses its URL must have permission to read them.
+ * scope, even from administrators. A webhook exposes events, so a caller who sets its URL must be allowed to read them.
  */
 @ApiTags('webhooks')
 @RequireScopes('events:read')
