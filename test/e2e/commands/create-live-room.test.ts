@@ -49,6 +49,17 @@ describe('a create for a live room of the same owner', () => {
     expect(await listMissingCallbacks('reconnected')).toHaveLength(1)
   })
 
+  it('does not hide that callback if the room has changed since, so that the earlier create is rejected', async () => {
+    await steps.setFaults({ drop: 1 })
+    const { body } = await steps.create('changed').expect(202)
+    await steps.actAtVendor('transferOwner', 'changed', { newOwner: 'ben' })
+
+    await create('changed', { owner: 'ben' }).expect(200)
+
+    expect(await steps.waitForOutcome(body.operationId)).toMatchObject({ status: 'rejected', vendor: { errorCode: 0 } })
+    expect(await listMissingCallbacks('changed')).toHaveLength(1)
+  })
+
   it('does not hide an unreported transfer to that owner', async () => {
     await create('handed-over').expect(200)
     await steps.setFaults({ drop: 1 })

@@ -149,8 +149,12 @@ const isReportedByOperation = (operations: readonly Operation[], finding: Record
 const isCreatedByUs = (operations: readonly Operation[], { metadata: { operationId } }: RecordedFact): boolean => {
   const creates = operations.filter(({ kind }) => kind === 'create-room')
   const checkedIndex = creates.findIndex((create) => create.operationId === operationId)
-  return creates.slice(0, checkedIndex + 1).some((create) => create.status !== 'rejected' && !foundExistingRoom(create))
+  return creates.slice(0, checkedIndex + 1).some(mayHaveCreatedRoom)
 }
+
+/** A check can reject a create that the vendor accepted, because the room has changed since. */
+const mayHaveCreatedRoom = (create: Operation): boolean =>
+  create.vendor?.errorCode === 0 || (create.status !== 'rejected' && !foundExistingRoom(create))
 
 /**
  * True if a callback reports the same change that reconciliation found. The callback's event time must fall after the old value was last
