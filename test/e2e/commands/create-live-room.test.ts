@@ -49,7 +49,7 @@ describe('a create for a live room of the same owner', () => {
     expect(await listMissingCallbacks('reconnected')).toHaveLength(1)
   })
 
-  it('does not hide that callback if the room has changed since, so that the earlier create is rejected', async () => {
+  it('does not hide the lost callback of an accepted create that reconciliation rejects', async () => {
     await steps.setFaults({ drop: 1 })
     const { body } = await steps.create('changed').expect(202)
     await steps.actAtVendor('transferOwner', 'changed', { newOwner: 'ben' })

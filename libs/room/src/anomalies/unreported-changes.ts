@@ -152,7 +152,7 @@ const isCreatedByUs = (operations: readonly Operation[], { metadata: { operation
   return creates.slice(0, checkedIndex + 1).some(mayHaveCreatedRoom)
 }
 
-/** A check can reject a create that the vendor accepted, because the room has changed since. */
+/** A create that the vendor accepted made the room, even if reconciliation later found other values and rejected the operation. */
 const mayHaveCreatedRoom = (create: Operation): boolean =>
   create.vendor?.errorCode === 0 || (create.status !== 'rejected' && !foundExistingRoom(create))
 
