@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { parse } from 'csv-parse/sync'
 import fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { VendorClock } from '#live-engine'
 import { GracePeriod } from '../../../libs/ledger/src/reconciliation/grace-period.js'
 import { imitateReboot } from '../../support/faults/machine-uptime.js'
 import { sendCallbacks } from '../../support/steps/on-air-steps.js'
@@ -17,6 +18,19 @@ const stepSeconds = 600
 const minimums = [0, 1800]
 const warningColumns = ['uncertain', 'withOnAirWarnings', 'withGaps', 'withoutOnAir', 'withoutStatistics']
 const pass = (seconds) => vi.setSystemTime(Date.now() + seconds * 1000)
+
+/**
+ * Freezes one clock for the service and the vendor, until the test ends. The service gets no samples of the vendor's time: its estimate runs
+ * on the monotonic clock, so after each `pass`, it would be behind until the next response, and would misdate a loss.
+ */
+const freezeSharedClock = () => {
+  vi.useFakeTimers({ toFake: ['Date'], now: Date.parse(`${day}T12:00:00Z`) })
+  const spies = ['noteResponse', 'noteCallback'].map((method) => vi.spyOn(VendorClock.prototype, method).mockReturnValue(undefined))
+  onTestFinished(() => {
+    spies.forEach((spy) => spy.mockRestore())
+    vi.useRealTimers()
+  })
+}
 
 /**
  * A whole show, or a co-host's whole turn, leaves no trace if it falls into the reboot. Only the statement's coverage gap tells. The pay
@@ -41,8 +55,7 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'the true pay', () => {
   afterAll(() => postgres.close())
 
   const startLedger = async (engine, evenings, RECONCILE_RATE = '100') => {
-    vi.useFakeTimers({ toFake: ['Date'], now: Date.parse(`${day}T12:00:00Z`) })
-    onTestFinished(() => void vi.useRealTimers())
+    freezeSharedClock()
     const vendor = await startEveningVendor(evenings)
     onTestFinished(vendor.close)
     vendor.setPaused(true)
@@ -168,6 +181,7 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'the true pay', () => {
 
       const pay = await readPay(world, evenings)
       expect(pay.filter((row) => !row.isRight && !row.isMarked && !leavesNoTrace(row))).toEqual([])
+      expect((await world.reader('get', '/v1/coverage').expect(200)).body.items).toMatchObject([{ cause: 'not-running' }])
       const { headers } = await world.reader('get', `/v1/broadcasts/summary?by=owner-day&from=${day}&zone=UTC`).expect(200)
       expect(headers).toMatchObject({ 'ledger-coverage-gaps': '1', 'ledger-brief-restarts': '0' })
     })
