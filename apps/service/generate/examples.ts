@@ -47,7 +47,7 @@ const values: Readonly<Record<string, readonly unknown[]>> = {
   'Webhook.from': ['start'],
   'Webhook.why': [null],
   'WebhookBody.from': ['start'],
-  'ServiceStatus.version': ['0.13.0'],
+  'ServiceStatus.version': ['0.14.0'],
   'ServiceStatus.nodeVersion': ['v24.11.0'],
   'ServiceStatus.checklist': [[{ id: 'reason-required', ok: true }]],
   'ProblemTypesItem.status': [404],
