@@ -74,7 +74,7 @@ jobs:
       - name: Build the last release
         if: matrix.part == 'chaos'
         run: |
-          git worktree add --detach /opt/last-release 07da721f # 0.12.0
+          git worktree add --detach /opt/last-release 5a357710 # 0.13.0
           (cd /opt/last-release && npm ci)
           echo TEST_LAST_RELEASE=/opt/last-release >> "$GITHUB_ENV"
       - run: npm ci
