@@ -150,7 +150,7 @@ var getUtcOffsetMs = (unixMs, timeZone) => {
 	const offsetSeconds = Number(hours) * 3600 + Number(minutes) * 60 + Number(seconds);
 	return (sign === "-" ? -offsetSeconds : offsetSeconds) * 1e3;
 };
-// libs/platform/src/observability/escape-control-characters.ts
+// libs/platform/src/logging/escape-control-characters.ts
 /**
 * Matches characters that a terminal interprets or hides: control characters other than the line feed, format characters such as
 * bidirectional overrides, line and paragraph separators, and lone surrogates.

@@ -1,5 +1,5 @@
 import { errors, type JWTPayload } from 'jose'
-import { scopes, type Credential } from './credential.js'
+import { scopes, type Credential } from '../routes/credential.js'
 
 /** The maximum length of the `sub` claim, as set by OpenID Connect. */
 const maxSubjectBytes = 255

@@ -2,7 +2,7 @@ import { hash, timingSafeEqual } from 'node:crypto'
 import { readFileSync, statSync } from 'node:fs'
 import { decodeText, tryParseJson } from '#formats'
 import { isHashOfWeakSecret } from '../settings/published-secrets.js'
-import { scopes, type Credential, type Scope } from './credential.js'
+import { scopes, type Credential, type Scope } from '../routes/credential.js'
 
 interface ApiKey {
   readonly credential: Credential

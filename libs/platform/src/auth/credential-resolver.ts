@@ -1,7 +1,7 @@
 import { invalidFieldProblem, Problem } from '../problems/problem.js'
 import type { ApiKeys } from './api-keys.js'
-import type { Credential } from './credential.js'
-import { accessTokenParameter } from './decorators.js'
+import type { Credential } from '../routes/credential.js'
+import { accessTokenParameter } from '../routes/decorators.js'
 import { createFailedAuthLimiter, type FailedAuthLimiter } from './failed-auth-limiter.js'
 import type { OidcVerifier } from './oidc.js'
 

@@ -2,8 +2,8 @@ import type { FastifyContextConfig, FastifyInstance, FastifyReply, onSendHookHan
 import { isApiDocsRoute } from '../http/open-api.js'
 import { Problem } from '../problems/problem.js'
 import type { CredentialResolver, RequestCredentials } from './credential-resolver.js'
-import { attachScopes, type Credential, type Requester, type RequiredScopes, type RouteAccess, type Scope } from './credential.js'
-import { accessTokenParameter, type AuthenticatedRequest } from './decorators.js'
+import { attachScopes, type Credential, type Requester, type RequiredScopes, type RouteAccess, type Scope } from '../routes/credential.js'
+import { accessTokenParameter, type AuthenticatedRequest } from '../routes/decorators.js'
 import { parseOnBehalfOf, readOnBehalfOf } from './on-behalf-of.js'
 
 declare module 'fastify' {

@@ -1,7 +1,7 @@
 import { createRemoteJWKSet, customFetch, decodeJwt, errors, jwtVerify, type FetchImplementation, type JWTVerifyGetKey } from 'jose'
 import { Problem } from '../problems/problem.js'
 import { readAccessToken, rejectToken, toRejectedToken, type RejectedToken } from './access-token.js'
-import type { Credential } from './credential.js'
+import type { Credential } from '../routes/credential.js'
 
 /** Only asymmetric algorithms are allowed. With a shared secret, anyone who can verify a token can also sign one. */
 const algorithms = ['RS256', 'PS256', 'ES256', 'ES384', 'EdDSA', 'Ed25519']

@@ -1,5 +1,5 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import { getBasePath } from '../http/paths.js'
+import { getBasePath } from '../routes/paths.js'
 import { createSealer } from './sealer.js'
 
 /** Times are in Unix milliseconds. */

@@ -1,7 +1,7 @@
 import { LRUCache } from 'lru-cache'
 import { Problem } from '../problems/problem.js'
 import type { AuthorizationCodeFlow } from './code-flow.js'
-import type { Scope } from './credential.js'
+import type { Scope } from '../routes/credential.js'
 import type { OidcVerifier } from './oidc.js'
 import { createSealer } from './sealer.js'
 

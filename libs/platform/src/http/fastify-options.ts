@@ -6,7 +6,7 @@ import { Problem, type ProblemOptions } from '../problems/problem.js'
 import { problemMediaType, sendProblem } from '../problems/send-problem.js'
 import { toProblem } from '../problems/to-problem.js'
 import { endConnection } from './connections.js'
-import { toRedactedPath } from './paths.js'
+import { toRedactedPath } from '../routes/paths.js'
 import { getSecurityHeaders } from './security-headers.js'
 
 const headersTimeoutMs = 5_000

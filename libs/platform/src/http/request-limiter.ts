@@ -1,5 +1,5 @@
 import { ConcurrencyLimiter } from '#async'
-import type { AuthenticatedRequest } from '../auth/decorators.js'
+import type { AuthenticatedRequest } from '../routes/decorators.js'
 import { Problem } from '../problems/problem.js'
 import { toRateLimitKey } from './ip-addresses.js'
 

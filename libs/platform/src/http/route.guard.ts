@@ -1,7 +1,7 @@
 import { Injectable, type CanActivate, type ExecutionContext } from '@nestjs/common'
 import { ROUTE_ARGS_METADATA } from '@nestjs/common/constants.js'
 import { RouteParamtypes } from '@nestjs/common/enums/route-paramtypes.enum.js'
-import type { AuthenticatedRequest } from '../auth/decorators.js'
+import type { AuthenticatedRequest } from '../routes/decorators.js'
 import { Problem } from '../problems/problem.js'
 
 /**

@@ -1,6 +1,6 @@
 import { pino, type DestinationStream, type Logger } from 'pino'
 import { createToken } from '../injection/index.js'
-import { escapeControlCharacters } from '../observability/escape-control-characters.js'
+import { escapeControlCharacters } from './escape-control-characters.js'
 import { serializeError } from './serialize-error.js'
 
 /** The injection token of the root logger. */

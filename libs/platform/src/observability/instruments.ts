@@ -1,6 +1,6 @@
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from '@prometheus-io/client'
 import { withTimeout } from '#async'
-import { getDroppedLines } from './non-blocking-output.js'
+import { getDroppedLines } from '../logging/non-blocking-output.js'
 
 export const metricsRegistry = new Registry()
 // `promtool check metrics` rejects two default metrics, because their names contain their types. Their sampler cannot be turned off, so it

@@ -1,6 +1,6 @@
 import { Controller, Get, Header } from '@nestjs/common'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
-import { Public } from '../auth/decorators.js'
+import { Public } from '../routes/decorators.js'
 import { metricsRegistry } from './instruments.js'
 
 @ApiTags('operating')

@@ -1,7 +1,7 @@
 import type { ServerResponse } from 'node:http'
 import type { FastifyInstance } from 'fastify'
 import type { Logger } from 'pino'
-import { describeRequest } from '../http/paths.js'
+import { describeRequest } from '../routes/paths.js'
 import { registerCounter, registerHistogram } from './instruments.js'
 
 const labelNames = ['method', 'route', 'status'] as const

@@ -1,6 +1,6 @@
 import { Catch, Inject, type ArgumentsHost, type ExceptionFilter } from '@nestjs/common'
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import { describeRequest, toRedactedPath } from '../http/paths.js'
+import { describeRequest, toRedactedPath } from '../routes/paths.js'
 import { LOGGER, type Logger } from '../logging/index.js'
 import { sendProblem } from './send-problem.js'
 import { toProblem } from './to-problem.js'

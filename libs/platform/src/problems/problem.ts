@@ -1,4 +1,4 @@
-import { toUriReference } from '../http/paths.js'
+import { toUriReference } from '../routes/paths.js'
 import { problemTypes, type ProblemType } from './problem-types.js'
 
 export interface ProblemOptions {

@@ -1,7 +1,7 @@
 import { Controller, Get, Headers, Param, Res } from '@nestjs/common'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { FastifyReply } from 'fastify'
-import { Public } from '../auth/decorators.js'
+import { Public } from '../routes/decorators.js'
 import { Problem } from './problem.js'
 import { problemTypes, type ProblemType } from './problem-types.js'
 

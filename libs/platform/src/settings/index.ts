@@ -1,11 +1,11 @@
 // Settings and other startup code. This entry point does not import Nest, which takes a second to load.
 export { ApiKeysFileError, openApiKeys, parseApiKeys, type ApiKeys, type ApiKeySummary } from '../auth/api-keys.js'
-export { scopes } from '../auth/credential.js'
+export { scopes } from '../routes/credential.js'
 export { getLocalUrl } from './addresses.js'
 export { fingerprintCredentials } from './credentials-fingerprint.js'
 export { maxBodyBytes } from '../http/body-limit.js'
-export { makeOutputNonBlocking } from '../observability/non-blocking-output.js'
-export { escapeControlCharacters } from '../observability/escape-control-characters.js'
+export { makeOutputNonBlocking } from '../logging/non-blocking-output.js'
+export { escapeControlCharacters } from '../logging/escape-control-characters.js'
 export { isVariableSet, isVendorConfigured, type Environment } from './environment.js'
 export { listEnvWarnings, withEnvFile } from './env-file.js'
 export {

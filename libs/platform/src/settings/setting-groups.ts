@@ -1,6 +1,6 @@
 import { BlockList } from 'node:net'
 import { join } from 'node:path'
-import { scopes, type Scope } from '../auth/credential.js'
+import { scopes, type Scope } from '../routes/credential.js'
 import { isLoopback, parseIpRanges } from './addresses.js'
 import { invalidEventStoreUrlMessage, findPrefixProblem, parseEventStoreUrl, type EventStoreSettings } from './event-store-url.js'
 import { expandHomeDirectory } from './raw-values.js'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { escapeControlCharacters } from '../src/settings/index.js'
+import { escapeControlCharacters } from '../../src/settings/index.js'
 
 it.each([
   ['Name 房间 é 🎤\n', 'Name 房间 é 🎤\n'],

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { createTestLogger, type LogEntry } from '../../../test/support/service/test-logger.js'
+import { createTestLogger, type LogEntry } from '../../../../test/support/service/test-logger.js'
 
 const logError = (err: unknown): LogEntry => {
   const entries: LogEntry[] = []

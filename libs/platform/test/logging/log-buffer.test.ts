@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { LogBuffer } from '../src/observability/log-buffer.js'
+import { LogBuffer } from '../../src/logging/log-buffer.js'
 
 /** A destination that accepts `freeBytes` more bytes, and then fails with the error code. */
 const createDestination = (code: string, freeBytes: number) => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { createThrottledReporter } from '../src/index.js'
+import { createThrottledReporter } from '../../src/index.js'
 
 it('reports the first occurrence of a problem immediately, and the number of repeats a minute later', () => {
   let now = 0
