@@ -1,5 +1,6 @@
 // Settings and other startup code. This entry point does not import Nest, which takes a second to load.
 export { ApiKeysFileError, openApiKeys, parseApiKeys, type ApiKeys, type ApiKeySummary } from '../auth/api-keys.js'
+export { loadOidc } from '../auth/load-oidc.js'
 export { scopes } from '../routes/credential.js'
 export { getLocalUrl } from './addresses.js'
 export { fingerprintCredentials } from './credentials-fingerprint.js'
@@ -31,5 +32,3 @@ export {
 } from './settings-error.js'
 export { createSettingsReader } from './settings-reader.js'
 export { findVendorAppMismatch } from './validate-ledger-app.js'
-/** Loaded on demand, because few deployments use OIDC and its dependencies are slow to load. */
-export const loadOidc = () => import('../auth/oidc.js')
