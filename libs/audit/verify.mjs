@@ -1005,7 +1005,7 @@ var collectTrustedKeys = (first, statements) => {
 	}
 	return [...keys.values()];
 };
-// libs/audit/src/restores/restore-record.ts
+// libs/audit/src/restore-record.ts
 var restoresStream = "restores";
 /**
 * Parses a restore record. Returns undefined if the event is not a valid record, such as an event that another program wrote to the
@@ -2398,7 +2398,7 @@ var briefRestartMs = 6e4;
 /** Returns true for a clean restart of under a minute whose callbacks may have been held. Texts for people leave these out. */
 var isBriefRestart = ({ from, to, cleanStop }) => cleanStop === true && toMs(to) - toMs(from) < briefRestartMs;
 var toMs = (time) => typeof time === "string" ? Date.parse(time) : time ?? 1e400;
-// libs/audit/src/export/filter.ts
+// libs/audit/src/event-filter.ts
 var hasExportFilter = (filter) => Object.values(filter).some((value) => value !== void 0);
 /** Returns true if `roomId` is the only filter. In that case, the export must contain the room's revisions without gaps. */
 var isRoomOnlyFilter = ({ roomId, ...others }) => roomId !== void 0 && !hasExportFilter(others);
@@ -4221,7 +4221,7 @@ var EventComparison = class {
 		return first !== void 0;
 	}
 };
-// libs/audit/src/export/verify/comparison/compare-events.ts
+// libs/audit/src/export/verify/compare-events.ts
 /** A callback body can have a megabyte, so a message shows this many characters around the first difference. */
 var maxValueLength = 300;
 var describeValues = ({ before, after }) => {
@@ -4352,7 +4352,7 @@ var EventComparer = class {
 		}
 	}
 };
-// libs/audit/src/export/verify/comparison/compare-exports.ts
+// libs/audit/src/export/verify/compare-exports.ts
 /** @throws CannotVerifyError if the earlier file is not an export, or if `old` is not its checkpoint */
 var compareExports = async (lines, earlierLines, { trust, earlierTrust = trust, old, allowUnsealed = false }) => {
 	const [findings, earlierFindings] = [createFindingCollector(), createFindingCollector()];

@@ -1,7 +1,7 @@
 // Makes the ledger tamper-evident: a Merkle tree over the events, signed checkpoints, key rotation, and verifiable exports.
-// Start reading at `leaf.ts` and `log/audit-log.ts`, then `checkpoints/checkpoint-signer.ts`. `export/` writes and verifies exports,
+// Start reading at `leaf.ts` and `log/audit-log.ts`, then `signing/checkpoint-signer.ts`. `export/` writes and verifies exports,
 // `event-index/` finds events without scanning the log, and `restores/` detects and records the loss of events.
-export { createCheckpointSigner, type CheckpointSigner } from './checkpoints/checkpoint-signer.js'
+export { createCheckpointSigner, type CheckpointSigner } from './signing/checkpoint-signer.js'
 export {
   acknowledgeRestoreHint,
   CheckpointRefusedError,

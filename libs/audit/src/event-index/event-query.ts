@@ -1,7 +1,7 @@
 import { listErasedCallbackTimes } from '#room'
 import type { RecordedEvent } from '#store'
-import { getField, listFilterAccounts, matchesExportFilter, parseErasureRecord, type ExportFilter } from '../export/filter.js'
-import { restoresStream } from '../restores/restore-record.js'
+import { getField, listFilterAccounts, matchesExportFilter, parseErasureRecord, type ExportFilter } from '../event-filter.js'
+import { restoresStream } from '../restore-record.js'
 
 /** The conditions that the index resolves by key. A query can have at most one of them. */
 type KeyCondition =

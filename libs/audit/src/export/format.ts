@@ -1,7 +1,7 @@
 import { sha256, toBase64, areBytesEqual } from '#audit/crypto'
 import type { Checkpoint, MerkleLeaf, MissingEventRange } from '#audit/proofs'
 import type { RecordedEvent } from '#store/event'
-import type { ExportFilter } from './filter.js'
+import type { ExportFilter } from '../event-filter.js'
 
 // The line formats of an NDJSON export, as specified in docs/reference/export-format.md.
 

@@ -1,4 +1,4 @@
-export { type ExportFilter } from './filter.js'
+export { type ExportFilter } from '../event-filter.js'
 export { formatExportRow, type ExportFooter, type ExportHeader, type ExportRow } from './format.js'
 export type { LedgerStatement, RoomOwners, StatedOwnerChange } from './statement.js'
 export * from './verify/index.js'

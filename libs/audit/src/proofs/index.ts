@@ -17,4 +17,4 @@ export {
   type MissingEventRange,
   type RestoreRecord,
   type RestoreRequester,
-} from '../restores/restore-record.js'
+} from '../restore-record.js'

@@ -8,7 +8,7 @@ import {
   type RestoreData,
   type RestoreRecord,
   type RestoreRequester,
-} from './restore-record.js'
+} from '../restore-record.js'
 import type { MissingEvents } from './scan-log.js'
 
 export const maxRestoreReasonBytes = 1024

@@ -1,6 +1,6 @@
 import type { EventLog, RecordedEvent } from '#store'
 import { isAuditedStream } from '../leaf.js'
-import { isRangeRecordedAsMissing, type MissingEventRange, type RestoreRecord } from './restore-record.js'
+import { isRangeRecordedAsMissing, type MissingEventRange, type RestoreRecord } from '../restore-record.js'
 
 /** The events that are missing from the audited streams, for example because they were deleted and then scavenged by EventStoreDB. */
 export interface MissingEvents {

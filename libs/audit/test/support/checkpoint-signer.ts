@@ -1,7 +1,7 @@
 import { onTestFinished } from 'vitest'
 import type { EventStore } from '#store'
 import { createCheckpointSigner, openCheckpointStream, type CheckpointSigner } from '../../src/index.js'
-import type { CheckpointSignerOptions } from '../../src/checkpoints/checkpoint-signer.js'
+import type { CheckpointSignerOptions } from '../../src/signing/checkpoint-signer.js'
 import { startAuditLog, type registerTestKey } from './ledger.js'
 import { collectMessages } from '../../../../test/support/service/test-logger.js'
 

@@ -1,6 +1,6 @@
 import { decodeStrictBase64, hashSize } from '#audit/proofs'
 import { emptiedEventType } from '#room'
-import { parseErasureRecord } from '../filter.js'
+import { parseErasureRecord } from '../../event-filter.js'
 import type { ExportRow } from '../format.js'
 import type { VerifierMessage } from './messages.js'
 

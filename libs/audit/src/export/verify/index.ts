@@ -1,5 +1,5 @@
 // Verifies an export. Start reading at `verify-evidence.ts`. This code also runs in browsers, so it must not import Node's built-in modules.
-export { compareExports } from './comparison/compare-exports.js'
+export { compareExports } from './compare-exports.js'
 export { evidenceFileNames, findEvidenceFiles, readTextFile } from './evidence-files.js'
 export { CannotVerifyError, describeFailure, type InputFile } from './input-file.js'
 export { splitLines, transcodeToUtf8, readExportLines } from './lines.js'

@@ -14,7 +14,7 @@ import {
   type Request,
   type RoomEvent,
 } from '#room'
-import type { ExportFilter } from '../filter.js'
+import type { ExportFilter } from '../../event-filter.js'
 import type { ExportRow } from '../format.js'
 import type { LedgerStatement, RoomOwners, StatedOwnerChange, StatedOwnership } from '../statement.js'
 import type { ComparedLines } from './comparison/compare-checkpoint.js'

@@ -12,7 +12,7 @@ import {
   roomStreamPrefix,
   type RoomEvent,
 } from '#room'
-import type { ExportFilter } from '../filter.js'
+import type { ExportFilter } from '../../event-filter.js'
 import { formatExportRow, type ExportFooter, type ExportHeader, type ExportRow } from '../format.js'
 import type { VerifierMessageCode, VerifierMessage } from './messages.js'
 

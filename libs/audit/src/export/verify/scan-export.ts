@@ -11,7 +11,7 @@ import {
   type RestoreRecord,
 } from '#audit/proofs'
 import { toRoomStreamName } from '#room'
-import { hasExportFilter, isRoomOnlyFilter, createExportSelector } from '../filter.js'
+import { hasExportFilter, isRoomOnlyFilter, createExportSelector } from '../../event-filter.js'
 import { supportedExportVersions, createLeafHashPrefixCollector, type ExportFooter, type ExportHeader, type ExportRow } from '../format.js'
 import type { CheckpointComparer } from './comparison/compare-checkpoint.js'
 import { createErasureTracker } from './erasures.js'

@@ -1,6 +1,6 @@
 import { parseUnverifiedCheckpoint, verifyNote } from '#audit/proofs'
 import { decodeText } from '#formats'
-import { compareExports } from './comparison/compare-exports.js'
+import { compareExports } from './compare-exports.js'
 import { evidenceFileNames, type EvidenceFiles } from './evidence-files.js'
 import { CannotVerifyError, readBytes, type InputFile } from './input-file.js'
 import { readExportLines } from './lines.js'

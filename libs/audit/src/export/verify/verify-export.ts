@@ -1,6 +1,6 @@
 import { areBytesEqual, asBytes } from '#audit/crypto'
 import { decodeStrictBase64, getKeyFingerprint, verifyConsistencyProof, type Checkpoint } from '#audit/proofs'
-import { isRoomOnlyFilter } from '../filter.js'
+import { isRoomOnlyFilter } from '../../event-filter.js'
 import type { ExportHeader } from '../format.js'
 import { parseStatement } from '../statement.js'
 import { checkExportFooter } from './check-footer.js'

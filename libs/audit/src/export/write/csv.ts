@@ -1,7 +1,7 @@
 import { describeMissingRanges, parseRestoreRecord, type RestoreRecord } from '#audit'
 import { formatCsvLine, formatCsvRow, type CsvIdStyle } from '#formats'
 import { getRoomIdOfStream } from '#room'
-import { getFieldAtPath } from '../filter.js'
+import { getFieldAtPath } from '../../event-filter.js'
 import { readEventsForExport, type EventSelection, type ExportSource } from './select-leaves.js'
 
 /**

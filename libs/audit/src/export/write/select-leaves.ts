@@ -18,7 +18,7 @@ import {
   hasExportFilter,
   type ExportFilter,
   type ExportSelector,
-} from '../filter.js'
+} from '../../event-filter.js'
 import type { LedgerStatement } from '../statement.js'
 
 export interface ExportSource {

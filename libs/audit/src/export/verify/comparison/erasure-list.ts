@@ -1,7 +1,7 @@
 // Groups the erased events into one entry for each erasure, so that the auditor can ask for its request.
 import { isAccountValue, readBodyValues } from '#formats'
 import { emptiedEventType, getRoomIdOfStream } from '#room'
-import { getFieldAtPath } from '../../filter.js'
+import { getFieldAtPath } from '../../../event-filter.js'
 import type { EventComparison } from './erasure-rule.js'
 import type { EventContent } from './field-kinds.js'
 import type { Placeholders } from './placeholders.js'

@@ -3,7 +3,7 @@
 import { toCanonicalJson } from '#audit/proofs'
 import { readBodyValues } from '#formats'
 import { emptiedEventType, getRoomIdOfStream } from '#room'
-import { getField, getFieldAtPath } from '../../filter.js'
+import { getField, getFieldAtPath } from '../../../event-filter.js'
 import type { VerifierMessage } from '../messages.js'
 import { isObject } from '../parse-line.js'
 import { isClearedForeignEvent, isEmptiedByRetention } from './cleared-events.js'

@@ -1,6 +1,6 @@
 // Says what the fields of an event hold, as far as that decides what an erasure may do to them.
 import { findEventRules, type FieldRule, type StringKind } from '#room'
-import { getField } from '../../filter.js'
+import { getField } from '../../../event-filter.js'
 import type { ExportRow } from '../../format.js'
 
 export type EventContent = ExportRow['content']

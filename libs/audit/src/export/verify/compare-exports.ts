@@ -1,13 +1,13 @@
 // Verifies an export against the one that the auditor kept. Both are in recording order, so they are read side by side, once.
 import { toCanonicalJson } from '#audit/proofs'
-import type { ExportFilter } from '../../filter.js'
-import { parseStatement } from '../../statement.js'
-import { createFindingCollector, type FindingCollector } from '../findings.js'
-import { CannotVerifyError } from '../input-file.js'
-import type { RawLine } from '../lines.js'
-import type { VerifierMessage } from '../messages.js'
-import { scanRows, type ScannedExport } from '../scan-export.js'
-import { verifyTrustedCheckpoint, type TrustedKeyLookup } from '../trust.js'
+import type { ExportFilter } from '../../event-filter.js'
+import { parseStatement } from '../statement.js'
+import { createFindingCollector, type FindingCollector } from './findings.js'
+import { CannotVerifyError } from './input-file.js'
+import type { RawLine } from './lines.js'
+import type { VerifierMessage } from './messages.js'
+import { scanRows, type ScannedExport } from './scan-export.js'
+import { verifyTrustedCheckpoint, type TrustedKeyLookup } from './trust.js'
 import {
   checkContinuation,
   checkWholeFile,
@@ -15,8 +15,8 @@ import {
   toVerdict,
   type ExportVerdict,
   type VerifyExportOptions,
-} from '../verify-export.js'
-import { CheckpointComparer } from './compare-checkpoint.js'
+} from './verify-export.js'
+import { CheckpointComparer } from './comparison/compare-checkpoint.js'
 import { EventComparer } from './compare-events.js'
 
 export interface CompareExportsOptions extends Pick<VerifyExportOptions, 'trust' | 'old' | 'allowUnsealed'> {

@@ -1,13 +1,13 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { createMemoryStore } from '../../store/test/support/memory-store.js'
-import { eventually } from '../../../test/support/runner/eventually.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
+import { eventually } from '../../../../test/support/runner/eventually.js'
 import { createClock, type EventStore } from '#store'
 import { openEsdbStoreWithoutProjections } from '#store/eventstoredb'
-import { startDouble } from '../../../test/double/index.js'
-import { registerSigningKey, verifyCheckpoint, openCheckpointStream, signRotationStatement } from '../src/index.js'
-import { registerTestKey, origin, appendToStreams, computeExpectedRoot } from './support/ledger.js'
-import { createTestSigner, captureSigningError, readSignedCheckpoints, readCheckpointSizes } from './support/checkpoint-signer.js'
-import { withRawView } from '../../../test/support/fixtures/raw-view.js'
+import { startDouble } from '../../../../test/double/index.js'
+import { registerSigningKey, verifyCheckpoint, openCheckpointStream, signRotationStatement } from '../../src/index.js'
+import { registerTestKey, origin, appendToStreams, computeExpectedRoot } from '../support/ledger.js'
+import { createTestSigner, captureSigningError, readSignedCheckpoints, readCheckpointSizes } from '../support/checkpoint-signer.js'
+import { withRawView } from '../../../../test/support/fixtures/raw-view.js'
 
 describe('the checkpoint signer', () => {
   it('signs a checkpoint of the whole log on request, and reuses it until the log grows', async () => {

@@ -7,9 +7,9 @@ import type { AuditLog } from '../log/audit-log.js'
 import { formatCheckpoint, verifyCheckpoint } from '../notes/checkpoint.js'
 import { signNote } from '../notes/sign.js'
 import type { NoteVerifier } from '../notes/verifier.js'
-import type { RestoreRecord } from '../restores/restore-record.js'
+import type { RestoreRecord } from '../restore-record.js'
 import { appendRestore, readRestores, type RestoreAcknowledgment } from '../restores/restore-stream.js'
-import type { CheckpointSink } from './sink.js'
+import type { CheckpointSink } from '../checkpoints/sink.js'
 import {
   CheckpointRefusedError,
   wasCheckpointLostInRestore,
@@ -19,10 +19,10 @@ import {
   waitForMerkleTreeOrThrow,
   type SignedTreeHead,
   type SigningRefusal,
-} from './continuity.js'
+} from '../checkpoints/continuity.js'
 import { ContinuityGuard } from './continuity-guard.js'
-import { openCheckpointStream, type SignedCheckpoint } from './checkpoint-stream.js'
-import { assertSinkRestoreRecorded, createCheckpointPublisher, readSinkState } from './sink-publisher.js'
+import { openCheckpointStream, type SignedCheckpoint } from '../checkpoints/checkpoint-stream.js'
+import { assertSinkRestoreRecorded, createCheckpointPublisher, readSinkState } from '../checkpoints/sink-publisher.js'
 
 export interface CheckpointSignerOptions {
   readonly auditLog: AuditLog

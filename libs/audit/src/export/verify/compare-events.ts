@@ -1,13 +1,13 @@
 import { toCanonicalJson } from '#audit/proofs'
 import { emptiedEventType, getRoomIdOfStream } from '#room'
-import { createFindingCollector } from '../findings.js'
-import type { VerifierMessage } from '../messages.js'
-import type { ScannedRow } from '../scan-export.js'
-import { ErasureList, type ListedErasure } from './erasure-list.js'
-import { EventComparison, type Difference, type RuleContext } from './erasure-rule.js'
-import { EventIds } from './event-ids.js'
-import { listAccounts, type EventContent } from './field-kinds.js'
-import { placeholderPattern, Placeholders } from './placeholders.js'
+import { createFindingCollector } from './findings.js'
+import type { VerifierMessage } from './messages.js'
+import type { ScannedRow } from './scan-export.js'
+import { ErasureList, type ListedErasure } from './comparison/erasure-list.js'
+import { EventComparison, type Difference, type RuleContext } from './comparison/erasure-rule.js'
+import { EventIds } from './comparison/event-ids.js'
+import { listAccounts, type EventContent } from './comparison/field-kinds.js'
+import { placeholderPattern, Placeholders } from './comparison/placeholders.js'
 
 /** A callback body can have a megabyte, so a message shows this many characters around the first difference. */
 const maxValueLength = 300

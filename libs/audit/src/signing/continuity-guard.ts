@@ -2,7 +2,7 @@ import type { Logger } from 'pino'
 import { recheckOnLeader, type EventStore } from '#store'
 import type { AuditLog } from '../log/audit-log.js'
 import { LossDetector } from '../restores/loss-detector.js'
-import type { RestoreRecord } from '../restores/restore-record.js'
+import type { RestoreRecord } from '../restore-record.js'
 import { hasUnacknowledgedGaps, listUnacknowledgedRanges, type MissingEvents } from '../restores/scan-log.js'
 import {
   waitForMerkleTreeOrThrow,
@@ -11,7 +11,7 @@ import {
   UnacknowledgedLossError,
   type TreeHeadMismatch,
   type TreeHeadsBySource,
-} from './continuity.js'
+} from '../checkpoints/continuity.js'
 
 /** Checks that the log still contains everything that was signed before. Every method can throw `StoreUnavailableError`. */
 export class ContinuityGuard {

@@ -1,13 +1,13 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { createMemoryStore } from '../../store/test/support/memory-store.js'
-import { eventually } from '../../../test/support/runner/eventually.js'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
+import { eventually } from '../../../../test/support/runner/eventually.js'
 import type { EventStore } from '#store'
-import { formatCheckpoint, openCheckpointSink, signNote, type CheckpointSink } from '../src/index.js'
-import { registerTestKey, expectCaughtUp, createTestDirectory, origin, appendToStreams, computeExpectedRoot } from './support/ledger.js'
-import { createTestSigner, captureSigningError, readCheckpointSizes, type TestSigningKey } from './support/checkpoint-signer.js'
-import { withRawView } from '../../../test/support/fixtures/raw-view.js'
+import { formatCheckpoint, openCheckpointSink, signNote, type CheckpointSink } from '../../src/index.js'
+import { registerTestKey, expectCaughtUp, createTestDirectory, origin, appendToStreams, computeExpectedRoot } from '../support/ledger.js'
+import { createTestSigner, captureSigningError, readCheckpointSizes, type TestSigningKey } from '../support/checkpoint-signer.js'
+import { withRawView } from '../../../../test/support/fixtures/raw-view.js'
 
 describe('a checkpoint signer with external checkpoint storage (a sink)', () => {
   const signCheckpoint = (key: TestSigningKey, size: number, root: Buffer, name = origin): string =>
