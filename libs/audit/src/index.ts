@@ -31,14 +31,9 @@ export { signRotationStatement, signNote, type NoteSigner } from './notes/sign.j
 export { createNoteVerifier } from './notes/verifier.js'
 export { openCheckpointSink, type CheckpointSink } from './checkpoints/sink.js'
 export { assertSinkRestoreRecorded, parseSinkCheckpoint, readSinkState, type SinkState } from './checkpoints/sink-publisher.js'
+export { describeMissingRanges } from './restore-record.js'
 export { inspectAuditLog } from './restores/inspect-log.js'
 export { appendRestore, maxRestoreReasonBytes, readRestores } from './restores/restore-stream.js'
-export {
-  describeMissingRanges,
-  hasUnacknowledgedGaps,
-  listUnacknowledgedRanges,
-  RevisionGapFinder,
-  type MissingEvents,
-} from './restores/scan-log.js'
+export { hasUnacknowledgedGaps, listUnacknowledgedRanges, RevisionGapFinder, type MissingEvents } from './restores/scan-log.js'
 export * from './proofs/index.js'
 export { getBucketUrl } from './checkpoints/sinks/s3-client.js'

@@ -96,3 +96,16 @@ export const isMissingEventList = (value: unknown): boolean =>
 /** Returns true if the record lists every event of the range as missing. */
 export const isRangeRecordedAsMissing = ({ missingEvents }: RestoreRecord, { stream, from, to }: MissingEventRange): boolean =>
   missingEvents.some((listed) => listed.stream === stream && listed.from <= from && (listed.to ?? Infinity) >= (to ?? Infinity))
+
+const maxNamedRanges = 10
+
+/** Names missing events for an error message, such as "revisions 0 to 3 of room-a, all events of room-b". */
+export const describeMissingRanges = (ranges: readonly MissingEventRange[]): string => {
+  const names = ranges.slice(0, maxNamedRanges).map(({ stream, from, to }) => {
+    if (to === null) {
+      return `all events of ${stream}`
+    }
+    return from === to ? `revision ${from} of ${stream}` : `revisions ${from} to ${to} of ${stream}`
+  })
+  return ranges.length > maxNamedRanges ? `${names.join(', ')}, and ${ranges.length - maxNamedRanges} more ranges` : names.join(', ')
+}

@@ -1,7 +1,6 @@
 import type { AuditLog } from '../log/audit-log.js'
 import type { Checkpoint } from '../notes/checkpoint.js'
-import type { MissingEventRange, RestoreRecord } from '../restore-record.js'
-import { describeMissingRanges } from '../restores/scan-log.js'
+import { describeMissingRanges, type MissingEventRange, type RestoreRecord } from '../restore-record.js'
 
 /**
  * The reasons for refusing to sign a checkpoint:

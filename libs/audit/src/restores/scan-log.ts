@@ -67,16 +67,3 @@ export const hasUnacknowledgedGaps = ({ skippedRevisions }: MissingEvents, resto
 
 export const listUnacknowledgedRanges = ({ ranges }: MissingEvents, restore: RestoreRecord | undefined): readonly MissingEventRange[] =>
   ranges.filter((range) => !restore || !isRangeRecordedAsMissing(restore, range))
-
-const maxNamedRanges = 10
-
-/** Names missing events for an error message, such as "revisions 0 to 3 of room-a, all events of room-b". */
-export const describeMissingRanges = (ranges: readonly MissingEventRange[]): string => {
-  const names = ranges.slice(0, maxNamedRanges).map(({ stream, from, to }) => {
-    if (to === null) {
-      return `all events of ${stream}`
-    }
-    return from === to ? `revision ${from} of ${stream}` : `revisions ${from} to ${to} of ${stream}`
-  })
-  return ranges.length > maxNamedRanges ? `${names.join(', ')}, and ${ranges.length - maxNamedRanges} more ranges` : names.join(', ')
-}
