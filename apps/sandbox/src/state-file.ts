@@ -3,7 +3,7 @@ import { dirname } from 'node:path'
 import { createDirectoryDurably, replaceFileAtomicallySync } from '#files'
 import { decodeText } from '#formats'
 import type { CallbackTarget } from './callback-sender.js'
-import type { AutoDestroyTimers } from './rooms/auto-destroy.js'
+import type { AutoDestroyTimers } from './commands/auto-destroy.js'
 import type { SandboxRoom } from './rooms/room.js'
 
 /** State that survives a restart. */

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { createCallbackSender } from '../src/callback-sender.js'
-import { createFaultInjector } from '../src/control/faults.js'
+import { createFaultInjector } from '../src/faults.js'
 import { defaultSandboxSettings, type Sandbox } from '../src/index.js'
 import { eventually, startReceiver, type TestReceiver } from './support/receiver.js'
 import { startSandbox, type VendorClient } from './support/vendor.js'

@@ -1,11 +1,11 @@
 import type { FastifyInstance, FastifyReply } from 'fastify'
 import { parseJsonObject } from '../read-json.js'
 import { VendorApiError } from '../vendor-api-error.js'
-import { parseTimers, type AutoDestroyTimers } from '../rooms/auto-destroy.js'
+import { parseTimers, type AutoDestroyTimers } from '../commands/auto-destroy.js'
 import { describeSandboxRoom } from '../rooms/room.js'
 import type { SandboxContext } from '../rooms/context.js'
 import { runClientAction } from './client-actions.js'
-import { noFaults, parseFaultSettings, type FaultSettings } from './faults.js'
+import { noFaults, parseFaultSettings, type FaultSettings } from '../faults.js'
 
 /**
  * Registers the `/_sandbox/…` routes, which the real vendor does not have. They use plain JSON and real status codes, and need no

@@ -1,5 +1,5 @@
 import type { CallbackSender, CallbackTarget } from '../callback-sender.js'
-import type { FaultInjector } from '../control/faults.js'
+import type { FaultInjector } from '../faults.js'
 import { invalidParameterError, VendorApiError } from '../vendor-api-error.js'
 import type { SandboxSettings } from '../settings.js'
 import { readRoomId } from './info-rules.js'

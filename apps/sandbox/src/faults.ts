@@ -1,5 +1,5 @@
-import { isJsonObject, isStringArray } from '../read-json.js'
-import { SeededRandom } from '../seeded-random.js'
+import { isJsonObject, isStringArray } from './read-json.js'
+import { SeededRandom } from './seeded-random.js'
 
 /** The faults to inject. Every number is a probability from 0 to 1, except `seed`, `retry`, the error code, and those in `Ms`. */
 export interface FaultSettings {

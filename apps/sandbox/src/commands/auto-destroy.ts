@@ -1,7 +1,7 @@
 import { vendorSystemAccount } from '#live-engine/wire'
-import { destroyRoomWithCause } from '../commands/change-room.js'
-import type { SandboxActor, SandboxRoom } from './room.js'
-import type { SandboxContext } from './context.js'
+import { destroyRoomWithCause } from './change-room.js'
+import type { SandboxActor, SandboxRoom } from '../rooms/room.js'
+import type { SandboxContext } from '../rooms/context.js'
 
 /**
  * The delays, in milliseconds, after which a room is destroyed automatically. Null disables a timer. The vendor's allowed ranges are
