@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Agent, request } from 'undici'
 import { addCallbackQuery, callbackCommands, memberStateCallbackType, seatsChangedCallbackType } from '#live-engine/wire'
+import type { SandboxActor } from './actor.js'
 import type { FaultInjector } from './faults.js'
-import type { SandboxActor } from './rooms/room.js'
 import type { SandboxSettings } from './settings.js'
 
 export const supportedCallbackCommands: readonly string[] = [

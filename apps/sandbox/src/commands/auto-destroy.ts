@@ -1,6 +1,7 @@
 import { vendorSystemAccount } from '#live-engine/wire'
+import type { SandboxActor } from '../actor.js'
 import { destroyRoomWithCause } from './change-room.js'
-import type { SandboxActor, SandboxRoom } from '../rooms/room.js'
+import type { SandboxRoom } from '../rooms/room.js'
 import type { SandboxContext } from '../rooms/context.js'
 
 /**

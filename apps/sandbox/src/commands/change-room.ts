@@ -1,8 +1,9 @@
 import { isDeepStrictEqual } from 'node:util'
 import { callbackCommands } from '#live-engine/wire'
+import type { SandboxActor } from '../actor.js'
 import { invalidParameterError } from '../vendor-api-error.js'
 import { readRoomInfoFields, updatableFields } from '../rooms/info-rules.js'
-import { toVendorRoomInfo, getRoomStatistics, type SandboxActor, type SandboxRoom } from '../rooms/room.js'
+import { toVendorRoomInfo, getRoomStatistics, type SandboxRoom } from '../rooms/room.js'
 import { withRoom, assertOwnerOrAppAdmin, readAccount, sendCallback, type CommandHandler, type SandboxContext } from '../rooms/context.js'
 import { isJsonObject } from '../read-json.js'
 

@@ -1,7 +1,8 @@
 import { callbackCommands } from '#live-engine/wire'
+import type { SandboxActor } from '../actor.js'
 import { invalidParameterError, VendorApiError } from '../vendor-api-error.js'
 import { roomCreationFields, readRoomInfoFields, readRoomId } from '../rooms/info-rules.js'
-import { toVendorRoomInfo, type SandboxActor, type SandboxRoom, type SandboxRoomInfo } from '../rooms/room.js'
+import { toVendorRoomInfo, type SandboxRoom, type SandboxRoomInfo } from '../rooms/room.js'
 import { readAccount, sendCallback, type CommandHandler, type SandboxContext } from '../rooms/context.js'
 import { isJsonObject } from '../read-json.js'
 

@@ -1,6 +1,7 @@
 /** Handlers for the vendor's seat commands and for users who take or leave a seat. The vendor documents no seat-specific error codes. */
+import type { SandboxActor } from '../actor.js'
 import { readAccount, withRoom, type SandboxContext } from '../rooms/context.js'
-import type { SandboxActor, SandboxRoom } from '../rooms/room.js'
+import type { SandboxRoom } from '../rooms/room.js'
 import { assignSeats, findSeatOccupant, findSeatOfAccount, listSeatIndexes, toVendorSeats, vacateSeat } from '../rooms/seats.js'
 import { invalidParameterError, VendorApiError } from '../vendor-api-error.js'
 

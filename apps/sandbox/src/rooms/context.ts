@@ -1,10 +1,11 @@
+import type { SandboxActor } from '../actor.js'
 import type { CallbackSender, CallbackTarget } from '../callback-sender.js'
 import type { FaultInjector } from '../faults.js'
 import { invalidParameterError, VendorApiError } from '../vendor-api-error.js'
 import type { SandboxSettings } from '../settings.js'
 import { readRoomId } from './info-rules.js'
 import type { ReadReplica } from './read-replica.js'
-import type { SandboxActor, SandboxRoom } from './room.js'
+import type { SandboxRoom } from './room.js'
 import type { RoomStore } from './room-store.js'
 
 /**

@@ -1,6 +1,7 @@
 import { memberStateCallbackType } from '#live-engine/wire'
+import type { SandboxActor } from '../actor.js'
 import { VendorApiError } from '../vendor-api-error.js'
-import type { SandboxActor, SandboxRoom } from './room.js'
+import type { SandboxRoom } from './room.js'
 import { withRoom, readAccount, sendCallback, type SandboxContext } from './context.js'
 import { vacateSeat } from './seats.js'
 

@@ -4,15 +4,6 @@ type NotSettable = 'RoomId' | 'RoomType' | 'Owner_Account' | 'CreateTime' | 'Vie
 /** A room's attributes, with the vendor's field names and units. */
 export type SandboxRoomInfo = Required<Omit<VendorRoomInfo, NotSettable>> & { readonly IsCloudRecordEnabled?: boolean }
 
-/** The account that performs an action, and details of the client app that it uses. `platform` is sent as OptPlatform in callbacks. */
-export interface SandboxActor {
-  readonly account: string
-  readonly platform: string
-  readonly clientIp: string
-  /** Resolves once the REST response has been sent. Callbacks are not sent until then. */
-  readonly responseSent: Promise<void>
-}
-
 /** The state of a simulated room. It is plain JSON, so it can be saved to a file. Times are Unix milliseconds. */
 export interface SandboxRoom {
   readonly roomId: string

@@ -1,6 +1,7 @@
 import { seatsChangedCallbackType } from '#live-engine/wire'
+import type { SandboxActor } from '../actor.js'
 import { sendCallback, type SandboxContext } from './context.js'
-import type { SandboxActor, SandboxRoom } from './room.js'
+import type { SandboxRoom } from './room.js'
 
 /** Returns seats in the vendor's format. A free seat has no `Member_Account`. The sandbox does not simulate locked seats. */
 export const toVendorSeats = (room: SandboxRoom, indexes: readonly number[]) =>
