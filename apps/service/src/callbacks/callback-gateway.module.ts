@@ -7,7 +7,7 @@ import { BeforeHookService } from './before-hooks/before-hook.service.js'
 import { CallbackAuth } from './callback-auth.js'
 import { CallbackGateway } from './callback-gateway.js'
 import { CallbackMonitor } from './monitoring/callback-monitor.js'
-import { ForwardingIntake } from './forwarding/forwarding-intake.js'
+import { CallbackForwarding } from './forwarding/callback-forwarding.js'
 import { ReceivedCallbackLog } from './monitoring/received-callback-log.js'
 import { CALLBACK_READER } from './tokens.js'
 
@@ -21,7 +21,7 @@ export class CallbackGatewayModule {
       provide(CallbackIntake, {}, () => gateway.intake),
       provide(CALLBACK_READER, {}, () => gateway.read),
       provide(INBOX_FORWARDERS, {}, () => gateway.forwarders),
-      provide(ForwardingIntake, {}, () => gateway.forwardingIntake),
+      provide(CallbackForwarding, {}, () => gateway.forwarding),
       provide(BeforeHookService, {}, () => gateway.beforeHooks),
       provide(ReceivedCallbackLog, {}, () => gateway.receivedLog),
       provide(RunTracker, {}, () => gateway.runTracker),

@@ -10,7 +10,7 @@ import { Clock } from '../infrastructure/clock.js'
 import { BeforeHookService } from './before-hooks/before-hook.service.js'
 import { CallbackAuth } from './callback-auth.js'
 import { CallbackMonitor } from './monitoring/callback-monitor.js'
-import { ForwardingIntake } from './forwarding/forwarding-intake.js'
+import { CallbackForwarding } from './forwarding/callback-forwarding.js'
 import { countDrainedCallback, registerInboxGauges } from './monitoring/inbox.metrics.js'
 import { ReceivedCallbackLog } from './monitoring/received-callback-log.js'
 
@@ -20,7 +20,7 @@ export class CallbackGateway {
   readonly read: CallbackReader
   readonly intake: CallbackIntake
   readonly forwarders: readonly InboxForwarder[]
-  readonly forwardingIntake: ForwardingIntake
+  readonly forwarding: CallbackForwarding
   readonly beforeHooks: BeforeHookService
   readonly receivedLog: ReceivedCallbackLog
   readonly runTracker: RunTracker
@@ -59,7 +59,7 @@ export class CallbackGateway {
           onAttempt: recordForwardingAttempt,
         }),
     )
-    this.forwardingIntake = new ForwardingIntake(this.intake, this.forwarders, live.callbackTokens.length > 0, this.clock.vendor)
+    this.forwarding = new CallbackForwarding(this.forwarders, live.callbackTokens.length > 0)
     const relay = new BeforeHookRelay(live.callbackForwardUrls, recordForwardingAttempt, proxy)
     this.beforeHooks = new BeforeHookService(this.read, relay, this.intake, now, logger)
     this.receivedLog = new ReceivedCallbackLog(join(dataDir, 'derived', 'callbacks.json'))

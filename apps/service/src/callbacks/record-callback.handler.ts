@@ -1,9 +1,10 @@
 import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import { waitForEndOfIteration } from '#async'
-import { InboxUnavailableError } from '#ledger/inbox'
+import { CallbackIntake, InboxUnavailableError } from '#ledger/inbox'
 import { callbackAcknowledgement, testCallbackCommand } from '#live-engine'
 import { isBeforeHook } from '#room'
+import { Clock } from '../infrastructure/clock.js'
 import { TRACING } from '../infrastructure/tokens.js'
 import type { Tracing } from '../infrastructure/tracing/tracing.js'
 import { BeforeHookService } from './before-hooks/before-hook.service.js'
@@ -11,7 +12,7 @@ import type { IncomingCallback } from './callback-auth.js'
 import { CallbackMonitor } from './monitoring/callback-monitor.js'
 import { acknowledgment, callbacksUnavailableProblem, invalidCallbackProblem, type CallbackResponse } from './callback-responses.js'
 import { decompressBody } from './decompress-body.js'
-import { ForwardingIntake } from './forwarding/forwarding-intake.js'
+import { CallbackForwarding } from './forwarding/callback-forwarding.js'
 
 export class RecordCallbackCommand extends Command<CallbackResponse> {
   constructor(readonly callback: IncomingCallback) {
@@ -23,7 +24,9 @@ export class RecordCallbackCommand extends Command<CallbackResponse> {
 @CommandHandler(RecordCallbackCommand)
 export class RecordCallbackHandler implements ICommandHandler<RecordCallbackCommand> {
   constructor(
-    private readonly intake: ForwardingIntake,
+    private readonly intake: CallbackIntake,
+    private readonly clock: Clock,
+    private readonly forwarding: CallbackForwarding,
     @Inject(TRACING) private readonly tracing: Tracing | undefined,
     private readonly beforeHooks: BeforeHookService,
     private readonly monitor: CallbackMonitor,
@@ -46,10 +49,20 @@ export class RecordCallbackHandler implements ICommandHandler<RecordCallbackComm
   }
 
   private async record(callback: IncomingCallback, body: Buffer): Promise<CallbackResponse> {
-    const { sender, clientIp } = callback
-    const receipt = await this.intake.accept(callback, body).catch((error: unknown) => {
-      throw error instanceof InboxUnavailableError ? callbacksUnavailableProblem(error.message, 'store-unavailable') : error
-    })
+    const { sender, clientIp, rawBody, readQueryAndHeaders } = callback
+    const request = this.forwarding.describeRequest(readQueryAndHeaders, rawBody, body)
+    // The offset relates the callback's time to our calls to the vendor, and so decides which command is credited with the change.
+    const clockOffsetMs = this.clock.vendor.getOffset().earliestMs
+    const receipt = await this.intake
+      .accept({ ...sender, receivedFrom: clientIp, clockOffsetMs, body, request })
+      .catch((error: unknown) => {
+        // The callback could not be stored, and the vendor may not send it again.
+        this.forwarding.forwardUnrecorded(request, rawBody)
+        throw error instanceof InboxUnavailableError ? callbacksUnavailableProblem(error.message, 'store-unavailable') : error
+      })
+    if (receipt.kind === 'ignored' || receipt.isBodyOmitted) {
+      this.forwarding.forwardUnrecorded(request, rawBody)
+    }
     if (receipt.kind === 'refused') {
       throw invalidCallbackProblem(receipt.why)
     }

@@ -69,7 +69,8 @@ export const registerStandbyRoutes = async (
     void sendProblem(reply, problem, toRedactedPath(request.url))
   })
 
-  const handler = new RecordCallbackHandler(gateway.forwardingIntake, undefined, gateway.beforeHooks, gateway.monitor)
+  const { intake, clock, forwarding, beforeHooks, monitor } = gateway
+  const handler = new RecordCallbackHandler(intake, clock, forwarding, undefined, beforeHooks, monitor)
   const receiveCallback = async (request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> => {
     const callback = readVerifiedCallback(request)
     const response = await callback.slot.holdDuring(handler.execute(new RecordCallbackCommand(callback)))
