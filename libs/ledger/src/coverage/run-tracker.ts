@@ -24,12 +24,17 @@ export interface RunTrackerDeps {
 const saveIntervalMs = 10_000
 /** A process that was paused for this long has not accepted callbacks in the meantime. */
 const maxPauseMs = 30_000
+/** If the clock gains more than this after a doubtful start, it has been set. */
+const maxClockDriftMs = 30_000
 /** A rejected callback was sent up to this long ago, because it may have waited for the store. */
 const rejectionLeadMs = 30_000
 
 const createId = (): string => randomBytes(6).toString('hex')
 
-/** Tracks when this instance accepts callbacks. It uses a file in `DATA_DIR`, so it works without the store, and survives a crash. */
+/**
+ * Tracks when this instance accepts callbacks. Each unbroken period is a run. The tracker uses a file in `DATA_DIR`, so it works without
+ * the store, and survives a crash.
+ */
 export class RunTracker {
   readonly arrival: ArrivalNotes
   private readonly state: InstanceState
@@ -157,6 +162,7 @@ export class RunTracker {
     this.state.runs = [...this.state.runs, { ...run, ...machine, withSandbox: this.hasBuiltInSandbox || undefined }]
   }
 
+  /** Moves the end of the open run to now, unless the process was paused in between. */
   private extendRun(): void {
     const run = this.openRun
     if (!run) {
@@ -166,14 +172,28 @@ export class RunTracker {
     const elapsedMs = this.steadyNow() - this.lastSteadyTime
     this.lastSteadyTime += elapsedMs
     if (elapsedMs > maxPauseMs) {
-      this.updateOpenRun({ cleanStop: false })
-      this.beginRun()
-      return
+      this.beginRunAfterPause()
+    } else {
+      this.updateOpenRun({ until: now, startedAt: this.getCorrectedStart(run, now, elapsedMs) })
     }
-    // If the clock is corrected, the start moves with it. Otherwise, the run would cover earlier outages, or begin in the future.
-    const jumpMs = Math.round(now - run.until - elapsedMs)
-    const isCorrection = (this.isStartDoubtful && jumpMs > maxPauseMs) || now < run.startedAt
-    this.updateOpenRun({ until: now, startedAt: isCorrection ? run.startedAt + jumpMs : run.startedAt })
+  }
+
+  /** Ends the open run where it was last extended, as a crash would, so that no run covers the pause. */
+  private beginRunAfterPause(): void {
+    this.updateOpenRun({ cleanStop: false })
+    this.beginRun()
+  }
+
+  /**
+   * Returns the run's start, moved with the clock if that has been corrected. Otherwise, the run would cover earlier outages, or begin in
+   * the future.
+   * @param elapsedMs The time that has really passed since `until`.
+   */
+  private getCorrectedStart({ startedAt, until }: InstanceRun, now: number, elapsedMs: number): number {
+    const clockJumpMs = Math.round(now - until - elapsedMs)
+    const wasSetForward = this.isStartDoubtful && clockJumpMs > maxClockDriftMs
+    const wasSetBack = now < startedAt
+    return wasSetForward || wasSetBack ? startedAt + clockJumpMs : startedAt
   }
 
   private updateOpenRun(change: Partial<InstanceRun>): void {
