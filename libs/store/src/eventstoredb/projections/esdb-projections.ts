@@ -31,7 +31,14 @@ export interface EsdbProjectionsOptions {
 const retryStatusForMs = 1_500
 const retryDeploymentForMs = 8_000
 
-/** Manages projections that run on the server. `start` deploys them, and `stop` leaves them running for other instances. */
+/**
+ * Manages projections that run on the server. `start` deploys them, and `stop` leaves them running for other instances.
+ *
+ * An event reaches a projection in two stages. First, the server's built-in `$by_category` projection appends a link to it, which is a
+ * pointer, to the stream of its category: an event of `room-42` is linked in `$ce-room`. Then our projection reads that stream.
+ *
+ * A reset makes a projection start again from the first event. The server calls each such pass an epoch.
+ */
 export const createEsdbProjections = (
   connection: EsdbConnection,
   store: RawEventStore,
@@ -64,10 +71,9 @@ export const createEsdbProjections = (
 
   const fetchStatus = async (name: string): Promise<ProjectionStatus> => {
     const { category, types, definition } = requireProjection(name)
-    // An event is first linked into its category stream and then processed by the projection. Query the stages in that order, so that an
-    // event that advances between two queries is not missed.
-    const unlinkedCount = await categoryReader.countUnlinked(namePrefix + category)
-    const lastEntry = await categoryReader.lastEntry(namePrefix + category, types)
+    // Query the stages in the order that an event passes them, so that an event that advances between two queries is not missed.
+    const awaitingLinkCount = await categoryReader.countUnlinked(namePrefix + category)
+    const lastLinkedEntry = await categoryReader.lastEntry(namePrefix + category, types)
     const [{ lastHandledEntry, ...state }, deployment, inputProblem] = await Promise.all([
       fetchProjectionState(statusAdmin, name),
       deployments.find(name),
@@ -79,8 +85,8 @@ export const createEsdbProjections = (
       ...state,
       ...(isBlocked && { status: 'Stopped', stateReason: inputProblem }),
       position: BigInt(lastHandledEntry),
-      head: BigInt(Math.max(lastHandledEntry, lastEntry) + unlinkedCount),
-      caughtUp: lastHandledEntry >= lastEntry && unlinkedCount === 0,
+      head: BigInt(Math.max(lastHandledEntry, lastLinkedEntry) + awaitingLinkCount),
+      caughtUp: lastHandledEntry >= lastLinkedEntry && awaitingLinkCount === 0,
       epoch: deployment?.epochCount ?? 0,
       version: deployment?.version ?? definition.version,
     }
@@ -151,6 +157,7 @@ export const createEsdbProjections = (
     await resume(name)
   }
 
+  /** An output stream can still have entries from before the last reset. This skips them. */
   const readCurrentEpoch: ServerProjections['readEmitted'] = (stream, options) => readEmitted(store, deployments.getEpoch, stream, options)
   return {
     start: async () => {
