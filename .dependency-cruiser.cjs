@@ -1,4 +1,5 @@
 // The import rules. `.ci/run` enforces them, and plants violations to prove that the rules still match.
+// The rule that no directories import each other is in test/architecture/directory-cycles.ts.
 const lib = (name) => `^libs/${name}/src/`
 const entryPoint = '(.+/|)index\\.ts$'
 
@@ -13,7 +14,9 @@ const only = (name, allowed, exceptFor = '^$') => ({
   },
 })
 
-/** The directories of `libs/ledger`, from the top down. docs/explanation/architecture.md describes them. */
+// A list of layers exists only where docs/explanation/architecture.md teaches that order.
+
+/** The directories of `libs/ledger`, from the top down. */
 const ledgerLayers = [
   ['restore'],
   ['open', 'checklist', 'erasure'],
@@ -46,8 +49,6 @@ const indexLayers = [
 const storeLayers = [['eventstoredb', 'sqlite'], ['projections', 'sqlite-file'], ['index'], ['aggregates'], ['log'], ['port']]
 /** The same for the EventStoreDB adapter. */
 const eventStoreDbLayers = [['rewriting'], ['esdb-event-store'], ['projections'], ['appending'], ['reading'], ['client']]
-/** The same for the deliveries of `libs/feed`. */
-const deliveryLayers = [['webhooks', 'forwarding'], ['engine']]
 /** The same for `apps/console`. */
 const consoleLayers = [
   ['layout', 'overview', 'account'],
@@ -59,13 +60,6 @@ const consoleLayers = [
   ['components'],
   ['preferences'],
   ['api', 'texts', 'styles', 'icon'],
-]
-/** The same for the command line. Most directories hold one command. */
-const cliLayers = [
-  ['adopt', 'backup', 'connect', 'erase', 'export', 'init', 'serve', 'sync'],
-  ['doctor', 'keys', 'lists', 'migrate'],
-  ['import'],
-  ['common'],
 ]
 
 /** Matches the files of these directories. A name can also be that of a single file. */
@@ -127,9 +121,7 @@ module.exports = {
     ...layered('ledger', ledgerLayers),
     ...layered('store', storeLayers),
     ...layered('eventstoredb', eventStoreDbLayers, `${lib('store')}eventstoredb/`),
-    ...layered('deliveries', deliveryLayers, `${lib('feed')}deliveries/`),
     ...layered('console', consoleLayers, '^apps/console/src/'),
-    ...layered('cli', cliLayers, '^apps/cli/src/'),
     {
       name: 'erasure-imports-no-other-writer',
       severity: 'error',
