@@ -1,5 +1,11 @@
 -- Views over the `events` table for PostgreSQL and DuckDB. They apply the ledger's rules, so they return the same results as its API.
--- Run this file again after each upgrade of Room Ledger.
+-- Run this file again after each upgrade of Room Ledger. That table comes from load-postgres.sh or load-duckdb.sh, which the manual had up to
+-- version 0.3.0. The views do not work on the tables of `room-ledger sync`.
+--
+-- Each period has the columns `since_earliest`, `since_latest`, `until_earliest`, and `until_latest`. Equal bounds mean an exact time, a NULL
+-- end means that the period continues, and a NULL `since_earliest` means an unknown start. `seconds` counts only what is certain, and columns
+-- that end in `_at_most` also count what is possible. In `broadcasts` and `broadcast_owners`, add up `seconds_at_least`, because `seconds` is
+-- NULL unless it is exact.
 
 -- One row per fact, with its position in the order of facts (`place`) and its life. Reusing a room ID starts a new life.
 CREATE OR REPLACE VIEW room_facts AS
