@@ -29,7 +29,7 @@ withRequiredPrograms(['curl', 'jq'], 'the list of rooms that staff have ended', 
     expect(await steps.waitForOutcome(unclear.operationId)).toMatchObject({ status: 'confirmed' })
 
     const env = { LEDGER_URL: world.url, API_KEY: world.secret }
-    const request = (await readCodeBlock('docs/reference/audit-http.md', 'takedowns.csv')).replace('to=2026-04-01', 'to=2100-01-01')
+    const request = (await readCodeBlock('docs/tutorial/audit-a-room.md', 'takedowns.csv')).replace('to=2026-04-01', 'to=2100-01-01')
     expect(await startExternalProgram('sh', ['-euc', request], { cwd: world.directory, env }).ended).toEqual([0, null])
     expect(parse(await readFile(join(world.directory, 'takedowns.csv')), { columns: true })).toMatchObject([
       { roomId: 'unclear', owner: 'anna', onBehalfOf: 'staff-17', reason: 'Gambling', doubtful: 'true' },

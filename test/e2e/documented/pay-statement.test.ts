@@ -35,7 +35,7 @@ withRequiredPrograms(['curl'], 'the pay statement guide', () => {
       world = await createWorld({ LIVE_RECORD_ON_AIR: 'true', RECONCILE_RATE: '0' })
       await sendCallbacks(
         world,
-        // The example of this guide and of the guide to time on air.
+        // The guide's example.
         buildCreateCallback('live_anna', 'anna', inJakarta('10-12T20:00')),
         buildSeatsCallback('live_anna', { 0: 'anna' }, inJakarta('10-12T20:00')),
         buildMemberCallback('live_anna', 'HeartbeatInterrupt', ['anna'], inJakarta('10-12T20:10')),
@@ -68,10 +68,10 @@ withRequiredPrograms(['curl'], 'the pay statement guide', () => {
       expect(october).toMatchObject(parseRows(await readCodeBlock(page, 'account,seconds')))
     })
 
-    it('has the same example as the guide to time on air, which prints its periods', async () => {
+    it('prints the periods on air that the service returns for its example', async () => {
       const { body } = await world.api('get', '/v1/rooms/live_anna/on-air').expect(200)
 
-      expect(body).toMatchObject(JSON.parse(await readCodeBlock('docs/how-to/record-time-on-air.md', '"untilWithin"')))
+      expect(body).toMatchObject(JSON.parse(await readCodeBlock(page, '"untilWithin"')))
     })
 
     it('has a command that downloads one row per account and day for November', async () => {
