@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto'
 import * as fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
@@ -66,6 +67,14 @@ const killWhileMoving = async (): Promise<void> => {
   expect(await killRestore(1, 'data/room-ledger.db-wal')).toBe(true)
   expect([ledgerFile, `${ledgerFile}-wal`].map((file) => fs.existsSync(file))).toEqual([false, true])
 }
+
+/** Returns the content of the old ledger's files, the staged copy, and the plan. */
+const readLedgerFiles = () =>
+  fs
+    .globSync('{data,old}/room-ledger.db*', { cwd: directory })
+    .filter((file) => !file.includes('-lock'))
+    .toSorted()
+    .map((file) => [file, hash('sha256', fs.readFileSync(pathTo(file)))])
 
 const expectDecisionsKept = async ({ holdCount = 1 } = {}): Promise<void> => {
   expect(findFilesContaining(pathTo('data'), account)).toEqual([])
@@ -173,6 +182,53 @@ describe('a restore that is killed, and then run again', () => {
     expect(await run(restore)).toMatchObject({ code: 0 })
     await expectDecisionsKept()
     expect(await listTypes(pathTo('old/room-ledger.db'))).toContain('LegalHoldPlaced')
+  })
+
+  describe.each([
+    ['moved back', fs.renameSync, [], `Move it to ${pathTo('old/room-ledger.db')}`],
+    ['moved back with its -head file', fs.renameSync, ['-head'], `Move it to ${pathTo('old/room-ledger.db')}`],
+    ['copied back', fs.copyFileSync, [], `exists at ${pathTo('old/room-ledger.db')}`],
+  ])('with a main file that someone has %s', (_, putBack, suffixes, remedy) => {
+    it('refuses to serve, back up, or restore half a ledger, changes no file, and says where it belongs', async () => {
+      expect(await killRestore(1, 'data/ledger.json')).toBe(true)
+      for (const suffix of ['', ...suffixes]) {
+        putBack(pathTo(`old/room-ledger.db${suffix}`), ledgerFile + suffix)
+      }
+      const filesBefore = readLedgerFiles()
+
+      const service = serve(directory, env)
+      expect(await service.ended).toMatchObject({ code: 78 })
+      expect(service.output()).toContain(remedy)
+      expect(await run(['doctor'])).toMatchObject({ code: 1, stdout: expect.stringContaining(remedy) })
+      for (const command of [['backup', 'half'], restore]) {
+        expect(await run(command)).toMatchObject({ code: 1, stderr: expect.stringContaining(remedy) })
+      }
+      expect(readLedgerFiles()).toEqual(filesBefore)
+
+      fs.renameSync(ledgerFile, pathTo(putBack === fs.renameSync ? 'old/room-ledger.db' : 'copy.db'))
+      expect(await run(restore)).toMatchObject({ code: 0 })
+      await expectDecisionsKept()
+      expect(await listTypes(pathTo('old/room-ledger.db'))).toContain('LegalHoldPlaced')
+    })
+  })
+
+  it('does not start on half a ledger if it cannot see the directory with the other files', async () => {
+    expect(await killRestore(1, 'data/ledger.json')).toBe(true)
+    fs.renameSync(pathTo('old/room-ledger.db'), ledgerFile)
+    fs.renameSync(pathTo('old'), pathTo('unmounted'))
+
+    await expect(startService({ ...env, LOG_LEVEL: 'fatal' }).then((service) => service.stop())).rejects.toThrow(pathTo('old'))
+  })
+
+  it('starts on the old ledger once all of its files are back', async () => {
+    expect(await killRestore(1, 'data/ledger.json')).toBe(true)
+    for (const name of fs.readdirSync(pathTo('old')).filter((entry) => entry.startsWith('room-ledger.db'))) {
+      fs.renameSync(pathTo('old', name), pathTo('data', name))
+    }
+
+    const service = await startService({ ...env, LOG_LEVEL: 'fatal' })
+    const { body } = await callApi(`${service.url}/v1/legal-holds`, 'GET').finally(() => service.stop())
+    expect(body.items).toHaveLength(1)
   })
 
   it('does not delete the moved ledger if someone has put another file in its place', async () => {

@@ -1,11 +1,12 @@
 import { existsSync, lchownSync, readdirSync, statSync, type Stats } from 'node:fs'
 import { join } from 'node:path'
 import { createDirectoryDurably, writeFileDurably } from '#files'
+import { backupStoreName } from '#store/sqlite'
 import { syncOwnership } from '../common/file-ownership.js'
 import { getErrorCode, UserError } from '../common/run-command.js'
 
 /** Returns the paths of the files in a backup. The names do not depend on the settings, so a backup can be restored anywhere. */
-export const getBackupFiles = (directory: string) => ({ ledger: join(directory, 'room-ledger.db'), key: join(directory, 'audit-key.pem') })
+export const getBackupFiles = (directory: string) => ({ ledger: join(directory, backupStoreName), key: join(directory, 'audit-key.pem') })
 
 /** @throws UserError if the path exists and is not an empty directory */
 export const assertUnusedDirectory = (directory: string): void => {

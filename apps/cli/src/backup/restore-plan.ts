@@ -5,7 +5,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import type { RestoreRecord } from '#audit'
 import { replaceFileAtomicallySync } from '#files'
-import { getRestorePlanPath, getStagedRestorePath } from '#store/sqlite'
+import { getRestorePlanPath, getStagedRestorePath, hasFilesLeftIn } from '#store/sqlite'
 import { getBackupFiles } from './backup-directory.js'
 import type { RestoreRequest } from './stage-backup.js'
 
@@ -45,20 +45,12 @@ export const readRestorePlan = (ledgerFile: string): RestorePlan | undefined => 
   return existsSync(path) ? (JSON.parse(readFileSync(path, 'utf8')) as RestorePlan) : undefined
 }
 
-const isLedgerSplit = (ledgerFile: string, { destination }: RestorePlan): boolean => {
-  if (destination === undefined) {
-    return false
-  }
-  const movedFile = getBackupFiles(destination).ledger
-  return !existsSync(movedFile) && ['-wal', '-head'].some((suffix) => existsSync(movedFile + suffix) && !existsSync(ledgerFile + suffix))
-}
-
 /**
  * Tells from the files how far a restore has come.
  * - `not-begun`: the old ledger is still in place, so the destination has only copies.
  * - `moving`: the old ledger has left, and the staged copy has not yet replaced it.
  * - `in-place`: the staged copy has become the ledger. The service has not opened it since, because that deletes the plan.
- * - `split`: someone has moved the old ledger's main file back, but left its other files in the destination.
+ * - `split`: someone has put a main file back, but left the old ledger's other files in the destination.
  * - `outdated`: something other than this restore has changed the files.
  */
 export const getRestoreStage = (ledgerFile: string, plan: RestorePlan): 'not-begun' | 'moving' | 'in-place' | 'split' | 'outdated' => {
@@ -69,7 +61,7 @@ export const getRestoreStage = (ledgerFile: string, plan: RestorePlan): 'not-beg
   if (fileId === undefined) {
     return 'moving'
   }
-  if (isLedgerSplit(ledgerFile, plan)) {
+  if (plan.destination !== undefined && hasFilesLeftIn(plan.destination, ledgerFile)) {
     return 'split'
   }
   return fileId === plan.oldFileId ? 'not-begun' : 'outdated'

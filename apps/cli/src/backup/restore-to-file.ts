@@ -4,7 +4,7 @@ import type { RestoreRecord } from '#audit'
 import { syncDirectory } from '#files'
 import { forgetOwnLedger } from '#ledger/open'
 import type { Settings } from '#platform/settings'
-import { findStoreWithStagedRestore, getStagedRestorePath, removeStagedRestore } from '#store/sqlite'
+import { describeSplitStore, findStoreWithStagedRestore, getStagedRestorePath, removeStagedRestore } from '#store/sqlite'
 import { formatCount, print, UserError } from '../common/run-command.js'
 import { getBackupFiles } from './backup-directory.js'
 import {
@@ -59,9 +59,7 @@ const resumeInterruptedRestore = (settings: Settings, ledgerFile: string, reques
   const plan = readRestorePlan(ledgerFile)
   const stage = plan && getRestoreStage(ledgerFile, plan)
   if (stage === 'split') {
-    throw new UserError(
-      `Nothing was restored, because ${ledgerFile} was moved back without its other files. Move it to ${getBackupFiles(plan!.destination!).ledger} again, and repeat this command.`,
-    )
+    throw new UserError(`Nothing was restored, because ${describeSplitStore(ledgerFile, plan!.destination!)}.`)
   }
   if (!plan || (stage !== 'moving' && stage !== 'in-place')) {
     return undefined

@@ -51,7 +51,8 @@ const tryOpenLedger = async (settings: Settings, logger: Logger, options: OpenLe
     await assertNoOtherLedger(settings)
   }
   const opened = await openStore(eventStore, { logger, ...options }).catch(async (error: Error) => {
-    if (error instanceof UnreadableLedgerError || (error instanceof UnusableStoreFileError && error.reason === 'newerFormat')) {
+    const reason = error instanceof UnusableStoreFileError ? error.reason : undefined
+    if (error instanceof UnreadableLedgerError || reason === 'newerFormat' || reason === 'split') {
       throw toUnusableLedgerError(error)
     }
     throw (await isInvalidStoreUrl(settings.eventStore, error))

@@ -1,7 +1,7 @@
 import { StoreUnavailableError } from '#store'
 import { getSqliteResultCode } from '#store/sqlite-file'
 
-export type StoreFileErrorReason = 'notADatabase' | 'notOurs' | 'newerFormat' | 'inUse' | 'inaccessible' | 'damaged'
+export type StoreFileErrorReason = 'notADatabase' | 'notOurs' | 'newerFormat' | 'inUse' | 'inaccessible' | 'damaged' | 'split'
 
 /** The file cannot be used as this service's event store. It has not been modified. */
 export class UnusableStoreFileError extends Error {

@@ -12,6 +12,7 @@ import { UnusableStoreFileError } from './errors.js'
 import { replaceAndFreeLater } from './free-old-file.js'
 import { markFileAsReplaced } from './replaced-file.js'
 import { initialFormatVersion } from './schema.js'
+import { assertStoreNotSplit } from './split-store.js'
 import { removeStagedRestore } from './staged-restore.js'
 
 export interface StoreFile {
@@ -63,6 +64,7 @@ const lockAndOpen = async (configuredPath: string, limits: IntegrityCheckLimits 
   readStoreFormat(path)
   using cleanup = new DisposableStack()
   cleanup.use(lockStore(path))
+  assertStoreNotSplit(path)
   // Check again, because another process may have created the file before this one got the lock.
   const format = readStoreFormat(path)
   if (format === 'absent') {

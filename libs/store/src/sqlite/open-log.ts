@@ -5,6 +5,7 @@ import { createLogGrowthSignal, StoreUnavailableError, type RawEventLog } from '
 import { acquireFileSwapLock } from '#store/sqlite-file'
 import { createSqliteLogReader, wrapReaderWithErrorHandling, type LogPage, type SqliteLogReader } from './read-log.js'
 import { createPagedEventLog } from './read-pages.js'
+import { assertStoreNotSplit } from './split-store.js'
 
 /** The number of recent log pages to cache, so that subscribers at the same position can share a read. */
 const maxCachedPages = 4
@@ -25,9 +26,10 @@ export const openCommitChannel = (path: string): BroadcastChannel => {
 /**
  * Opens a read-only view of a store that another thread of this process writes to.
  *
- * @throws StoreUnavailableError
+ * @throws StoreUnavailableError or UnusableStoreFileError
  */
 export const openSqliteEventLog = (path: string): RawEventLog => {
+  assertStoreNotSplit(realpathSync(path))
   const closing = new AbortController()
   const growth = createLogGrowthSignal()
   const commitChannel = openCommitChannel(realpathSync(path))

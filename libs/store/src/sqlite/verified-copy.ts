@@ -1,3 +1,4 @@
+import { realpathSync } from 'node:fs'
 import { DatabaseSync } from 'node:sqlite'
 import { createCompactedCopy } from '#store/sqlite-file'
 import { readLastPositionFile } from './detect-loss.js'
@@ -5,6 +6,7 @@ import { createDamagedFileError } from './errors.js'
 import { readStoreFormat } from './inspect-file.js'
 import { checkIntegrity } from './integrity.js'
 import { initialFormatVersion } from './schema.js'
+import { assertStoreNotSplit } from './split-store.js'
 
 /**
  * Copies a snapshot of a store into a single file, and checks every event in the copy. Another process may write to the store in the
@@ -27,6 +29,7 @@ const verify = async (from: string, takeSnapshot: () => Promise<string>): Promis
   if (format === 'absent') {
     throw createDamagedFileError(from, 'it is missing or empty')
   }
+  assertStoreNotSplit(realpathSync(from))
   // Read the last acknowledged position before copying, so that a complete copy is guaranteed to include that event.
   const head = readLastPositionFile(from)
   const path = await takeSnapshot()
