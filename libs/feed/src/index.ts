@@ -18,10 +18,11 @@ export {
 export {
   maxConsumers,
   maxConsumersPerOwner,
-  findRemovedKey,
   getConsumerOwner,
   readConsumerRegistry,
   type ConsumerRegistry,
   type ConsumerRegistration,
+  type ConsumerRegistrationRequest,
+  type TargetChoice,
 } from './consumers/registry.js'
 export type { BacklogScanLimits, ConsumerBacklog } from './backlog.js'

@@ -57,7 +57,7 @@ export const removeKey = async (id: string, options: KeysOptions): Promise<void>
   const effect = warnIfServiceRejects(file) ? 'It is not revoked yet.' : 'A running service stops accepting it within a few seconds.'
   print(`Removed the key ${id} from ${file}. ${effect}\n`)
   print(
-    'Webhooks that this key created keep receiving events. Find them with room-ledger doctor, and end them with room-ledger webhooks delete.\n',
+    'Webhooks that this key created or moved keep receiving events. Find them with room-ledger doctor, and end them with room-ledger webhooks delete.\n',
   )
 }
 

@@ -11,8 +11,8 @@ export const webhooksPageTexts = {
     types: ['Event types (default: all)', '事件类型（不选则为全部）'],
     states: { active: ['Active', '运行中'], paused: ['Paused', '已暂停'], failed: ['Failed', '已失败'] },
     keyRemoved: (id: string) => [
-      `Its API key ${id} was removed. That does not stop deliveries, so delete the webhook if it is not needed.`,
-      `创建它的 API 密钥 ${id} 已被移除，但投递不会因此停止。如不再需要，请删除此 Webhook。`,
+      `Its API key ${id} was removed or lost events:read after it created or moved this webhook. That does not stop deliveries, so delete the webhook if it is not needed.`,
+      `创建或迁移它的 API 密钥 ${id} 此后已被移除或失去 events:read 权限，但投递不会因此停止。如不再需要，请删除此 Webhook。`,
     ],
     failing: ['Failing', '投递失败'],
     failingSince: ['Failing since', '开始失败的时间'],

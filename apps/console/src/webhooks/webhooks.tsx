@@ -70,13 +70,17 @@ export const WebhooksPage = () => {
 
 const tones = { active: 'good', paused: 'quiet', failed: 'bad' } as const
 
-const WebhookState = ({ webhook: { state, why, waitingRooms, keyRemoved, createdBy } }: { readonly webhook: Webhook }) => {
+const WebhookState = ({ webhook: { state, why, waitingRooms, removedKeys } }: { readonly webhook: Webhook }) => {
   const texts = useUiStrings().webhooks
   const failing = state === 'active' ? waitingRooms[0] : undefined
   return (
     <>
       <Badge tone={failing ? 'warn' : tones[state]}>{failing ? texts.failing : texts.states[state]}</Badge>
-      {keyRemoved && <span className="line unsure">{texts.keyRemoved(createdBy.id)}</span>}
+      {removedKeys.map((id) => (
+        <span key={id} className="line unsure">
+          {texts.keyRemoved(id)}
+        </span>
+      ))}
       {why !== null && <span className="line quiet">{why}</span>}
       {failing && (
         <span className="line quiet">

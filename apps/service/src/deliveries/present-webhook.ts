@@ -4,8 +4,8 @@ import type { ConsumerWithLag } from '../feed/subscriber-registry.js'
 import { calculateBacklog } from './webhook-status.js'
 
 /** Returns a webhook as the API shows it, without its secrets. */
-export const presentWebhook = (webhook: ConsumerWithLag, recentAttempts: readonly DeliveryAttempt[], keyRemoved: boolean) => {
-  const { name, from, types, createdAt, createdBy } = webhook.registration
+export const presentWebhook = (webhook: ConsumerWithLag, recentAttempts: readonly DeliveryAttempt[], removedKeys: readonly string[]) => {
+  const { name, from, types, createdAt, createdBy, lastMove } = webhook.registration
   const { url, roomId, batch, state, why } = getWebhookSettings(webhook.registration)
   const deliveryState = getDeliveryState(webhook)
   const backlog = calculateBacklog(webhook)
@@ -21,8 +21,15 @@ export const presentWebhook = (webhook: ConsumerWithLag, recentAttempts: readonl
     why: why ?? null,
     createdAt,
     createdBy: createdBy as unknown as Requester,
-    /** True if the API key in `createdBy` no longer exists. The webhook keeps receiving events until it is paused or deleted. */
-    keyRemoved,
+    /** Who last changed the URL. Null if the webhook was never moved. */
+    movedBy: (lastMove?.by ?? null) as Requester | null,
+    /** True if `removedKeys` is not empty. The webhook keeps receiving events until it is paused or deleted. */
+    keyRemoved: removedKeys.length > 0,
+    /**
+     * The IDs of the API keys in `createdBy` and `movedBy` that have since lost their access: they are gone, lack `events:read`, or were
+     * removed and added again.
+     */
+    removedKeys,
     position: deliveryState.place,
     /**
      * The number of undelivered events, including those in `waitingRooms`. Counting stops 10,000 events after `position`. Null if

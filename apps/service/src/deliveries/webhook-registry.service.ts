@@ -1,18 +1,22 @@
 import { Inject, Injectable } from '@nestjs/common'
-import { findRemovedKey, type ConsumerStore, type Feed, type ConsumerRecord, type FeedLocation, type ConsumerRegistration } from '#feed'
+import { type ConsumerStore, type Feed, type ConsumerRecord, type FeedLocation, type ConsumerRegistration } from '#feed'
 import {
+  findRemovedKeys,
   listDeliveryAttempts,
   updateDeliveryState,
   resetRetries,
   skipDelivery,
   type DeliveryAttempt,
+  type KeyStatus,
   type SkipFailureReason,
   type getWebhookSettings,
 } from '#feed/deliveries'
+import { readKeyRemovals } from '#ledger'
 import type { ApiKeys, Requester } from '#platform'
+import type { EventStore } from '#store'
 import { SubscriberRegistry } from '../feed/subscriber-registry.js'
 import { FEED } from '../feed/tokens.js'
-import { API_KEYS } from '../infrastructure/tokens.js'
+import { API_KEYS, EVENT_STORE } from '../infrastructure/tokens.js'
 import { presentWebhook, type WebhookView } from './present-webhook.js'
 import { WEBHOOK_CONSUMERS } from './tokens.js'
 
@@ -30,6 +34,7 @@ export class WebhookRegistry extends SubscriberRegistry {
     @Inject(FEED) feed: Feed,
     @Inject(WEBHOOK_CONSUMERS) consumers: ConsumerStore,
     @Inject(API_KEYS) private readonly apiKeys: ApiKeys | undefined,
+    @Inject(EVENT_STORE) private readonly store: EventStore,
   ) {
     super('webhook', feed, consumers)
   }
@@ -39,12 +44,15 @@ export class WebhookRegistry extends SubscriberRegistry {
     return this.consumers.find(name)
   }
 
+  async readKeyStatus(): Promise<KeyStatus> {
+    return { removals: await readKeyRemovals(this.store), keys: this.apiKeys?.list() ?? [] }
+  }
+
   /** Returns the API view of a webhook, including its lag and recent delivery attempts. */
-  async describe(webhook: ConsumerRecord): Promise<WebhookView> {
+  async describe(webhook: ConsumerRecord, keyStatus: KeyStatus): Promise<WebhookView> {
     const webhookWithLag = await this.withLag(webhook)
     const recentAttempts = await this.listAttempts(webhook.registration, recentAttemptCount)
-    const removedKey = findRemovedKey(webhook.registration, this.apiKeys?.list() ?? [])
-    return presentWebhook(webhookWithLag, recentAttempts, removedKey !== undefined)
+    return presentWebhook(webhookWithLag, recentAttempts, findRemovedKeys(webhook.registration, keyStatus))
   }
 
   /** Returns the most recent delivery attempts, newest first. */

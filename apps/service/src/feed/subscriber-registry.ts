@@ -6,6 +6,7 @@ import {
   type Feed,
   type ConsumerRecord,
   type ConsumerRegistration,
+  type ConsumerRegistrationRequest,
   type ConsumerBacklog,
 } from '#feed'
 import type { Page } from '#ledger'
@@ -92,7 +93,7 @@ export abstract class SubscriberRegistry {
    * @param hasConflict An additional check for an existing subscriber. Return true if its settings conflict with the new ones.
    */
   async register(
-    settings: Omit<ConsumerRegistration, 'id' | 'createdAt' | 'createdBy' | 'changedAtPosition'>,
+    settings: Omit<ConsumerRegistrationRequest, 'createdBy'>,
     requester: Requester,
     hasConflict?: (existing: ConsumerRegistration) => boolean,
   ): Promise<'new' | 'same' | ApiErrorResult> {

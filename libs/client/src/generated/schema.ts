@@ -3697,8 +3697,12 @@ export interface components {
       /** Format: date-time */
       createdAt: string
       createdBy: components['schemas']['Requester']
-      /** @description True if the API key in `createdBy` no longer exists. The webhook keeps receiving events until it is paused or deleted. */
+      /** @description Who last changed the URL. Null if the webhook was never moved. */
+      movedBy: null | components['schemas']['Requester']
+      /** @description True if `removedKeys` is not empty. The webhook keeps receiving events until it is paused or deleted. */
       keyRemoved: boolean
+      /** @description The IDs of the API keys in `createdBy` and `movedBy` that have since lost their access: they are gone, lack `events:read`, or were removed and added again. */
+      removedKeys: string[]
       position: string
       /**
        * Format: int64
@@ -3740,8 +3744,12 @@ export interface components {
       /** Format: date-time */
       createdAt: string
       createdBy: components['schemas']['Requester']
-      /** @description True if the API key in `createdBy` no longer exists. The webhook keeps receiving events until it is paused or deleted. */
+      /** @description Who last changed the URL. Null if the webhook was never moved. */
+      movedBy: null | components['schemas']['Requester']
+      /** @description True if `removedKeys` is not empty. The webhook keeps receiving events until it is paused or deleted. */
       keyRemoved: boolean
+      /** @description The IDs of the API keys in `createdBy` and `movedBy` that have since lost their access: they are gone, lack `events:read`, or were removed and added again. */
+      removedKeys: string[]
       position: string
       /**
        * Format: int64
@@ -10569,7 +10577,15 @@ export interface operations {
            *             "id": "dashboard",
            *             "name": "warehouse"
            *           },
+           *           "movedBy": {
+           *             "kind": "apiKey",
+           *             "id": "dashboard",
+           *             "name": "warehouse"
+           *           },
            *           "keyRemoved": true,
+           *           "removedKeys": [
+           *             "removedKeys"
+           *           ],
            *           "position": "cm9vbS1saXZlLTQyQDQ",
            *           "lag": 0,
            *           "oldestWaiting": null,
@@ -10642,7 +10658,15 @@ export interface operations {
            *         "id": "dashboard",
            *         "name": "warehouse"
            *       },
+           *       "movedBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard",
+           *         "name": "warehouse"
+           *       },
            *       "keyRemoved": true,
+           *       "removedKeys": [
+           *         "removedKeys"
+           *       ],
            *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "lag": 0,
            *       "oldestWaiting": null,
@@ -10720,7 +10744,15 @@ export interface operations {
            *         "id": "dashboard",
            *         "name": "warehouse"
            *       },
+           *       "movedBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard",
+           *         "name": "warehouse"
+           *       },
            *       "keyRemoved": true,
+           *       "removedKeys": [
+           *         "removedKeys"
+           *       ],
            *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "lag": 0,
            *       "oldestWaiting": null,
@@ -10765,7 +10797,15 @@ export interface operations {
            *         "id": "dashboard",
            *         "name": "warehouse"
            *       },
+           *       "movedBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard",
+           *         "name": "warehouse"
+           *       },
            *       "keyRemoved": true,
+           *       "removedKeys": [
+           *         "removedKeys"
+           *       ],
            *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "lag": 0,
            *       "oldestWaiting": null,
@@ -10921,7 +10961,15 @@ export interface operations {
            *         "id": "dashboard",
            *         "name": "warehouse"
            *       },
+           *       "movedBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard",
+           *         "name": "warehouse"
+           *       },
            *       "keyRemoved": true,
+           *       "removedKeys": [
+           *         "removedKeys"
+           *       ],
            *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "lag": 0,
            *       "oldestWaiting": null,
@@ -10989,7 +11037,15 @@ export interface operations {
            *         "id": "dashboard",
            *         "name": "warehouse"
            *       },
+           *       "movedBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard",
+           *         "name": "warehouse"
+           *       },
            *       "keyRemoved": true,
+           *       "removedKeys": [
+           *         "removedKeys"
+           *       ],
            *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "lag": 0,
            *       "oldestWaiting": null,
@@ -11066,7 +11122,15 @@ export interface operations {
            *         "id": "dashboard",
            *         "name": "warehouse"
            *       },
+           *       "movedBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard",
+           *         "name": "warehouse"
+           *       },
            *       "keyRemoved": true,
+           *       "removedKeys": [
+           *         "removedKeys"
+           *       ],
            *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "lag": 0,
            *       "oldestWaiting": null,
@@ -11146,7 +11210,15 @@ export interface operations {
            *         "id": "dashboard",
            *         "name": "warehouse"
            *       },
+           *       "movedBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard",
+           *         "name": "warehouse"
+           *       },
            *       "keyRemoved": true,
+           *       "removedKeys": [
+           *         "removedKeys"
+           *       ],
            *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "lag": 0,
            *       "oldestWaiting": null,
@@ -11314,7 +11386,15 @@ export interface operations {
            *         "id": "dashboard",
            *         "name": "warehouse"
            *       },
+           *       "movedBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard",
+           *         "name": "warehouse"
+           *       },
            *       "keyRemoved": true,
+           *       "removedKeys": [
+           *         "removedKeys"
+           *       ],
            *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "lag": 0,
            *       "oldestWaiting": null,

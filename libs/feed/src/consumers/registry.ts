@@ -7,6 +7,12 @@ export const maxConsumers = 1_000
 /** The maximum number of consumers per credential. It prevents one credential from using up the global limit. */
 export const maxConsumersPerOwner = 100
 
+/** Who chose the URL that a consumer's events are pushed to, and the log position of that choice. */
+export interface TargetChoice {
+  readonly by: Json
+  readonly position: bigint
+}
+
 /** A registered consumer. It inherits nothing from a deleted consumer that had the same name. */
 export interface ConsumerRegistration {
   /** The ID of the registration event. It distinguishes this consumer from earlier consumers with the same name. */
@@ -21,10 +27,13 @@ export interface ConsumerRegistration {
   /** The event types to receive, without the `room-ledger.` prefix, sorted and deduplicated. Undefined means all types. */
   readonly types: readonly string[] | undefined
   readonly createdAt: string
+  readonly createdAtPosition: bigint
   /** The log position of the consumer's latest event in the registry. */
   readonly changedAtPosition: bigint
   /** The credential that registered the consumer. */
   readonly createdBy: Json
+  /** Undefined unless the URL has been changed since the registration. */
+  readonly lastMove?: TargetChoice | undefined
   /** The destination for pushed events. Undefined for pull-based consumers. */
   readonly target?: JsonObject | undefined
   /** The push settings that can be changed after registration. A `url` among them replaces the one in `target`. */
@@ -34,7 +43,10 @@ export interface ConsumerRegistration {
 export type ConsumerRegistry = ReadonlyMap<string, ConsumerRegistration>
 
 /** A request to register a consumer. The omitted fields are assigned when the registration is stored. */
-export type ConsumerRegistrationRequest = Omit<ConsumerRegistration, 'id' | 'createdAt' | 'changedAtPosition'>
+export type ConsumerRegistrationRequest = Omit<
+  ConsumerRegistration,
+  'id' | 'createdAt' | 'createdAtPosition' | 'changedAtPosition' | 'lastMove'
+>
 
 export const evolveConsumerRegistry = (registry: ConsumerRegistry, events: readonly RecordedEvent[]): ConsumerRegistry => {
   const next = new Map(registry)
@@ -52,13 +64,15 @@ export const evolveConsumerRegistry = (registry: ConsumerRegistry, events: reado
         target,
         push,
         createdAt: String(metadata['recordedAt']),
+        createdAtPosition: changedAtPosition,
         createdBy: by,
         changedAtPosition,
       })
     }
     const existing = next.get(name)
     if (type === 'ConsumerChanged' && existing) {
-      next.set(name, { ...existing, push: { ...existing.push, ...push }, changedAtPosition })
+      const lastMove = push?.['url'] === undefined ? existing.lastMove : { by, position: changedAtPosition }
+      next.set(name, { ...existing, push: { ...existing.push, ...push }, lastMove, changedAtPosition })
     }
     if (type === 'ConsumerRemoved') {
       next.delete(name)
@@ -78,12 +92,6 @@ export const getConsumerOwner = ({ createdBy }: Pick<ConsumerRegistration, 'crea
 /** Reads the consumers of a registry stream from a log that may be read-only. */
 export const readConsumerRegistry = async (log: EventLog, stream: string): Promise<ConsumerRegistry> =>
   evolveConsumerRegistry(new Map(), await Array.fromAsync(log.readStream(stream)))
-
-/** Returns the ID of the API key that registered a consumer, if that key is not among `keys`. */
-export const findRemovedKey = ({ createdBy }: ConsumerRegistration, keys: readonly { readonly id: string }[]): string | undefined => {
-  const { kind, id } = (createdBy ?? {}) as { readonly kind?: string; readonly id?: string }
-  return kind === 'apiKey' && !keys.some((key) => key.id === id) ? id : undefined
-}
 
 /** Checks whether a consumer can be registered. If the name is taken, returns `same` for identical settings and `exists` otherwise. */
 export const checkConsumerRegistration = (

@@ -3,6 +3,7 @@ import {
   appendPastForeignEvents,
   createDeduplicatingAppender,
   createNonRoomEvent,
+  type EventLog,
   type EventStore,
   type EventToAppend,
   type JsonObject,
@@ -38,6 +39,16 @@ const isChange = ({ type }: RecordedEvent): boolean => type === 'ApiKeyChanged'
 const readChange = ({ data }: RecordedEvent): KeyChange => data as KeyChange
 const readResult = (event: RecordedEvent | undefined): KeyVersion | undefined =>
   event && readChange(event).change !== 'removed' ? readChange(event).key : undefined
+
+/**
+ * Returns the log position of each API key's last removal, by key ID.
+ * @throws StoreUnavailableError
+ */
+export const readKeyRemovals = async (log: EventLog): Promise<ReadonlyMap<string, bigint>> => {
+  const history = await Array.fromAsync(log.readStream(apiKeyChangesStream))
+  const removals = history.filter((event) => isChange(event) && readChange(event).change === 'removed')
+  return new Map(removals.map((event) => [readChange(event).key.id, event.position]))
+}
 
 const describeChange = (before: KeyVersion | undefined, after: KeyVersion | undefined, isBaseline: boolean): KeyChange => {
   const entry = { key: (after ?? before)!, hasNewSecret: false, entryId: randomUUID() }

@@ -23,6 +23,6 @@ export class GetWebhookHandler implements IQueryHandler<GetWebhookQuery> {
     if (isRefusal(webhook)) {
       return webhook
     }
-    return this.registry.describe(webhook)
+    return this.registry.describe(webhook, await this.registry.readKeyStatus())
   }
 }

@@ -24,12 +24,13 @@ export class ListWebhooksHandler implements IQueryHandler<ListWebhooksQuery> {
     if (isRefusal(page)) {
       return page
     }
+    const keyStatus = await this.registry.readKeyStatus()
     const items: WebhookView[] = []
     for (const { name } of page.items) {
       // The webhook may have been deleted since the list was read.
       const webhook = await this.registry.find(name)
       if (webhook) {
-        items.push(await this.registry.describe(webhook))
+        items.push(await this.registry.describe(webhook, keyStatus))
       }
     }
     return { items, nextCursor: page.nextCursor }

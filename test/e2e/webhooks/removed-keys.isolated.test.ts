@@ -1,0 +1,91 @@
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { callProgram } from '../../support/programs/call-program.js'
+import { startReceiver } from '../../support/servers/receiver.js'
+import { buildKeyEntry } from '../../support/service/keys-file.js'
+import { buildTestSettings } from '../../support/service/test-settings.js'
+import { createWorld, type World } from '../../support/service/world.js'
+
+const fullScopes = ['events:read', 'admin', 'rooms:read']
+/** The versions through which a key passes after it has created or moved a webhook. Null is a file without the key. */
+const histories = {
+  removed: { isReported: true, versions: [null] },
+  narrowed: { isReported: true, versions: [{ scopes: ['admin', 'rooms:read'] }] },
+  replaced: { isReported: true, versions: [null, { secret: 'successor' }] },
+  rotated: { isReported: false, versions: [{ secret: 'rotated' }] },
+  trimmed: { isReported: false, versions: [{ scopes: ['events:read'] }] },
+  reinstated: { isReported: false, versions: [{ scopes: ['admin'] }, {}] },
+}
+const keyIds = Object.keys(histories)
+
+describe('a webhook whose key loses its access', () => {
+  let world: World
+  let receiver: Awaited<ReturnType<typeof startReceiver>>
+  const requestAs = (secret: string, method, path: string) =>
+    world.anonymous[method](`/v1/webhooks/${path}`).auth(secret, { type: 'bearer' })
+  const create = (secret: string, name: string) => requestAs(secret, 'put', name).send({ url: receiver.url, from: 'now' }).expect(201)
+  const move = (secret: string, name: string) =>
+    requestAs(secret, 'post', `${name}/move`)
+      .send({ url: `${receiver.url}/moved` })
+      .expect(200)
+  const getWebhook = async (name: string) => (await requestAs('steady', 'get', name).expect(200)).body
+
+  /** @param step How many versions each key has passed through. */
+  const applyKeys = async (step: number): Promise<void> => {
+    const keys = Object.entries(histories).flatMap(([id, { versions }]) => {
+      const version = [{}, ...versions].slice(0, step + 1).at(-1)
+      return version ? [buildKeyEntry(version.secret ? `${id}-${version.secret}` : id, version.scopes ?? fullScopes, id)] : []
+    })
+    await writeFile(join(world.directory, 'keys.json'), JSON.stringify([buildKeyEntry('steady', fullScopes), ...keys]))
+    await world.restart()
+  }
+
+  beforeAll(async () => {
+    receiver = await startReceiver()
+    world = await createWorld({ DELIVERY_ALLOW: '127.0.0.1' })
+    await applyKeys(0)
+    for (const id of keyIds) {
+      await create(id, `created-by-${id}`)
+      await create('steady', `moved-by-${id}`)
+      await move(id, `moved-by-${id}`)
+      await requestAs('steady', 'post', `moved-by-${id}/pause`).expect(200)
+    }
+    await create('removed', 'both')
+    await move('narrowed', 'both')
+    await create('steady', 'moved-back')
+    await move('removed', 'moved-back')
+    await move('steady', 'moved-back')
+    await applyKeys(1)
+    await applyKeys(2)
+    await create('replaced-successor', 'of-successor')
+  })
+  afterAll(async () => {
+    await world.close()
+    await receiver.close()
+  })
+
+  it.each(Object.entries(histories))('reports the webhooks of a %s key only if its access has ended', async (id, { isReported }) => {
+    const report = { keyRemoved: isReported, removedKeys: isReported ? [id] : [] }
+
+    expect(await getWebhook(`created-by-${id}`)).toMatchObject({ ...report, movedBy: null })
+    expect(await getWebhook(`moved-by-${id}`)).toMatchObject({ ...report, createdBy: { id: 'steady' }, movedBy: { kind: 'apiKey', id } })
+  })
+
+  it('names both keys, and neither a former mover nor a successor who has created its own webhook', async () => {
+    expect((await getWebhook('both')).removedKeys).toEqual(['removed', 'narrowed'])
+    expect(await getWebhook('moved-back')).toMatchObject({ keyRemoved: false, movedBy: { id: 'steady' } })
+    expect((await getWebhook('of-successor')).keyRemoved).toBe(false)
+  })
+
+  it('has the same webhooks and keys in doctor as in the list', async () => {
+    const { items } = (await world.anonymous.get('/v1/webhooks').auth('steady', { type: 'bearer' }).expect(200)).body
+    const env = { ...buildTestSettings(world.directory, world.sandbox.url), ...world.store.env, PORT: new URL(world.url).port }
+
+    const { stdout } = await callProgram(['doctor'], env, world.directory)
+
+    const notes = Array.from(stdout.matchAll(/^note +webhooks +(\S+) .*? API key (\w+)/gm), ([, name, id]) => `${name} ${id}`)
+    expect(notes).toHaveLength(8)
+    expect(notes.toSorted()).toEqual(items.flatMap(({ name, removedKeys }) => removedKeys.map((id) => `${name} ${id}`)).toSorted())
+  })
+})
