@@ -7,7 +7,9 @@ export {
   Public,
   RequireAnyScope,
   RequireScopes,
+  WriteRecorder,
   type AuthenticatedRequest,
+  type RecordWrite,
 } from './routes/decorators.js'
 export { createSessionManager, type Session, type SessionManager, type SignOutRegistry } from './auth/sessions.js'
 export { SessionRenewer, type SharedGrants } from './auth/session-renewer.js'

@@ -38,18 +38,23 @@ const Activity = ({ person }: { readonly person: string }) => {
   const { people: texts, history, rooms, fields, eventTypes, operations, actor, audit, event } = useUiStrings()
   const filter = { ...useAuditPeriod().range, person }
   const query = api.useInfiniteQuery('get', path, { params: { query: { ...filter, count: true, limit: 200 } } }, auditListOptions)
-  const getTitle = (type: Schemas['ActivityItem']['type']) => (type === 'AuditAccessed' ? event.deniedWrite : eventTypes[type])
+  const getTitle = ({ type, webhook }: Schemas['ActivityItem']): string => {
+    if (webhook !== undefined) {
+      return event.webhookWrite(webhook)
+    }
+    return type === 'AuditAccessed' ? event.deniedWrite : eventTypes[type]
+  }
   const columns: readonly TableColumn<Schemas['ActivityItem']>[] = [
     { title: history.time, className: 'when', cell: ({ at }) => <Time at={at} /> },
     {
       title: history.event,
       className: 'text',
-      cell: ({ eventId, type, newOwner, reason, reasonErased, imported, call }) => (
+      cell: (item) => (
         <>
-          <EventLink eventId={eventId}>{getTitle(type)}</EventLink> {imported && <ImportedBadge />}
-          {call && <code className="line">{call}</code>}
-          {newOwner !== undefined && <span className="line">{texts.newOwner(newOwner)}</span>}
-          <Reason reason={reason} reasonErased={reasonErased} />
+          <EventLink eventId={item.eventId}>{getTitle(item)}</EventLink> {item.imported && <ImportedBadge />}
+          {item.call && <code className="line">{item.call}</code>}
+          {item.newOwner !== undefined && <span className="line">{texts.newOwner(item.newOwner)}</span>}
+          <Reason reason={item.reason} reasonErased={item.reasonErased} />
         </>
       ),
     },
@@ -69,16 +74,18 @@ const Activity = ({ person }: { readonly person: string }) => {
     {
       title: fields.status,
       className: 'narrow corner',
-      cell: ({ type, status, doubtful, call }) => (
+      cell: ({ type, status, doubtful, call, webhook }) => (
         <>
-          {status && <Badge tone={toneByStatus[status]}>{call ? audit.denied : operations.statuses[status]}</Badge>}
+          {status && (
+            <Badge tone={toneByStatus[status]}>{call && webhook === undefined ? audit.denied : operations.statuses[status]}</Badge>
+          )}
           <DoubtLine doubtful={doubtful} isDestroy={type === 'RoomDestructionRequested'} />
         </>
       ),
     },
   ]
-  const getSearchText = ({ type, roomId, newOwner, requestedBy, call, reason }: Schemas['ActivityItem']): string =>
-    toSearchText([getTitle(type), roomId, newOwner, requestedBy, call, reason])
+  const getSearchText = (item: Schemas['ActivityItem']): string =>
+    toSearchText([getTitle(item), item.roomId, item.newOwner, item.requestedBy, item.call, item.reason])
   return (
     <>
       <ListSummary path={path} filter={filter} query={query} formatCount={texts.count} />

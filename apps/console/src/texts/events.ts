@@ -27,6 +27,7 @@ export const eventsPageTexts = {
     showJson: ['Show JSON', '显示 JSON'],
     showBody: ['Show callback body', '显示回调正文'],
     deniedWrite: ['Change denied', '更改被拒绝'],
+    webhookWrite: (name: string) => [`Request to the webhook ${name}`, `对 Webhook ${name} 的操作`],
     /** The titles of the types that the feed's filters do not offer. */
     otherTypes: {
       SeatsChanged: ['Seats changed', '麦位已变更'],

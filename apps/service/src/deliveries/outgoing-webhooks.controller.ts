@@ -3,7 +3,7 @@ import { CommandBus, QueryBus } from '@nestjs/cqrs'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { DeliveryAttempt } from '#feed/deliveries'
 import type { Page } from '#ledger'
-import { CurrentRequester, RequireAnyScope, type Requester } from '#platform'
+import { CurrentRequester, RequireAnyScope, RouteFlags, WriteRecorder, type RecordWrite, type Requester } from '#platform'
 import { defaultPageSize } from '../common/dto/read.dto.js'
 import { InMemoryPageDto } from '../common/dto/short-list.js'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
@@ -30,6 +30,7 @@ import { ListWebhooksQuery } from './queries/list-webhooks.handler.js'
  */
 @ApiTags('webhooks')
 @RequireAnyScope('events:read', 'admin')
+@RouteFlags({ recordsWrites: true })
 @Controller('v1/webhooks')
 export class OutgoingWebhooksController {
   constructor(
@@ -66,16 +67,24 @@ export class OutgoingWebhooksController {
   @Post(':name/pause')
   @HttpCode(200)
   @ApiOperation({ summary: 'Pause a webhook', description: 'No event is lost. Deliveries continue when you resume the webhook.' })
-  async pauseWebhook(@NameParam('webhook') name: string, @CurrentRequester() requester: Requester): Promise<WebhookView> {
-    unwrapOrThrow(await this.commandBus.execute(new PauseWebhookCommand(name, requester)))
+  async pauseWebhook(
+    @NameParam('webhook') name: string,
+    @CurrentRequester() requester: Requester,
+    @WriteRecorder() recordWrite: RecordWrite,
+  ): Promise<WebhookView> {
+    unwrapOrThrow(await this.commandBus.execute(new PauseWebhookCommand(name, requester, recordWrite)))
     return this.getWebhook(name, requester)
   }
 
   @Post(':name/resume')
   @HttpCode(200)
   @ApiOperation({ summary: 'Resume a paused or failed webhook', description: 'Pending events are retried immediately.' })
-  async resumeWebhook(@NameParam('webhook') name: string, @CurrentRequester() requester: Requester): Promise<WebhookView> {
-    unwrapOrThrow(await this.commandBus.execute(new ResumeWebhookCommand(name, requester)))
+  async resumeWebhook(
+    @NameParam('webhook') name: string,
+    @CurrentRequester() requester: Requester,
+    @WriteRecorder() recordWrite: RecordWrite,
+  ): Promise<WebhookView> {
+    unwrapOrThrow(await this.commandBus.execute(new ResumeWebhookCommand(name, requester, recordWrite)))
     return this.getWebhook(name, requester)
   }
 
@@ -86,8 +95,9 @@ export class OutgoingWebhooksController {
     @NameParam('webhook') name: string,
     @Body() { to }: SeekDto,
     @CurrentRequester() requester: Requester,
+    @WriteRecorder() recordWrite: RecordWrite,
   ): Promise<WebhookView> {
-    unwrapOrThrow(await this.commandBus.execute(new SeekWebhookCommand(name, to, requester)))
+    unwrapOrThrow(await this.commandBus.execute(new SeekWebhookCommand(name, to, requester, recordWrite)))
     return this.getWebhook(name, requester)
   }
 
@@ -101,8 +111,9 @@ export class OutgoingWebhooksController {
     @NameParam('webhook') name: string,
     @Body() { cursor }: EventCursorDto,
     @CurrentRequester() requester: Requester,
+    @WriteRecorder() recordWrite: RecordWrite,
   ): Promise<WebhookView> {
-    unwrapOrThrow(await this.commandBus.execute(new SkipEventCommand(name, cursor, requester)))
+    unwrapOrThrow(await this.commandBus.execute(new SkipEventCommand(name, cursor, requester, recordWrite)))
     return this.getWebhook(name, requester)
   }
 
@@ -116,15 +127,20 @@ export class OutgoingWebhooksController {
     @NameParam('webhook') name: string,
     @Body() { secret }: RotateSecretDto,
     @CurrentRequester() requester: Requester,
+    @WriteRecorder() recordWrite: RecordWrite,
   ) {
-    return unwrapOrThrow(await this.commandBus.execute(new RotateWebhookSecretCommand(name, secret, requester)))
+    return unwrapOrThrow(await this.commandBus.execute(new RotateWebhookSecretCommand(name, secret, requester, recordWrite)))
   }
 
   @Post(':name/test')
   @HttpCode(200)
   @ApiOperation({ summary: 'Send a `room-ledger.Test` event and return the result' })
-  async testWebhook(@NameParam('webhook') name: string, @CurrentRequester() requester: Requester): Promise<DeliveryAttempt> {
-    return unwrapOrThrow(await this.commandBus.execute(new TestWebhookCommand(name, requester)))
+  async testWebhook(
+    @NameParam('webhook') name: string,
+    @CurrentRequester() requester: Requester,
+    @WriteRecorder() recordWrite: RecordWrite,
+  ): Promise<DeliveryAttempt> {
+    return unwrapOrThrow(await this.commandBus.execute(new TestWebhookCommand(name, requester, recordWrite)))
   }
 
   @Delete(':name')
@@ -134,7 +150,11 @@ export class OutgoingWebhooksController {
     description:
       'Its undelivered events are dropped. If you reuse the name, the new webhook does not inherit the position of the deleted one.',
   })
-  async deleteWebhook(@NameParam('webhook') name: string, @CurrentRequester() requester: Requester): Promise<void> {
-    unwrapOrThrow(await this.commandBus.execute(new DeleteWebhookCommand(name, requester)))
+  async deleteWebhook(
+    @NameParam('webhook') name: string,
+    @CurrentRequester() requester: Requester,
+    @WriteRecorder() recordWrite: RecordWrite,
+  ): Promise<void> {
+    unwrapOrThrow(await this.commandBus.execute(new DeleteWebhookCommand(name, requester, recordWrite)))
   }
 }

@@ -2,7 +2,7 @@ import { Body, Controller, HttpCode, Post, Put, Res } from '@nestjs/common'
 import { CommandBus, QueryBus } from '@nestjs/cqrs'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { FastifyReply } from 'fastify'
-import { CurrentRequester, RequireScopes, type Requester } from '#platform'
+import { CurrentRequester, RequireScopes, RouteFlags, WriteRecorder, type RecordWrite, type Requester } from '#platform'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
 import { NameParam } from '../feed/name-param.js'
 import { MoveWebhookCommand } from './commands/move-webhook.handler.js'
@@ -18,6 +18,7 @@ import { GetWebhookQuery } from './queries/get-webhook.handler.js'
  */
 @ApiTags('webhooks')
 @RequireScopes('events:read')
+@RouteFlags({ recordsWrites: true })
 @Controller('v1/webhooks')
 export class SetWebhookController {
   constructor(
@@ -35,9 +36,10 @@ export class SetWebhookController {
     @NameParam('webhook') name: string,
     @Body() body: SetWebhookDto,
     @CurrentRequester() requester: Requester,
+    @WriteRecorder() recordWrite: RecordWrite,
     @Res({ passthrough: true }) reply: FastifyReply,
   ) {
-    const { isNew, secret } = unwrapOrThrow(await this.commandBus.execute(new SetWebhookCommand(name, body, requester)))
+    const { isNew, secret } = unwrapOrThrow(await this.commandBus.execute(new SetWebhookCommand(name, body, requester, recordWrite)))
     if (isNew) {
       void reply.status(201).header('Location', `/v1/webhooks/${name}`)
     }
@@ -56,8 +58,9 @@ export class SetWebhookController {
     @NameParam('webhook') name: string,
     @Body() { url }: MoveWebhookDto,
     @CurrentRequester() requester: Requester,
+    @WriteRecorder() recordWrite: RecordWrite,
   ): Promise<WebhookView> {
-    unwrapOrThrow(await this.commandBus.execute(new MoveWebhookCommand(name, url, requester)))
+    unwrapOrThrow(await this.commandBus.execute(new MoveWebhookCommand(name, url, requester, recordWrite)))
     return unwrapOrThrow(await this.queryBus.execute(new GetWebhookQuery(name, requester)))
   }
 }

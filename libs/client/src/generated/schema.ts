@@ -725,8 +725,8 @@ export interface paths {
       cookie?: never
     }
     /**
-     * List what one person did to rooms, newest first
-     * @description A command appears once, as its request, even if it was rejected. A denied write (403) appears as its entry in the access log. Other audit and administration requests are only in the access log.
+     * List what one person did to rooms and webhooks, newest first
+     * @description A command appears once, as its request, even if it was rejected. A write to a webhook, and any denied write (403), appears as its entry in the access log. Other audit and administration requests are only in the access log.
      */
     get: operations['listActivity']
     put?: never
@@ -2314,14 +2314,14 @@ export interface components {
       items: components['schemas']['Access'][]
       nextCursor: string | null
     }
-    /** @description A change that a person made at the vendor, a command that they sent through this service, or a write that was denied. */
+    /** @description A change that a person made at the vendor, a command that they sent, a write to a webhook, or a write that was denied. */
     ActivityItem: {
       /** Format: date-time */
       at: string
-      /** @description Empty for a denied write whose path names no room. */
+      /** @description Empty for a write whose path names no room. */
       roomId: string
       /**
-       * @description `AuditAccessed` is a denied write, which the access log has under the same `eventId`.
+       * @description `AuditAccessed` is a write to a webhook or a denied write, which the access log has under the same `eventId`.
        * @enum {string}
        */
       type:
@@ -2346,7 +2346,7 @@ export interface components {
       role: 'actor' | 'requester' | 'on-behalf-of'
       operationId?: string
       /**
-       * @description The current status of the operation. A denied write has no operation, and is always `rejected`.
+       * @description The current status of the operation. An `AuditAccessed` item is `rejected`, or has no status if it was allowed.
        * @enum {string}
        */
       status?: 'accepted' | 'requested' | 'confirmed' | 'rejected' | 'unresolved'
@@ -2358,8 +2358,10 @@ export interface components {
       newOwner?: string
       /** @description Present if the event came from an imported file. */
       imported?: boolean
-      /** @description The method and route template of a denied write, such as `DELETE /v1/rooms/{roomId}`. */
+      /** @description The method and route template of an `AuditAccessed` item, such as `DELETE /v1/rooms/{roomId}`. */
       call?: string
+      /** @description The name of the webhook that `call` is about. */
+      webhook?: string
       reason?: string
       /** @description Present if a reason was given, and an erasure has removed it. */
       reasonErased?: boolean

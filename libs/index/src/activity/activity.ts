@@ -18,12 +18,12 @@ export interface ActivityFilter {
   readonly to?: string | undefined
 }
 
-/** A change that a person made at the vendor, a command that they sent through this service, or a write that was denied. */
+/** A change that a person made at the vendor, a command that they sent, a write to a webhook, or a write that was denied. */
 export interface ActivityItem extends StatedReason {
   readonly at: string
-  /** Empty for a denied write whose path names no room. */
+  /** Empty for a write whose path names no room. */
   readonly roomId: string
-  /** `AuditAccessed` is a denied write, which the access log has under the same `eventId`. */
+  /** `AuditAccessed` is a write to a webhook or a denied write, which the access log has under the same `eventId`. */
   readonly type: Fact['type'] | Request['type'] | 'AuditAccessed'
   readonly eventId: string
   /**
@@ -32,7 +32,7 @@ export interface ActivityItem extends StatedReason {
    */
   readonly role: 'actor' | 'requester' | 'on-behalf-of'
   readonly operationId?: string
-  /** The current status of the operation. A denied write has no operation, and is always `rejected`. */
+  /** The current status of the operation. An `AuditAccessed` item is `rejected`, or has no status if it was allowed. */
   readonly status?: OperationStatus
   /** Present if the operation is confirmed, but may have had no effect. */
   readonly doubtful?: true
@@ -42,11 +42,15 @@ export interface ActivityItem extends StatedReason {
   readonly newOwner?: string
   /** Present if the event came from an imported file. */
   readonly imported?: true
-  /** The method and route template of a denied write, such as `DELETE /v1/rooms/{roomId}`. */
+  /** The method and route template of an `AuditAccessed` item, such as `DELETE /v1/rooms/{roomId}`. */
   readonly call?: string
+  /** The name of the webhook that `call` is about. */
+  readonly webhook?: string
 }
 
-export type StoredDenial = Required<Pick<ActivityItem, 'roomId' | 'call' | 'requestedBy'>>
+export interface StoredWrite extends Required<Pick<ActivityItem, 'roomId' | 'call' | 'requestedBy'>>, Pick<ActivityItem, 'webhook'> {
+  readonly isAllowed?: true
+}
 
 /** The `view` column of the `actions` table. */
 export type StoredAction = readonly [
@@ -54,7 +58,7 @@ export type StoredAction = readonly [
   eventId: string,
   role: ActivityItem['role'],
   isImported: number,
-  denial?: StoredDenial,
+  loggedWrite?: StoredWrite,
 ]
 
 /** The operation is read with the page, because its status changes after the request. */
@@ -64,9 +68,10 @@ const view = `view, operation_id,
    WHERE room_id = actions.room_id AND at = actions.at AND +from_account IS NOT NULL AND revision = actions.revision) AS reported_owner`
 
 export const toActivityItem = (row: Row): ActivityItem => {
-  const [type, eventId, role, isImported, denial] = parseViewColumn<StoredAction>(row)
-  if (denial) {
-    return { at: unpackColumn(row['at']), type, eventId, role, status: 'rejected', ...denial }
+  const [type, eventId, role, isImported, loggedWrite] = parseViewColumn<StoredAction>(row)
+  if (loggedWrite) {
+    const { isAllowed, ...write } = loggedWrite
+    return { at: unpackColumn(row['at']), type, eventId, role, ...(!isAllowed && { status: 'rejected' }), ...write }
   }
   const operation = JSON.parse(String(row['operation'])) as Operation | null
   const newOwner = type === 'OwnerChanged' ? row['reported_owner'] : (operation?.parameters as { newOwner?: unknown } | undefined)?.newOwner

@@ -4,7 +4,7 @@ import { createLogCheckpointWriter, readLogCheckpoint, type ReadModelWriter, typ
 import { accessLogStream, getRoomIdOfStream, maxTimestamp, parseRoomStreamName, perRoomStreamPrefixes, roomStreamPrefix } from '#room'
 import { inTransaction } from '#store/sqlite-file'
 import { createBroadcastsWriter } from '../broadcasts/broadcasts-writer.js'
-import { createDeniedWritesWriter } from '../activity/denied-writes-writer.js'
+import { createLoggedWritesWriter } from '../activity/logged-writes-writer.js'
 import { createRoomStateBuilder, getEventRecordedAt, type VersionedRoomChange, type RoomStateBuilderOptions } from './room-state-builder.js'
 import { createRoomSnapshotStore, shouldSnapshotEveryRoom } from './room-snapshots.js'
 import { createOnAirWriter, isOnAirStream } from './on-air-writer.js'
@@ -36,7 +36,7 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
   const broadcasts = createBroadcastsWriter(db)
   const writer = createRowWriter(db, broadcasts)
   const onAirWriter = createOnAirWriter(db, store, broadcasts)
-  const deniedWrites = createDeniedWritesWriter(db, store)
+  const loggedWrites = createLoggedWritesWriter(db, store)
   const snapshots = createRoomSnapshotStore(db)
   const builder = createRoomStateBuilder(store, options, snapshots.read)
   const writeCheckpoint = createLogCheckpointWriter(db)
@@ -201,7 +201,7 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
 
   const reindex = async (stream: string): Promise<void> => {
     if (stream === accessLogStream) {
-      await deniedWrites.reload(indexedUpTo)
+      await loggedWrites.reload(indexedUpTo)
     }
     if (isOnAirStream(stream)) {
       await onAirWriter.reload(stream, indexedUpTo)
@@ -222,7 +222,7 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
     remove(streams.filter(isRoomStream))
     onAirWriter.remove(streams)
     if (streams.includes(accessLogStream)) {
-      deniedWrites.remove()
+      loggedWrites.remove()
     }
   }
   const watcher = createStreamWatcher(db, {
@@ -260,7 +260,7 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
       }
       await writeFullRooms(rooms, end)
       if (streams.includes(accessLogStream)) {
-        await deniedWrites.reload(end).catch(isolateRoom)
+        await loggedWrites.reload(end).catch(isolateRoom)
       }
       // Resume watching the streams, except those that are now empty because an erasure moved their events to a renamed stream.
       const movedAway = new Set(selectUnindexedRooms.all(JSON.stringify(watchedRooms.map(parseRoomStreamName))).map(({ value }) => value))
@@ -270,9 +270,9 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
       // `store.last` returns undefined if all room streams were deleted.
       const end = (initialBuildEnd ??= (await store.last(perRoomStreamPrefixes))?.position ?? -1n)
       watcher.reportForeignEvents(events)
-      // Writing on-air events and denied writes is idempotent, so it does not have to be in the same transaction as the checkpoint.
+      // Writing on-air events and logged writes is idempotent, so it does not have to be in the same transaction as the checkpoint.
       onAirWriter.write(events.filter(({ stream }) => !watcher.isWatched(stream))).forEach(isolateRoom)
-      deniedWrites.write(events)
+      loggedWrites.write(events)
       const initialEvents = events.filter(({ position }) => position <= end)
       const newEvents = events.slice(initialEvents.length)
       if (initialEvents.length > 0) {

@@ -60,14 +60,16 @@ export const migrations: ReadModelSchema['migrations'] = {
   29: {},
   // Versions 0.10.0 and 0.11.0 lack only the index of operations by kind.
   30: {},
-  // Version 0.12.0 has the same tables.
+  // Versions 0.12.0 and 0.13.0 have the same tables.
   31: {},
+  32: {},
 }
 
 export const finishMigration = (db: DatabaseSync): void => {
   addRecoveryWarnings(db)
-  // Versions up to 0.9.0 did not index denied writes. The indexer reads a watched stream again before it reports that it has caught up.
-  db.prepare('INSERT OR REPLACE INTO watched_streams (stream) SELECT ? FROM pragma_user_version WHERE user_version < 30').run(
+  // Versions up to 0.13.0 skip the writes to webhooks that a newer instance has logged, and those up to 0.9.0 skip denied writes. The indexer
+  // reads a watched stream again before it reports that it has caught up.
+  db.prepare('INSERT OR REPLACE INTO watched_streams (stream) SELECT ? FROM pragma_user_version WHERE user_version < 33').run(
     accessLogStream,
   )
 }

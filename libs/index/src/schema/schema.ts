@@ -152,7 +152,7 @@ export const perRoomTables = [
 ]
 
 /** Increment `formatVersion` whenever the tables above or their contents change, and add a migration from the last release. */
-export const roomIndexSchema: ReadModelSchema = { formatVersion: 32, tables, migrations, finishMigration, unmigratableRowsSql }
+export const roomIndexSchema: ReadModelSchema = { formatVersion: 33, tables, migrations, finishMigration, unmigratableRowsSql }
 
 /** Selects the newest `recorded_at`. This value never decreases, because the indexer corrects for clock skew. */
 export const newestRecordedAtSql = 'SELECT max(recorded_at) AS recorded_at FROM room_views'

@@ -171,7 +171,7 @@ describe('the room index of version 0.9.0', () => {
 })
 
 describe('the room index of version 0.11.0', () => {
-  it('filters operations by kind without a rebuild, and without reading the access log again', async () => {
+  it('filters operations by kind without a rebuild', async () => {
     const store = await openTempStore()
     await recordMigrationEvents(store)
     const { file, currentFile } = await copyCurrentIndex(store)
@@ -183,6 +183,8 @@ describe('the room index of version 0.11.0', () => {
     onTestFinished(() => roomIndex.stop())
 
     expect(roomIndex.position()).toBe(await store.head())
+    roomIndex.start()
+    await expect.poll(() => roomIndex.status().caughtUp).toBe(true)
     expect(getPageItems(roomIndex.listOperations({ kind: ['change-owner'], limit: 9 }))).toMatchObject([{ operationId: 'op1' }])
     expect(readTables(file)).toEqual(readTables(currentFile))
   })
@@ -224,5 +226,27 @@ describe('the room index of version 0.12.0', () => {
   it('is not rebuilt for the late callback of a lone unclear command', async () => {
     const roomIndex = await openDowngradedIndex(dropAmbiguity, request('op1', 1), check, lateCallback('unique'))
     expect(roomIndex.messages.join()).not.toContain('Rebuilding')
+  })
+})
+
+describe('the room index of version 0.13.0', () => {
+  it("gains a newer instance's writes to webhooks without a rebuild", async () => {
+    const store = await openTempStore()
+    await recordMigrationEvents(store)
+    const requestedBy = { kind: 'apiKey', id: 'partner' }
+    const data = { method: 'DELETE', route: '/v1/webhooks/{name}', path: '/v1/webhooks/crm', requestedBy }
+    await store.append('auditAccess', [roomEvent({ type: 'AuditAccessed', data }, 0)], 'any')
+    await record(store, 'later', roomEvent(created('later', 'anna'), 1))
+    const { file, currentFile } = await copyCurrentIndex(store)
+    const db = new DatabaseSync(file)
+    db.exec(`DELETE FROM actions WHERE person = 'partner'; PRAGMA user_version = 32`)
+    db.close()
+
+    const roomIndex = await startTestIndex(store, { file })
+    await expect.poll(() => roomIndex.status().caughtUp).toBe(true)
+
+    expect(roomIndex.messages.join()).not.toContain('Rebuilding')
+    expect(getPageItems(roomIndex.listActivity({ person: 'partner', limit: 9 }))).toMatchObject([{ webhook: 'crm' }])
+    expect(readTables(file)).toEqual(readTables(currentFile))
   })
 })

@@ -17,7 +17,7 @@ import { toParameterName } from '../stored-events/event-fields.js'
 import { accessLogStream, accessEventType } from '../common/streams.js'
 
 /**
- * An API request that required an audit or admin scope, or a write that was denied.
+ * An API request that required an audit or admin scope, a write to a webhook, or a write that was denied.
  * @schemaName Access
  */
 export interface AccessRecord extends JsonObject {
@@ -166,7 +166,7 @@ export type AccessPage = Page<AccessLogEntry>
 /** The maximum number of events that are scanned for one page. */
 const maxScannedPerPage = 20_000
 
-/** Records audit reads, administrator actions, and denied writes in a dedicated stream. */
+/** Records audit reads, administrator actions, writes to webhooks, and denied writes in a dedicated stream. */
 export const createAccessLog = (store: EventStore, { sdkAppId, now }: EnvelopeContext) => {
   const append = createDeduplicatingAppender(store, { repeats: false })
   return {

@@ -37,6 +37,8 @@ export interface GuardRoutesOptions {
   readonly accessLog?: {
     readonly scopes: readonly Scope[]
     readonly record: (request: AuthenticatedRequest, rejection?: Problem) => Promise<void>
+    /** Logs a write to a route with the flag `recordsWrites`, unless it is denied. `status` is undefined if the write is about to run. */
+    readonly recordWrite: (request: AuthenticatedRequest, status?: number) => Promise<void>
   }
 }
 
@@ -99,12 +101,20 @@ export const guardRoutes = (fastify: FastifyInstance, authenticate: Authenticato
     }
   }
 
-  /** A handler can deny a write too, such as one to another credential's webhook. */
-  const recordIfHandlerDenies = (request: AuthenticatedRequest): void => {
+  /** A handler can deny a write too, such as one to another credential's webhook, so the entry has to wait for the handler's checks. */
+  const recordAfterHandlerChecks = (request: AuthenticatedRequest, recordsWrites = false): void => {
+    if (recordsWrites) {
+      request.recordWrite = async () => {
+        delete request.recordResponse
+        await options.accessLog?.recordWrite(request)
+      }
+    }
     request.recordResponse = async (status) => {
       delete request.recordResponse
       if (status === 403) {
         await options.accessLog?.record(request, new Problem({ type: 'forbidden', detail: 'The handler denied the request.' }))
+      } else if (recordsWrites && status < 500) {
+        await options.accessLog?.recordWrite(request, status)
       }
     }
   }
@@ -113,7 +123,7 @@ export const guardRoutes = (fastify: FastifyInstance, authenticate: Authenticato
     request: AuthenticatedRequest,
     reply: FastifyReply,
     requiredScopes: RequiredScopes,
-    { keyInQuery, unbounded, isRecorded, recordsCsv }: FastifyContextConfig,
+    { keyInQuery, unbounded, isRecorded, recordsCsv, recordsWrites }: FastifyContextConfig,
   ): Promise<void> => {
     const rejection = await tryAuthenticate(request, reply, requiredScopes, keyInQuery)
     if (!unbounded) {
@@ -128,7 +138,7 @@ export const guardRoutes = (fastify: FastifyInstance, authenticate: Authenticato
       if (isRecorded || isRecordedDownload || (isWrite && rejection)) {
         await options.accessLog?.record(request, rejection)
       } else if (isWrite) {
-        recordIfHandlerDenies(request)
+        recordAfterHandlerChecks(request, recordsWrites)
       }
     }
     if (rejection) {

@@ -46,7 +46,20 @@ export interface AuthenticatedRequest extends FastifyRequest {
   reauthenticate?: () => Promise<Requester>
   /** Writes the access log entry. Await it before sending any part of the response. If it throws, send the error instead. */
   recordResponse?: (status: number) => Promise<void>
+  /** Set for a write to a route with the flag `recordsWrites`. */
+  recordWrite?: RecordWrite
 }
+
+/**
+ * Writes the request to the access log. Await it after the handler's checks and before its first change, so that no change is off the
+ * record. A request that ends without this call is logged with its response's status.
+ */
+export type RecordWrite = () => Promise<void>
+
+/** Injects `RecordWrite` into a handler parameter. It works only on routes with the flag `recordsWrites`. */
+export const WriteRecorder = createParamDecorator(
+  (_: unknown, context: ExecutionContext): RecordWrite => context.switchToHttp().getRequest<AuthenticatedRequest>().recordWrite!,
+)
 
 /** Injects the authenticated requester into a handler parameter. It works only on routes that require scopes. */
 export const CurrentRequester = createParamDecorator((_: unknown, context: ExecutionContext): Requester => {

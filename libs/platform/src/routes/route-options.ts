@@ -6,6 +6,8 @@ export interface RouteSettings {
   readonly keyInQuery?: boolean
   /** Records requests with `format=csv` in the access log, whichever scope the route requires. */
   readonly recordsCsv?: boolean
+  /** Records each write in the access log, whichever scope the route requires. Its handler takes `@WriteRecorder()`. */
+  readonly recordsWrites?: boolean
   /** Exempts the route from the limit on concurrent requests. Use it for routes that have their own limit or do not need one. */
   readonly unbounded?: boolean
   /** The handler receives the body as a Buffer. It must validate the body and the query string itself. */

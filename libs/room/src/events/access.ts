@@ -1,4 +1,4 @@
-/** The access log: audit reads, administrator actions, and denied writes. */
+/** The access log: audit reads, administrator actions, writes to webhooks, and denied writes. */
 export const accessLogStream = 'auditAccess'
 export const accessEventType = 'AuditAccessed'
 
@@ -14,8 +14,14 @@ export const isDeniedWrite = (method: string, status: number | undefined): boole
  * Returns the room ID in the path of a logged request, if its route has one.
  * @param route The route template, such as `/v1/rooms/{roomId}/owner`.
  */
-export const findRoomIdInPath = (route: string, path: string): string | undefined => {
-  const segment = path.split('/')[route.split('/').indexOf('{roomId}')]
+export const findRoomIdInPath = (route: string, path: string): string | undefined => findPathParameter(route, path, '{roomId}')
+
+/** Returns the name of the webhook that a logged request is about, if there is one. */
+export const findWebhookInPath = (route: string, path: string): string | undefined =>
+  route.startsWith('/v1/webhooks/') ? findPathParameter(route, path, '{name}') : undefined
+
+const findPathParameter = (route: string, path: string, placeholder: string): string | undefined => {
+  const segment = path.split('/')[route.split('/').indexOf(placeholder)]
   try {
     return segment === undefined ? undefined : decodeURIComponent(segment)
   } catch {

@@ -15,9 +15,12 @@ import { readLastOwnEvent, type EventStore } from '#store'
 import { ErasedIdentifierDetector } from '../../erasure/erased-names.service.js'
 import { EVENT_STORE, ROOM_LEDGER } from '../../infrastructure/tokens.js'
 import { describeAccess, maskErasedIdentifiers, roomAndAccountParameters } from './describe-access.js'
+import { KeyChangeRecorder } from './key-change-recorder.service.js'
 import { ACCESS_LOG } from '../tokens.js'
 
-/** These status routes are not logged. They expose no room or account, and the console polls them often enough to flood the log. */
+type AccessRecord = Parameters<AccessLog['record']>[0]
+
+/** These status routes are not logged, because the console polls them often enough to flood the log. */
 const unrecordedRoutes = ['/v1/status', '/v1/callbacks', '/v1/audit/anomalies/open']
 
 /** The routes that the console calls automatically when a page loads. */
@@ -38,8 +41,8 @@ const consolePageRoutes = [
 ]
 
 /**
- * Writes an access log entry for every request that requires the `audit:read`, `audit:hold`, or `admin` scope, for every denied write,
- * and for CSV downloads of broadcasts. Called by the route guard.
+ * Writes an access log entry for every request that requires the `audit:read`, `audit:hold`, or `admin` scope, for every write to a
+ * webhook, for every denied write, and for CSV downloads of broadcasts. Called by the route guard.
  */
 @Injectable()
 export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog']> {
@@ -51,6 +54,7 @@ export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog
     @Inject(EVENT_STORE) private readonly store: EventStore,
     @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
     private readonly erasedNames: ErasedIdentifierDetector,
+    private readonly keyChanges: KeyChangeRecorder,
     @Inject(LOGGER) rootLogger: Logger,
   ) {
     const logger = rootLogger.child({ context: 'audit' })
@@ -80,16 +84,9 @@ export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog
       return
     }
     const isDeniedWrite = rejection !== undefined && !isRead(request)
-    const access = {
-      requestId: request.id,
-      ...(await maskErasedIdentifiers(describeAccess(request, { isDeniedWrite }), (parameter, value) =>
-        this.erasedNames.mayBeErased(parameter, value, this.accessLog),
-      )),
-      ...(isAutomaticRead(request) && { automatic: true }),
-      requestedBy: { ...requester },
-    }
+    const access = await this.describe(request, { isDeniedWrite })
     if (isDeniedWrite) {
-      return this.recordDeniedWrite(access)
+      return this.recordActivity(access, 403)
     }
     if (rejection || !isRead(request)) {
       return this.accessLog.record(access, rejection?.status)
@@ -101,9 +98,26 @@ export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog
     }
   }
 
-  /** The room index lists a denied write under its person, so the next query must wait for the index to have the entry. */
-  private async recordDeniedWrite(access: Parameters<AccessLog['record']>[0]): Promise<void> {
-    await this.accessLog.record(access, 403)
+  async recordWrite(request: AuthenticatedRequest, status?: number): Promise<void> {
+    // A webhook is reported if the removal of its key follows it in the log, so an earlier removal of the same ID must get there first.
+    await this.keyChanges.recordNow()
+    await this.recordActivity(await this.describe(request), status)
+  }
+
+  private async describe(request: AuthenticatedRequest, { isDeniedWrite = false } = {}): Promise<AccessRecord> {
+    return {
+      requestId: request.id,
+      ...(await maskErasedIdentifiers(describeAccess(request, { isDeniedWrite }), (parameter, value) =>
+        this.erasedNames.mayBeErased(parameter, value, this.accessLog),
+      )),
+      ...(isAutomaticRead(request) && { automatic: true }),
+      requestedBy: { ...(request.requester ?? request.identified!) },
+    }
+  }
+
+  /** The room index lists this entry under its person, so the next query must wait for the index to have it. */
+  private async recordActivity(access: AccessRecord, status: number | undefined): Promise<void> {
+    await this.accessLog.record(access, status)
     const newestEntry = await readLastOwnEvent(this.store, accessLogStream)
     this.ledger.noteWrittenPosition(newestEntry?.position ?? -1n)
   }

@@ -1,7 +1,8 @@
 import { unescape } from 'node:querystring'
 import { getParameterKind } from '#ledger'
 import type { AuthenticatedRequest } from '#platform'
-import { unknownIdPlaceholder } from '#room'
+import { findWebhookInPath, unknownIdPlaceholder } from '#room'
+import { isSubscriberName } from '../../feed/name-param.js'
 
 /** The details of an HTTP request that are stored in the access log. */
 export interface AccessDescription {
@@ -46,6 +47,12 @@ export const describeAccess = (
     secretParameterPattern.test(name) || (bearerToken !== undefined && value.includes(bearerToken))
 
   const [path = ''] = url.split(/[?#]/)
+  const route = (routeOptions.url ?? '').replaceAll(/:(\w+)/g, '{$1}')
+  const webhook = findWebhookInPath(route, path)
+  if (webhook !== undefined) {
+    // These routes take no query. A query or an invalid name is a mistake, and may well be the webhook's URL or one of its secrets.
+    return { method, route, path: route.replace('{name}', isSubscriberName(webhook) ? webhook : redactedPlaceholder), query: {} }
+  }
   // An erasure matches whole values, so each value of a repeatable parameter gets its own name: `owner`, `owner[1]`, and so on.
   const allParameters = Object.entries(query as Readonly<Record<string, unknown>>).flatMap(([name, value]) => {
     const values = Array.isArray(value) && routeOptions.config?.repeatable?.includes(name) ? (value as unknown[]) : [value]
@@ -68,7 +75,7 @@ export const describeAccess = (
 
   const description = {
     method,
-    route: (routeOptions.url ?? '').replaceAll(/:(\w+)/g, '{$1}'),
+    route,
     path: truncate(path, maxLength.path),
     query: Object.fromEntries(parameters.map(({ name, value }) => [truncate(name, maxLength.name), truncate(value, maxLength.value)])),
   }

@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common'
-import { PeriodicTask } from '#async'
+import { Mutex, PeriodicTask } from '#async'
 import type { AccessLog } from '#ledger'
 import { LOGGER, type ApiKeys, type Logger } from '#platform'
 import { API_KEYS } from '../../infrastructure/tokens.js'
@@ -12,9 +12,10 @@ const retryIntervalMs = 5_000
 @Injectable()
 export class KeyChangeRecorder {
   private readonly backlog: ReturnType<ApiKeys['takeNewVersions']>
+  private readonly mutex = new Mutex()
   private readonly task = new PeriodicTask({
     intervalMs: () => (this.backlog.length > 0 ? retryIntervalMs : pollIntervalMs),
-    run: () => this.flush(),
+    run: () => this.mutex.runExclusive(() => this.flush()),
     onError: (error) => this.reportError(error),
   })
 
@@ -27,9 +28,9 @@ export class KeyChangeRecorder {
     this.backlog = apiKeys ? [] : [[]]
   }
 
-  /** Records the keys once, and only logs a failure. Do not call it between `start` and `stop`. */
+  /** Records the keys once, and only logs a failure. */
   async recordNow(): Promise<void> {
-    await this.flush().catch((error: Error) => this.reportError(error))
+    await this.mutex.runExclusive(() => this.flush()).catch((error: Error) => this.reportError(error))
   }
 
   start(): void {

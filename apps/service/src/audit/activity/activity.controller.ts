@@ -21,9 +21,9 @@ export class ActivityController {
 
   @Get()
   @ApiOperation({
-    summary: 'List what one person did to rooms, newest first',
+    summary: 'List what one person did to rooms and webhooks, newest first',
     description:
-      'A command appears once, as its request, even if it was rejected. A denied write (403) appears as its entry in the access log. Other audit and administration requests are only in the access log.',
+      'A command appears once, as its request, even if it was rejected. A write to a webhook, and any denied write (403), appears as its entry in the access log. Other audit and administration requests are only in the access log.',
   })
   async listActivity(@Query() query: ListActivityDto, @Req() request: AuthenticatedRequest, @Res() reply: FastifyReply): Promise<void> {
     if (query.format === 'csv') {

@@ -27,6 +27,7 @@ const buildColumns = (person: string): CsvColumns<ActivityItem> => ({
   requestedByName: ({ requestedBy }) => requestedBy?.name,
   call: ({ call }) => call,
   doubtful: ({ doubtful }) => doubtful ?? false,
+  webhook: ({ webhook }) => webhook,
 })
 
 /** Returns the lines of a CSV file with all matching actions. */

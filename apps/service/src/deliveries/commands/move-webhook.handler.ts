@@ -1,7 +1,7 @@
 import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import { isRefusal } from '#ledger'
-import type { Requester, Settings } from '#platform'
+import type { RecordWrite, Requester, Settings } from '#platform'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { SETTINGS } from '../../infrastructure/tokens.js'
 import { WEBHOOKS, type Webhooks } from '../tokens.js'
@@ -13,6 +13,7 @@ export class MoveWebhookCommand extends Command<ApiErrorResult | undefined> {
     readonly name: string,
     readonly url: string,
     readonly requester: Requester,
+    readonly recordWrite: RecordWrite,
   ) {
     super()
   }
@@ -26,7 +27,7 @@ export class MoveWebhookHandler implements ICommandHandler<MoveWebhookCommand> {
     @Inject(WEBHOOKS) private readonly webhooks: Webhooks,
   ) {}
 
-  async execute({ name, url, requester }: MoveWebhookCommand): Promise<ApiErrorResult | undefined> {
+  async execute({ name, url, requester, recordWrite }: MoveWebhookCommand): Promise<ApiErrorResult | undefined> {
     const webhook = await this.registry.findAccessible(name, requester)
     if (isRefusal(webhook)) {
       return webhook
@@ -35,6 +36,7 @@ export class MoveWebhookHandler implements ICommandHandler<MoveWebhookCommand> {
     if (urlRefusal) {
       return urlRefusal
     }
+    await recordWrite()
     await this.registry.move(name, url, requester)
     await this.webhooks.syncNow()
     return undefined

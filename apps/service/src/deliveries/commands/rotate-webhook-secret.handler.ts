@@ -2,7 +2,7 @@ import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import { generateWebhookSecret, validateWebhookSecret, getWebhookSettings, getActiveSecrets } from '#feed/deliveries'
 import { isRefusal } from '#ledger'
-import type { Requester } from '#platform'
+import type { RecordWrite, Requester } from '#platform'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { WEBHOOKS, type Webhooks } from '../tokens.js'
 import { WebhookRegistry } from '../webhook-registry.service.js'
@@ -18,6 +18,7 @@ export class RotateWebhookSecretCommand extends Command<{ readonly secret: strin
     /** The new secret. If undefined, one is generated. */
     readonly requestedSecret: string | undefined,
     readonly requester: Requester,
+    readonly recordWrite: RecordWrite,
   ) {
     super()
   }
@@ -30,7 +31,12 @@ export class RotateWebhookSecretHandler implements ICommandHandler<RotateWebhook
     @Inject(WEBHOOKS) private readonly webhooks: Webhooks,
   ) {}
 
-  async execute({ name, requestedSecret, requester }: RotateWebhookSecretCommand): Promise<{ readonly secret: string } | ApiErrorResult> {
+  async execute({
+    name,
+    requestedSecret,
+    requester,
+    recordWrite,
+  }: RotateWebhookSecretCommand): Promise<{ readonly secret: string } | ApiErrorResult> {
     const secret = requestedSecret ?? generateWebhookSecret()
     const secretError = validateWebhookSecret(secret)
     if (secretError) {
@@ -40,6 +46,7 @@ export class RotateWebhookSecretHandler implements ICommandHandler<RotateWebhook
     if (isRefusal(webhook)) {
       return webhook
     }
+    await recordWrite()
 
     const now = Date.now()
     const gracePeriodEnd = new Date(now + gracePeriodMs).toISOString()

@@ -2,7 +2,7 @@ import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import type { Feed } from '#feed'
 import { isRefusal } from '#ledger'
-import type { Requester } from '#platform'
+import type { RecordWrite, Requester } from '#platform'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { resolveCursor } from '../../feed/resolve-cursor.js'
 import { FEED } from '../../feed/tokens.js'
@@ -14,6 +14,7 @@ export class SeekWebhookCommand extends Command<ApiErrorResult | undefined> {
     readonly name: string,
     readonly to: string,
     readonly requester: Requester,
+    readonly recordWrite: RecordWrite,
   ) {
     super()
   }
@@ -27,7 +28,7 @@ export class SeekWebhookHandler implements ICommandHandler<SeekWebhookCommand> {
     @Inject(WEBHOOKS) private readonly webhooks: Webhooks,
   ) {}
 
-  async execute({ name, to, requester }: SeekWebhookCommand): Promise<ApiErrorResult | undefined> {
+  async execute({ name, to, requester, recordWrite }: SeekWebhookCommand): Promise<ApiErrorResult | undefined> {
     const webhook = await this.registry.findAccessible(name, requester)
     if (isRefusal(webhook)) {
       return webhook
@@ -36,6 +37,7 @@ export class SeekWebhookHandler implements ICommandHandler<SeekWebhookCommand> {
     if (isRefusal(place)) {
       return place
     }
+    await recordWrite()
     await this.registry.seek(name, place)
     await this.webhooks.syncNow()
     return undefined

@@ -3,7 +3,7 @@ import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import type { Feed, ConsumerRegistration } from '#feed'
 import { generateWebhookSecret, validateWebhookSecret, getWebhookSettings } from '#feed/deliveries'
 import { isRefusal } from '#ledger'
-import type { Requester, Settings } from '#platform'
+import type { RecordWrite, Requester, Settings } from '#platform'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { resolveCursor } from '../../feed/resolve-cursor.js'
 import { FEED } from '../../feed/tokens.js'
@@ -24,6 +24,7 @@ export class SetWebhookCommand extends Command<SetWebhookResult | ApiErrorResult
     readonly name: string,
     readonly webhook: SetWebhookDto,
     readonly requester: Requester,
+    readonly recordWrite: RecordWrite,
   ) {
     super()
   }
@@ -38,7 +39,7 @@ export class SetWebhookHandler implements ICommandHandler<SetWebhookCommand> {
     @Inject(WEBHOOKS) private readonly webhooks: Webhooks,
   ) {}
 
-  async execute({ name, webhook, requester }: SetWebhookCommand): Promise<SetWebhookResult | ApiErrorResult> {
+  async execute({ name, webhook, requester, recordWrite }: SetWebhookCommand): Promise<SetWebhookResult | ApiErrorResult> {
     const { url, roomId, batch, from, types, secret = generateWebhookSecret() } = webhook
     const urlRefusal = validateWebhookUrl(url, this.settings.deliveryAllow)
     if (urlRefusal) {
@@ -51,6 +52,10 @@ export class SetWebhookHandler implements ICommandHandler<SetWebhookCommand> {
     const start = await resolveCursor(this.feed, from, 'from')
     if (isRefusal(start)) {
       return start
+    }
+    // A request for an existing webhook changes nothing, and is logged with its status.
+    if (!(await this.registry.find(name))) {
+      await recordWrite()
     }
 
     const target = { url, ...(roomId !== undefined && { roomId }), ...(batch !== undefined && { batch }) }

@@ -3,7 +3,7 @@ import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import { decodeFeedCursor, type Feed } from '#feed'
 import { getWebhookSettings } from '#feed/deliveries'
 import { isRefusal } from '#ledger'
-import type { Requester } from '#platform'
+import type { RecordWrite, Requester } from '#platform'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { resolveCursor } from '../../feed/resolve-cursor.js'
 import { FEED } from '../../feed/tokens.js'
@@ -15,6 +15,7 @@ export class SkipEventCommand extends Command<ApiErrorResult | undefined> {
     readonly name: string,
     readonly cursor: string,
     readonly requester: Requester,
+    readonly recordWrite: RecordWrite,
   ) {
     super()
   }
@@ -27,7 +28,7 @@ export class SkipEventHandler implements ICommandHandler<SkipEventCommand> {
     private readonly registry: WebhookRegistry,
   ) {}
 
-  async execute({ name, cursor, requester }: SkipEventCommand): Promise<ApiErrorResult | undefined> {
+  async execute({ name, cursor, requester, recordWrite }: SkipEventCommand): Promise<ApiErrorResult | undefined> {
     const webhook = await this.registry.findAccessible(name, requester)
     if (isRefusal(webhook)) {
       return webhook
@@ -50,6 +51,7 @@ export class SkipEventHandler implements ICommandHandler<SkipEventCommand> {
         message: `must point to an event of room ${roomId}, because the webhook receives only that room's events`,
       }
     }
+    await recordWrite()
 
     const skippedEvent = { stream: event.stream, revision: event.revision, position: place.position, cursor }
     const problem = await this.registry.skip(name, skippedEvent, {

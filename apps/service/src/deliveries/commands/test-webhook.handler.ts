@@ -2,7 +2,7 @@ import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import type { DeliveryAttempt } from '#feed/deliveries'
 import { isRefusal } from '#ledger'
-import type { Requester } from '#platform'
+import type { RecordWrite, Requester } from '#platform'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { WEBHOOKS, type Webhooks } from '../tokens.js'
 import { WebhookRegistry } from '../webhook-registry.service.js'
@@ -11,6 +11,7 @@ export class TestWebhookCommand extends Command<DeliveryAttempt | ApiErrorResult
   constructor(
     readonly name: string,
     readonly requester: Requester,
+    readonly recordWrite: RecordWrite,
   ) {
     super()
   }
@@ -23,11 +24,12 @@ export class TestWebhookHandler implements ICommandHandler<TestWebhookCommand> {
     @Inject(WEBHOOKS) private readonly webhooks: Webhooks,
   ) {}
 
-  async execute({ name, requester }: TestWebhookCommand): Promise<DeliveryAttempt | ApiErrorResult> {
+  async execute({ name, requester, recordWrite }: TestWebhookCommand): Promise<DeliveryAttempt | ApiErrorResult> {
     const webhook = await this.registry.findAccessible(name, requester)
     if (isRefusal(webhook)) {
       return webhook
     }
+    await recordWrite()
     return this.webhooks.sendTestEvent(webhook.registration)
   }
 }
