@@ -22,7 +22,7 @@ import { createSenderVerifier, type SenderVerifier } from './verify-sender.js'
 declare module 'fastify' {
   interface FastifyRequest {
     /** Set on callback routes once the sender is verified. */
-    verifiedCallback: Pick<IncomingCallback, 'sender' | 'slot'> | undefined
+    verifiedCallback: (Pick<IncomingCallback, 'sender' | 'slot'> & { readonly pathSecrets: readonly string[] }) | undefined
   }
 }
 
@@ -54,7 +54,7 @@ export const readVerifiedCallback = (request: FastifyRequest): IncomingCallback 
   if (!request.verifiedCallback) {
     throw new Error(`@VerifiedCallback() works only on routes under ${callbackPath}.`)
   }
-  const { sender, slot } = request.verifiedCallback
+  const { sender, slot, pathSecrets } = request.verifiedCallback
   return {
     sender,
     slot,
@@ -62,7 +62,7 @@ export const readVerifiedCallback = (request: FastifyRequest): IncomingCallback 
     requestId: request.id,
     rawBody: Buffer.isBuffer(request.body) ? request.body : Buffer.alloc(0),
     contentEncoding: request.headers['content-encoding'],
-    readQueryAndHeaders: () => readQueryAndHeaders(request.raw),
+    readQueryAndHeaders: () => readQueryAndHeaders(request.raw, pathSecrets),
     isDisconnected: () => !request.socket.writable,
   }
 }
@@ -87,6 +87,7 @@ export class CallbackAuth {
   /** Rate-limits clients that keep sending an invalid signature or the wrong secret in the URL path. */
   private readonly failedAttempts: FailedAuthLimiter
   private readonly verifySender: SenderVerifier
+  private readonly pathSecrets: readonly string[]
 
   constructor(
     settings: Settings,
@@ -98,6 +99,7 @@ export class CallbackAuth {
       maxWeight: 32 * mebibyte,
     })
     this.verifySender = createSenderVerifier(settings.live)
+    this.pathSecrets = [settings.live.callbackPathSecret, settings.live.previousCallbackPathSecret].filter((secret) => secret !== undefined)
     this.failedAttempts = createFailedAuthLimiter({
       onTooMany: (client) => logger.warn({ context: 'callbacks', client }, 'Too many callbacks with an invalid signature from one client'),
     })
@@ -118,7 +120,7 @@ export class CallbackAuth {
     try {
       const sender = this.verifySender(request)
       this.monitor.recordVerified(request, sender.command)
-      request.verifiedCallback = { sender, slot: this.acquireSlot(sender, request, reply) }
+      request.verifiedCallback = { sender, slot: this.acquireSlot(sender, request, reply), pathSecrets: this.pathSecrets }
     } catch (error) {
       if (!(error instanceof Problem)) {
         throw error

@@ -183,7 +183,7 @@ describe('the room index of version 0.11.0', () => {
     onTestFinished(() => roomIndex.stop())
 
     expect(roomIndex.position()).toBe(await store.head())
-    roomIndex.start()
+    await roomIndex.start()
     await expect.poll(() => roomIndex.status().caughtUp).toBe(true)
     expect(getPageItems(roomIndex.listOperations({ kind: ['change-owner'], limit: 9 }))).toMatchObject([{ operationId: 'op1' }])
     expect(readTables(file)).toEqual(readTables(currentFile))

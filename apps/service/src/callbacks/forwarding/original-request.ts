@@ -1,4 +1,5 @@
 import type { IncomingMessage } from 'node:http'
+import { unescape } from 'node:querystring'
 
 /** The parts of a callback, besides its body, that are needed to forward it. */
 export interface QueryAndHeaders {
@@ -14,13 +15,20 @@ const unforwardedHeader = /^(host|connection|keep-alive|proxy-.*|te|trailer|tran
 export const isMirrorCopy = ({ headers }: QueryAndHeaders): boolean =>
   Object.entries(headers).some(([name, value]) => name.toLowerCase() === 'room-ledger-mirror' && value === 'no-forward')
 
-/** Returns the query string and the headers as the vendor sent them, preserving their case. */
-export const readQueryAndHeaders = ({ url = '', rawHeaders }: IncomingMessage): QueryAndHeaders => {
+/** A proxy can repeat the URL in a header, such as `X-Original-URL`, and may percent-encode it or change its case. */
+const containsSecret = (value: string, pathSecrets: readonly string[]): boolean =>
+  pathSecrets.some((secret) => unescape(value).toLowerCase().includes(secret.toLowerCase()))
+
+/**
+ * Returns the query string and the headers as the vendor sent them, preserving their case. A header that has one of the path secrets is
+ * left out, because backends and auditors must not learn them.
+ */
+export const readQueryAndHeaders = ({ url = '', rawHeaders }: IncomingMessage, pathSecrets: readonly string[]): QueryAndHeaders => {
   const headers = new Map<string, string>()
   for (let index = 0; index < rawHeaders.length; index += 2) {
     const name = rawHeaders[index]!
     const value = rawHeaders[index + 1]!
-    if (!unforwardedHeader.test(name)) {
+    if (!unforwardedHeader.test(name) && !containsSecret(value, pathSecrets)) {
       headers.set(name, headers.has(name) ? `${headers.get(name)}, ${value}` : value)
     }
   }
