@@ -9,18 +9,24 @@ const maxRetryAfterMs = 3_600_000
 
 /**
  * Parses the `Retry-After` header of a 429 or 503 response. Its value is a number of seconds or a date (RFC 9110, section 10.2.3, and
- * RFC 6585, section 4).
+ * RFC 6585, section 4). If a gateway and its backend each send one, the longer delay satisfies both.
  * @returns The delay in milliseconds, or undefined if the response does not ask for a delay.
  */
 const parseRetryAfter = (status: number, headers: IncomingHttpHeaders): number | undefined => {
-  const value = headers['retry-after']?.trim()
-  if (value === undefined || (status !== 429 && status !== 503)) {
+  if (status !== 429 && status !== 503) {
     return undefined
   }
   // Compute the delay relative to the response's `Date` header, so that it is correct even if the target's clock is wrong.
-  const delayMs = /^\d+$/.test(value) ? Number(value) * 1000 : parseHttpDate(value) - (parseHttpDate(headers.date ?? '') || Date.now())
-  return delayMs > 0 ? Math.min(delayMs, maxRetryAfterMs) : undefined
+  const now = parseHttpDate(listValues(headers['date'])[0] ?? '') || Date.now()
+  const delaysMs = listValues(headers['retry-after'])
+    .map((value) => (/^\d+$/.test(value) ? Number(value) * 1000 : parseHttpDate(value) - now))
+    .filter((delayMs) => delayMs > 0)
+  return delaysMs.length > 0 ? Math.min(Math.max(...delaysMs), maxRetryAfterMs) : undefined
 }
+
+/** A repeated header arrives as several lines, or as one line with commas. The comma after a date's weekday separates nothing. */
+const listValues = (header: string | readonly string[] = []): readonly string[] =>
+  [header].flat().flatMap((line) => line.split(/(?<=\d|GMT),/).map((value) => value.trim()))
 
 /** One of the three HTTP date formats omits the time zone, which is always GMT (RFC 9110, section 5.6.7). */
 const parseHttpDate = (text: string): number =>
