@@ -52,13 +52,13 @@ export const validateTargetUrl = (targetUrl: string, allowlist: DeliveryAllowlis
     return 'must be a URL such as https://example.com/events'
   }
   if (url.username !== '' || url.password !== '') {
-    return 'must not contain a user name or password; authenticate deliveries by their signature instead'
+    return 'must not contain a user name or password; send credentials in headers instead'
   }
   const host = normalizeHost(url.hostname)
   const isIpAddress = isIP(host) > 0
   const isAllowed = allowlist.hosts.has(host) || (isIpAddress && isInAllowedNetwork(allowlist, host))
   if (url.protocol !== 'https:' && !(url.protocol === 'http:' && isAllowed)) {
-    return 'must begin with https://'
+    return url.protocol === 'http:' ? 'must begin with https://, unless its host is listed in DELIVERY_ALLOW' : 'must begin with https://'
   }
   if (isAllowed) {
     return undefined

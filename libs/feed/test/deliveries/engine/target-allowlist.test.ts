@@ -75,7 +75,7 @@ describe('target URL validation', () => {
   })
 
   it.each([
-    ['http://hooks.example.org/events', 'must begin with https://'],
+    ['http://hooks.example.org/events', 'must begin with https://, unless its host is listed in DELIVERY_ALLOW'],
     ['ftp://hooks.example.org/events', 'must begin with https://'],
     ['file:///etc/passwd', 'must begin with https://'],
     ['https://user@hooks.example.org/', /must not contain a user name/],
@@ -103,7 +103,7 @@ describe('target URL validation', () => {
       expect([url, validateTargetUrl(url, allowlist)]).toEqual([url, undefined])
     }
     for (const host of ['other.internal', 'sub.hooks.internal', '11.1.2.3', '192.168.0.1', '[fe80::1]']) {
-      expect(validateTargetUrl(`http://${host}/`, allowlist)).toBe('must begin with https://')
+      expect(validateTargetUrl(`http://${host}/`, allowlist)).toBe('must begin with https://, unless its host is listed in DELIVERY_ALLOW')
     }
   })
 })
