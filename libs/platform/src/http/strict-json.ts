@@ -75,7 +75,9 @@ const parseJson = (json: string): unknown => {
   try {
     return JSON.parse(json)
   } catch (error) {
-    throw invalidBodyProblem('body', `is not valid JSON: ${(error as Error).message}`)
+    // V8 quotes the text around an unexpected token, or the whole of a short body. That text may be a secret.
+    const reason = (error as Error).message.replace(/(, (\.\.\.)?)?".*is not valid JSON$/s, '') || 'Unexpected text'
+    throw invalidBodyProblem('body', `is not valid JSON: ${reason}`)
   }
 }
 
