@@ -94,4 +94,21 @@ describe('a webhook with five blocked rooms', () => {
     await restart()
     expect((await call('GET')).body.url).toBe(receiver.url)
   })
+
+  it.runIf(lastRelease)('has no headers at an origin to which the release in TEST_LAST_RELEASE has moved it', async () => {
+    const { former, roomIds, call, restart, renameRooms } = await startWithBlockedRooms()
+    const receiver = await startRoomReceiver()
+    await call('POST', '/headers', { headers: { Authorization: 'only-for-the-former' } })
+
+    await restart(lastRelease)
+    expect(await call('POST', '/move', { url: receiver.url })).toMatchObject({ status: 200 })
+    await expect.poll(receiver.getRevisionsByRoom).toEqual(buildRevisionsByRoom(roomIds, 2))
+    await restart()
+    await renameRooms('three')
+
+    await expect.poll(receiver.getRevisionsByRoom).toEqual(buildRevisionsByRoom(roomIds, 3))
+    expect(JSON.stringify(receiver.deliveries)).not.toContain('only-for-the-former')
+    expect((await call('GET')).body).toMatchObject({ headerNames: [], movedBy: { id: 'all' } })
+    expect((await call('POST', '/move', { url: former.url })).body.headerNames).toEqual([])
+  })
 })

@@ -160,7 +160,7 @@ components:
       properties:
         webhook-id:
           type: string
-          description: The event's `id`, or a batch ID for a batch. It stays the same when the delivery is retried.
+          description: The event's `id`, or an ID of the batch. A retry can regroup a batch, so only each event's `id` identifies a duplicate.
         webhook-timestamp:
           type: string
           pattern: ^\d+$

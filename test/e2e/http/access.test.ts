@@ -36,7 +36,7 @@ const requiredScopes: readonly (readonly [scope: string, methods: RegExp, url: R
   ['audit:read', /./, /^\/v1\/audit\b/],
   ['events:read', /./, /^\/v1\/(events|consumers)\b/],
   ['events:read', /PUT/, /^\/v1\/webhooks\b/],
-  ['events:read', /POST/, /^\/v1\/webhooks\/[^/]+\/move$/],
+  ['events:read', /POST/, /^\/v1\/webhooks\/[^/]+\/(move|headers)$/],
   ['events:read or admin', /./, /^\/v1\/webhooks\b/],
   ['rooms:read', /GET|HEAD/, /^\/v1\/(rooms|broadcasts|operations|accounts|owner-changes|search)\b/],
 ]

@@ -43,6 +43,7 @@ describe('writes to a webhook, in the access log', () => {
       ['post', '/test', {}],
       ['post', '/secret', { secret }],
       ['post', '/move', { url: `${url}2` }],
+      ['post', '/headers', { headers: { Authorization: 'marked' } }],
       ['delete', '', undefined],
     ] as const
     const calls = writes.map(([method, suffix]) => `${method.toUpperCase()} /v1/webhooks/{name}${suffix}`)

@@ -3,6 +3,7 @@ import { FeedModule } from '../feed/feed.module.js'
 import { DeleteWebhookHandler } from './commands/delete-webhook.handler.js'
 import { MoveWebhookHandler } from './commands/move-webhook.handler.js'
 import { PauseWebhookHandler } from './commands/pause-webhook.handler.js'
+import { ReplaceWebhookHeadersHandler } from './commands/replace-webhook-headers.handler.js'
 import { ResumeWebhookHandler } from './commands/resume-webhook.handler.js'
 import { RotateWebhookSecretHandler } from './commands/rotate-webhook-secret.handler.js'
 import { SeekWebhookHandler } from './commands/seek-webhook.handler.js'
@@ -29,6 +30,7 @@ const commandHandlers = [
   DeleteWebhookHandler,
   MoveWebhookHandler,
   PauseWebhookHandler,
+  ReplaceWebhookHeadersHandler,
   ResumeWebhookHandler,
   RotateWebhookSecretHandler,
   SeekWebhookHandler,

@@ -1,12 +1,13 @@
-import { listFailingStreams, getWebhookSettings, getDeliveryState, type DeliveryAttempt } from '#feed/deliveries'
+import { getHeadersFor, listFailingStreams, getWebhookSettings, getDeliveryState, type DeliveryAttempt } from '#feed/deliveries'
 import { parseRoomStreamName, type Requester } from '#room'
 import type { ConsumerWithLag } from '../feed/subscriber-registry.js'
 import { calculateBacklog } from './webhook-status.js'
 
-/** Returns a webhook as the API shows it, without its secrets. */
+/** Returns a webhook as the API shows it, without its secrets and the values of its headers. */
 export const presentWebhook = (webhook: ConsumerWithLag, recentAttempts: readonly DeliveryAttempt[], removedKeys: readonly string[]) => {
   const { name, from, types, createdAt, createdBy, lastMove } = webhook.registration
-  const { url, roomId, batch, state, why } = getWebhookSettings(webhook.registration)
+  const settings = getWebhookSettings(webhook.registration)
+  const { url, roomId, batch, state, why } = settings
   const deliveryState = getDeliveryState(webhook)
   const backlog = calculateBacklog(webhook)
   return {
@@ -15,6 +16,8 @@ export const presentWebhook = (webhook: ConsumerWithLag, recentAttempts: readonl
     types: types ?? null,
     roomId: roomId ?? null,
     batch: batch ?? null,
+    /** The names of the headers that each delivery has besides the standard ones, in lower case and sorted. */
+    headerNames: getHeadersFor(settings).map((header) => header.name),
     from,
     state,
     /** Why the service deactivated the webhook. Null if it is active or a client paused it. */

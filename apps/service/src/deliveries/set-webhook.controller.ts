@@ -6,15 +6,17 @@ import { CurrentRequester, RequireScopes, RouteFlags, WriteRecorder, type Record
 import { unwrapOrThrow } from '../common/errors/refusals.js'
 import { NameParam } from '../feed/name-param.js'
 import { MoveWebhookCommand } from './commands/move-webhook.handler.js'
+import { ReplaceWebhookHeadersCommand } from './commands/replace-webhook-headers.handler.js'
 import { SetWebhookCommand } from './commands/set-webhook.handler.js'
 import { MoveWebhookDto } from './dto/move-webhook.dto.js'
+import { ReplaceHeadersDto } from './dto/replace-headers.dto.js'
 import { SetWebhookDto } from './dto/set-webhook.dto.js'
 import type { WebhookView } from './present-webhook.js'
 import { GetWebhookQuery } from './queries/get-webhook.handler.js'
 
 /**
- * Sets the URLs of outgoing webhooks. These routes are separate from `OutgoingWebhooksController` because they require the `events:read`
- * scope, even from administrators. A webhook exposes events, so a caller who sets its URL must be allowed to read them.
+ * Sets the URLs and headers of outgoing webhooks. These routes are separate from `OutgoingWebhooksController` because they require the
+ * `events:read` scope, even from administrators. A webhook exposes events, so a caller who chooses their receiver must be allowed to read them.
  */
 @ApiTags('webhooks')
 @RequireScopes('events:read')
@@ -52,15 +54,31 @@ export class SetWebhookController {
   @ApiOperation({
     summary: 'Move a webhook to a new URL',
     description:
-      'The webhook keeps its position, its undelivered events, and its secrets. It is resumed, and pending events are retried immediately.',
+      'The webhook keeps its position, its undelivered events, and its secrets. Within one origin, it also keeps its headers. It is resumed, and pending events are retried immediately.',
   })
   async moveWebhook(
     @NameParam('webhook') name: string,
-    @Body() { url }: MoveWebhookDto,
+    @Body() body: MoveWebhookDto,
     @CurrentRequester() requester: Requester,
     @WriteRecorder() recordWrite: RecordWrite,
   ): Promise<WebhookView> {
-    unwrapOrThrow(await this.commandBus.execute(new MoveWebhookCommand(name, url, requester, recordWrite)))
+    unwrapOrThrow(await this.commandBus.execute(new MoveWebhookCommand(name, body, requester, recordWrite)))
+    return unwrapOrThrow(await this.queryBus.execute(new GetWebhookQuery(name, requester)))
+  }
+
+  @Post(':name/headers')
+  @HttpCode(200)
+  @ApiOperation({
+    summary: 'Replace the headers that a webhook sends',
+    description: 'The webhook keeps its `state`. If it is active, pending events are retried immediately.',
+  })
+  async replaceWebhookHeaders(
+    @NameParam('webhook') name: string,
+    @Body() { headers }: ReplaceHeadersDto,
+    @CurrentRequester() requester: Requester,
+    @WriteRecorder() recordWrite: RecordWrite,
+  ): Promise<WebhookView> {
+    unwrapOrThrow(await this.commandBus.execute(new ReplaceWebhookHeadersCommand(name, headers, requester, recordWrite)))
     return unwrapOrThrow(await this.queryBus.execute(new GetWebhookQuery(name, requester)))
   }
 }

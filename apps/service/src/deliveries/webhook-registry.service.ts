@@ -6,6 +6,7 @@ import {
   updateDeliveryState,
   resetRetries,
   skipDelivery,
+  type CustomHeaders,
   type DeliveryAttempt,
   type KeyStatus,
   type SkipFailureReason,
@@ -13,7 +14,7 @@ import {
 } from '#feed/deliveries'
 import { readKeyRemovals } from '#ledger'
 import type { ApiKeys, Requester } from '#platform'
-import type { EventStore } from '#store'
+import type { EventStore, JsonObject } from '#store'
 import { SubscriberRegistry } from '../feed/subscriber-registry.js'
 import { FEED } from '../feed/tokens.js'
 import { API_KEYS, EVENT_STORE } from '../infrastructure/tokens.js'
@@ -70,13 +71,13 @@ export class WebhookRegistry extends SubscriberRegistry {
     await this.consumers.updatePushSettings(name, { state: 'active', why: null }, { ...requester })
   }
 
-  /** Changes the URL, and resumes the webhook. */
-  async move(name: string, url: string, requester: Requester): Promise<void> {
-    // This comes first, so that a crash cannot leave the new URL with the backoff of the former one.
-    await this.restartRetries(name)
-    await this.consumers.updatePushSettings(name, { url, state: 'active', why: null }, { ...requester })
-    // A delivery loop may still be using the former URL. This write makes its next save conflict, so none of its results count.
-    await this.restartRetries(name)
+  /** Changes the URL, and resumes the webhook. Without `headers`, it keeps the current ones. */
+  move(name: string, url: string, headers: CustomHeaders | undefined, requester: Requester): Promise<void> {
+    return this.changeTarget(name, { url, ...(headers && { headers }), state: 'active', why: null }, requester)
+  }
+
+  replaceHeaders(name: string, headers: CustomHeaders, requester: Requester): Promise<void> {
+    return this.changeTarget(name, { headers }, requester)
   }
 
   async seek(name: string, to: FeedLocation): Promise<void> {
@@ -92,6 +93,15 @@ export class WebhookRegistry extends SubscriberRegistry {
 
   async replaceSecrets(name: string, secrets: WebhookSecrets, requester: Requester): Promise<void> {
     await this.consumers.updatePushSettings(name, { secrets }, { ...requester })
+  }
+
+  /** Changes the URL or the headers, and retries the pending deliveries at once. */
+  private async changeTarget(name: string, push: JsonObject, requester: Requester): Promise<void> {
+    // This comes first, so that a crash cannot leave the new target with the backoff of the former one.
+    await this.restartRetries(name)
+    await this.consumers.updatePushSettings(name, push, { ...requester })
+    // A delivery loop may still be using the former target. This write makes its next save conflict, so none of its results count.
+    await this.restartRetries(name)
   }
 
   private async restartRetries(name: string): Promise<void> {

@@ -92,6 +92,7 @@ export const routes = {
   renewWebhookSecret: { method: 'post', path: '/v1/webhooks/{name}/secret', body: { except: [] }, field: 'secret' },
   testWebhook: { method: 'post', path: '/v1/webhooks/{name}/test', field: 'at' },
   moveWebhook: { method: 'post', path: '/v1/webhooks/{name}/move', body: { except: [] }, field: 'name' },
+  replaceWebhookHeaders: { method: 'post', path: '/v1/webhooks/{name}/headers', body: { except: [] }, field: 'name' },
   listForwards: { method: 'get', path: '/v1/forwards', field: 'items' },
   skipCallback: { method: 'post', path: '/v1/forwards/{name}/skip', body: { except: [] }, field: 'items' },
   getFeedStatus: { method: 'get', path: '/v1/events/status', field: 'ledgerId' },

@@ -1442,9 +1442,29 @@ export interface paths {
     put?: never
     /**
      * Move a webhook to a new URL
-     * @description The webhook keeps its position, its undelivered events, and its secrets. It is resumed, and pending events are retried immediately.
+     * @description The webhook keeps its position, its undelivered events, and its secrets. Within one origin, it also keeps its headers. It is resumed, and pending events are retried immediately.
      */
     post: operations['moveWebhook']
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/webhooks/{name}/headers': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    get?: never
+    put?: never
+    /**
+     * Replace the headers that a webhook sends
+     * @description The webhook keeps its `state`. If it is active, pending events are retried immediately.
+     */
+    post: operations['replaceWebhookHeaders']
     delete?: never
     options?: never
     head?: never
@@ -1965,10 +1985,24 @@ export interface components {
       batch?: number
       /** @description The signing secret: `whsec_` followed by 24 to 64 bytes in base64. Default: a generated secret. It is returned only once. */
       secret?: string
+      /** @description Headers to send with each delivery, such as `Authorization`. A repeated request without them keeps the current ones. At most 20, with 8192 bytes of names and values in total. The values are never shown again. */
+      headers?: {
+        [key: string]: string
+      }
     }
     MoveWebhookBody: {
       /** @description The https:// URL that receives the events. */
       url: string
+      /** @description The headers that replace all current ones. They are required if the webhook has headers and moves to another origin, and may be `{}`. At most 20, with 8192 bytes of names and values in total. The values are never shown again. */
+      headers?: {
+        [key: string]: string
+      }
+    }
+    WebhookHeadersBody: {
+      /** @description The headers that replace all current ones. `{}` removes them. At most 20, with 8192 bytes of names and values in total. The values are never shown again. */
+      headers: {
+        [key: string]: string
+      }
     }
     SkipBody: {
       /** @description The callback to skip, from the `next` field of `GET /v1/forwards`. Use `now` to skip all pending callbacks. */
@@ -3691,6 +3725,8 @@ export interface components {
       types: string[] | null
       roomId: string | null
       batch: number | null
+      /** @description The names of the headers that each delivery has besides the standard ones, in lower case and sorted. */
+      headerNames: string[]
       from: string
       /** @enum {string} */
       state: 'active' | 'paused' | 'failed'
@@ -3738,6 +3774,8 @@ export interface components {
       types: string[] | null
       roomId: string | null
       batch: number | null
+      /** @description The names of the headers that each delivery has besides the standard ones, in lower case and sorted. */
+      headerNames: string[]
       from: string
       /** @enum {string} */
       state: 'active' | 'paused' | 'failed'
@@ -10570,6 +10608,9 @@ export interface operations {
            *           ],
            *           "roomId": "live-42",
            *           "batch": 1,
+           *           "headerNames": [
+           *             "authorization"
+           *           ],
            *           "from": "start",
            *           "state": "active",
            *           "why": null,
@@ -10584,10 +10625,8 @@ export interface operations {
            *             "id": "dashboard",
            *             "name": "warehouse"
            *           },
-           *           "keyRemoved": true,
-           *           "removedKeys": [
-           *             "removedKeys"
-           *           ],
+           *           "keyRemoved": false,
+           *           "removedKeys": [],
            *           "position": "cm9vbS1saXZlLTQyQDQ",
            *           "lag": 0,
            *           "oldestWaiting": null,
@@ -10651,6 +10690,9 @@ export interface operations {
            *       ],
            *       "roomId": "live-42",
            *       "batch": 1,
+           *       "headerNames": [
+           *         "authorization"
+           *       ],
            *       "from": "start",
            *       "state": "active",
            *       "why": null,
@@ -10665,10 +10707,8 @@ export interface operations {
            *         "id": "dashboard",
            *         "name": "warehouse"
            *       },
-           *       "keyRemoved": true,
-           *       "removedKeys": [
-           *         "removedKeys"
-           *       ],
+           *       "keyRemoved": false,
+           *       "removedKeys": [],
            *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "lag": 0,
            *       "oldestWaiting": null,
@@ -10737,6 +10777,9 @@ export interface operations {
            *       ],
            *       "roomId": "live-42",
            *       "batch": 1,
+           *       "headerNames": [
+           *         "authorization"
+           *       ],
            *       "from": "start",
            *       "state": "active",
            *       "why": null,
@@ -10751,10 +10794,8 @@ export interface operations {
            *         "id": "dashboard",
            *         "name": "warehouse"
            *       },
-           *       "keyRemoved": true,
-           *       "removedKeys": [
-           *         "removedKeys"
-           *       ],
+           *       "keyRemoved": false,
+           *       "removedKeys": [],
            *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "lag": 0,
            *       "oldestWaiting": null,
@@ -10790,6 +10831,9 @@ export interface operations {
            *       ],
            *       "roomId": "live-42",
            *       "batch": 1,
+           *       "headerNames": [
+           *         "authorization"
+           *       ],
            *       "from": "start",
            *       "state": "active",
            *       "why": null,
@@ -10804,10 +10848,8 @@ export interface operations {
            *         "id": "dashboard",
            *         "name": "warehouse"
            *       },
-           *       "keyRemoved": true,
-           *       "removedKeys": [
-           *         "removedKeys"
-           *       ],
+           *       "keyRemoved": false,
+           *       "removedKeys": [],
            *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "lag": 0,
            *       "oldestWaiting": null,
@@ -10954,6 +10996,9 @@ export interface operations {
            *       ],
            *       "roomId": "live-42",
            *       "batch": 1,
+           *       "headerNames": [
+           *         "authorization"
+           *       ],
            *       "from": "start",
            *       "state": "active",
            *       "why": null,
@@ -10968,10 +11013,8 @@ export interface operations {
            *         "id": "dashboard",
            *         "name": "warehouse"
            *       },
-           *       "keyRemoved": true,
-           *       "removedKeys": [
-           *         "removedKeys"
-           *       ],
+           *       "keyRemoved": false,
+           *       "removedKeys": [],
            *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "lag": 0,
            *       "oldestWaiting": null,
@@ -11030,6 +11073,9 @@ export interface operations {
            *       ],
            *       "roomId": "live-42",
            *       "batch": 1,
+           *       "headerNames": [
+           *         "authorization"
+           *       ],
            *       "from": "start",
            *       "state": "active",
            *       "why": null,
@@ -11044,10 +11090,8 @@ export interface operations {
            *         "id": "dashboard",
            *         "name": "warehouse"
            *       },
-           *       "keyRemoved": true,
-           *       "removedKeys": [
-           *         "removedKeys"
-           *       ],
+           *       "keyRemoved": false,
+           *       "removedKeys": [],
            *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "lag": 0,
            *       "oldestWaiting": null,
@@ -11115,6 +11159,9 @@ export interface operations {
            *       ],
            *       "roomId": "live-42",
            *       "batch": 1,
+           *       "headerNames": [
+           *         "authorization"
+           *       ],
            *       "from": "start",
            *       "state": "active",
            *       "why": null,
@@ -11129,10 +11176,8 @@ export interface operations {
            *         "id": "dashboard",
            *         "name": "warehouse"
            *       },
-           *       "keyRemoved": true,
-           *       "removedKeys": [
-           *         "removedKeys"
-           *       ],
+           *       "keyRemoved": false,
+           *       "removedKeys": [],
            *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "lag": 0,
            *       "oldestWaiting": null,
@@ -11203,6 +11248,9 @@ export interface operations {
            *       ],
            *       "roomId": "live-42",
            *       "batch": 1,
+           *       "headerNames": [
+           *         "authorization"
+           *       ],
            *       "from": "start",
            *       "state": "active",
            *       "why": null,
@@ -11217,10 +11265,8 @@ export interface operations {
            *         "id": "dashboard",
            *         "name": "warehouse"
            *       },
-           *       "keyRemoved": true,
-           *       "removedKeys": [
-           *         "removedKeys"
-           *       ],
+           *       "keyRemoved": false,
+           *       "removedKeys": [],
            *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "lag": 0,
            *       "oldestWaiting": null,
@@ -11379,6 +11425,9 @@ export interface operations {
            *       ],
            *       "roomId": "live-42",
            *       "batch": 1,
+           *       "headerNames": [
+           *         "authorization"
+           *       ],
            *       "from": "start",
            *       "state": "active",
            *       "why": null,
@@ -11393,10 +11442,8 @@ export interface operations {
            *         "id": "dashboard",
            *         "name": "warehouse"
            *       },
-           *       "keyRemoved": true,
-           *       "removedKeys": [
-           *         "removedKeys"
-           *       ],
+           *       "keyRemoved": false,
+           *       "removedKeys": [],
            *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "lag": 0,
            *       "oldestWaiting": null,
@@ -11423,6 +11470,96 @@ export interface operations {
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       422: components['responses']['address-not-allowed']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  replaceWebhookHeaders: {
+    parameters: {
+      query?: never
+      header?: {
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Name of the webhook: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens. */
+        name: string
+      }
+      cookie?: never
+    }
+    requestBody: {
+      content: {
+        /**
+         * @example {
+         *       "headers": {
+         *         "Authorization": "Bearer TOKEN"
+         *       }
+         *     }
+         */
+        'application/json': components['schemas']['WebhookHeadersBody']
+      }
+    }
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "name": "warehouse",
+           *       "url": "https://example.com/events",
+           *       "types": [
+           *         "OwnerChanged"
+           *       ],
+           *       "roomId": "live-42",
+           *       "batch": 1,
+           *       "headerNames": [
+           *         "authorization"
+           *       ],
+           *       "from": "start",
+           *       "state": "active",
+           *       "why": null,
+           *       "createdAt": "2026-03-26T17:29:16.000Z",
+           *       "createdBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard",
+           *         "name": "warehouse"
+           *       },
+           *       "movedBy": {
+           *         "kind": "apiKey",
+           *         "id": "dashboard",
+           *         "name": "warehouse"
+           *       },
+           *       "keyRemoved": false,
+           *       "removedKeys": [],
+           *       "position": "cm9vbS1saXZlLTQyQDQ",
+           *       "lag": 0,
+           *       "oldestWaiting": null,
+           *       "waitingRooms": [],
+           *       "lastAnswers": [
+           *         {
+           *           "at": "2026-03-26T17:29:16.000Z",
+           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *           "events": 1,
+           *           "ok": true,
+           *           "answer": "204",
+           *           "ms": 1
+           *         }
+           *       ]
+           *     }
+           */
+          'application/json': components['schemas']['Webhook']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found']
+      413: components['responses']['payload-too-large']
+      415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']
       503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']

@@ -14,6 +14,14 @@ export type { StartHistory } from './forwarding/register-targets.js'
 export { createDeliveryClient } from './engine/delivery-client.js'
 export { InboxForwarder } from './forwarding/inbox-forwarder.js'
 export { listManualErasureSteps } from './webhooks/unerased-copies.js'
+export {
+  customHeaderLimits,
+  getHeadersFor,
+  headerNamePattern,
+  toCustomHeaders,
+  validateCustomHeaders,
+  type CustomHeaders,
+} from './webhooks/custom-headers.js'
 export { findRemovedKeys, type KeyStatus } from './webhooks/removed-keys.js'
 export { generateWebhookSecret, validateWebhookSecret } from './webhooks/signature.js'
 export { maxPendingStreamsWhenSkipping, skipDelivery, type SkipFailureReason } from './engine/skip.js'

@@ -86,15 +86,16 @@ const consumerRegistration: Shape = { ...consumer, from: isString, cursor: isStr
 const consumerRegistry = unaudited({ ConsumerRegistered: consumerRegistration, ConsumerChanged: consumer, ConsumerRemoved: consumer })
 
 const webhookSecrets = arrayOf(objectWith({ secret: isString, until: isText }))
+const webhookHeaders = optional(objectWith({ origin: isString, list: arrayOf(objectWith({ name: isString, value: isString })) }))
 const webhookRegistry = unaudited({
   ConsumerRegistered: {
     ...consumerRegistration,
     target: objectWith({ url: isString }),
-    push: objectWith({ secrets: webhookSecrets, state: isString }),
+    push: objectWith({ secrets: webhookSecrets, headers: webhookHeaders, state: isString }),
   },
   ConsumerChanged: {
     ...consumer,
-    push: objectWith({ url: optional(isString), secrets: optional(webhookSecrets), state: optional(isString) }),
+    push: objectWith({ url: optional(isString), secrets: optional(webhookSecrets), headers: webhookHeaders, state: optional(isString) }),
   },
   ConsumerRemoved: consumer,
 })

@@ -66,7 +66,7 @@ export const problemTypes = {
   'webhook-exists': define(
     409,
     'Webhook already exists',
-    'A webhook with this name has different settings or belongs to another credential. To change its URL, call `POST /v1/webhooks/{name}/move`. Otherwise, use a different name. Deleting a webhook drops its undelivered events.',
+    'A webhook with this name has different settings or belongs to another credential. To change its URL, call `POST /v1/webhooks/{name}/move`, and to replace its headers, `POST /v1/webhooks/{name}/headers`. Otherwise, use a different name. Deleting a webhook drops its undelivered events, so follow the steps of the webhook reference to change a filter.',
   ),
   'ack-backwards': define(409, 'Later event already acknowledged', 'The consumer has already acknowledged a later event.'),
   'ack-beyond-delivery': define(409, 'Event not delivered yet', 'A consumer can acknowledge only events that it has received.'),

@@ -222,7 +222,7 @@ const problems: {
   'webhook-of-another': ({ name }) => subscriberForbidden('webhook', name),
   'webhook-exists': ({ name }) => ({
     type: 'webhook-exists',
-    detail: `The webhook ${JSON.stringify(name)} already exists with different settings, or belongs to another credential. To change its URL, call POST /v1/webhooks/${name}/move, or run room-ledger webhooks move. Otherwise, use a different name. Deleting a webhook drops its undelivered events.`,
+    detail: `The webhook ${JSON.stringify(name)} already exists with different settings, or belongs to another credential. To change its URL, call POST /v1/webhooks/${name}/move, or run room-ledger webhooks move. To replace its headers, call POST /v1/webhooks/${name}/headers, or run room-ledger webhooks headers. Otherwise, use a different name. Deleting a webhook drops its undelivered events, so to change types, roomId, or batch, follow docs/reference/webhooks.md#changing-a-filter-or-batch.`,
   }),
   'unknown-forward': ({ name }) => ({ type: 'not-found', detail: `The backend ${JSON.stringify(name)} was not found.` }),
   'not-skipped': ({ field, problem }) => invalidField(field, skipProblems[problem]),

@@ -1,17 +1,22 @@
 import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
+import { getHeadersFor, getWebhookSettings, toCustomHeaders } from '#feed/deliveries'
 import { isRefusal } from '#ledger'
 import type { RecordWrite, Requester, Settings } from '#platform'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { SETTINGS } from '../../infrastructure/tokens.js'
+import type { MoveWebhookDto } from '../dto/move-webhook.dto.js'
 import { WEBHOOKS, type Webhooks } from '../tokens.js'
 import { validateWebhookUrl } from '../validate-webhook-url.js'
 import { WebhookRegistry } from '../webhook-registry.service.js'
 
+const headersRequiredMessage =
+  'must be given for a move to another origin, which never gets the current ones. Send the headers for the new URL, or {} for none. On the command line, use --headers-file, with an empty file for none'
+
 export class MoveWebhookCommand extends Command<ApiErrorResult | undefined> {
   constructor(
     readonly name: string,
-    readonly url: string,
+    readonly target: MoveWebhookDto,
     readonly requester: Requester,
     readonly recordWrite: RecordWrite,
   ) {
@@ -27,7 +32,7 @@ export class MoveWebhookHandler implements ICommandHandler<MoveWebhookCommand> {
     @Inject(WEBHOOKS) private readonly webhooks: Webhooks,
   ) {}
 
-  async execute({ name, url, requester, recordWrite }: MoveWebhookCommand): Promise<ApiErrorResult | undefined> {
+  async execute({ name, target: { url, headers }, requester, recordWrite }: MoveWebhookCommand): Promise<ApiErrorResult | undefined> {
     const webhook = await this.registry.findAccessible(name, requester)
     if (isRefusal(webhook)) {
       return webhook
@@ -36,8 +41,16 @@ export class MoveWebhookHandler implements ICommandHandler<MoveWebhookCommand> {
     if (urlRefusal) {
       return urlRefusal
     }
+    const current = getWebhookSettings(webhook.registration)
+    const hasHeaders = getHeadersFor(current).length > 0
+    if (headers === undefined && hasHeaders && new URL(url).origin !== current.headers?.origin) {
+      return { refused: 'bad-field', field: 'headers', message: headersRequiredMessage }
+    }
     await recordWrite()
-    await this.registry.move(name, url, requester)
+    // Headers that an older release's move has left behind must not come back when the webhook returns to their origin.
+    const hasStaleHeaders = !hasHeaders && current.headers !== undefined
+    const newHeaders = headers ?? (hasStaleHeaders ? {} : undefined)
+    await this.registry.move(name, url, newHeaders && toCustomHeaders(newHeaders, url), requester)
     await this.webhooks.syncNow()
     return undefined
   }

@@ -1,7 +1,8 @@
+import { isDeepStrictEqual } from 'node:util'
 import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import type { Feed, ConsumerRegistration } from '#feed'
-import { generateWebhookSecret, validateWebhookSecret, getWebhookSettings } from '#feed/deliveries'
+import { generateWebhookSecret, validateWebhookSecret, getHeadersFor, getWebhookSettings, toCustomHeaders } from '#feed/deliveries'
 import { isRefusal } from '#ledger'
 import type { RecordWrite, Requester, Settings } from '#platform'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
@@ -59,10 +60,15 @@ export class SetWebhookHandler implements ICommandHandler<SetWebhookCommand> {
     }
 
     const target = { url, ...(roomId !== undefined && { roomId }), ...(batch !== undefined && { batch }) }
-    const push = { secrets: [{ secret, until: null }], state: 'active' }
-    const hasDifferentSecret = (existing: ConsumerRegistration): boolean =>
-      webhook.secret !== undefined && getWebhookSettings(existing).secrets[0]?.secret !== secret
-    const outcome = await this.registry.register({ name, from, cursor: start.cursor, types, target, push }, requester, hasDifferentSecret)
+    const headers = webhook.headers && toCustomHeaders(webhook.headers, url)
+    const push = { secrets: [{ secret, until: null }], ...(headers && { headers }), state: 'active' }
+    const hasConflict = (existing: ConsumerRegistration): boolean => {
+      const current = getWebhookSettings(existing)
+      const hasOtherSecret = webhook.secret !== undefined && current.secrets[0]?.secret !== secret
+      const hasOtherHeaders = headers !== undefined && !isDeepStrictEqual(headers.list, getHeadersFor(current))
+      return hasOtherSecret || hasOtherHeaders
+    }
+    const outcome = await this.registry.register({ name, from, cursor: start.cursor, types, target, push }, requester, hasConflict)
     if (isRefusal(outcome)) {
       return outcome
     }

@@ -4,6 +4,7 @@ import { OptionalEnumArray, OptionalInteger, RequiredString } from '../../common
 import { OptionalString } from '../../common/dto/query-fields.js'
 import { OptionalStoredRoomId } from '../../common/dto/room-id-field.js'
 import { RequiredFeedPosition } from '../../feed/dto/feed-position.js'
+import { OptionalHeaders } from './headers-field.js'
 
 @ApiSchema({ name: 'WebhookBody' })
 export class SetWebhookDto {
@@ -30,4 +31,7 @@ export class SetWebhookDto {
     'The signing secret: `whsec_` followed by 24 to 64 bytes in base64. Default: a generated secret. It is returned only once.',
   )
   secret?: string
+
+  @OptionalHeaders('Headers to send with each delivery, such as `Authorization`. A repeated request without them keeps the current ones.')
+  headers?: Record<string, string>
 }

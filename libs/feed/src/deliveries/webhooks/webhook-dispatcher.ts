@@ -1,4 +1,5 @@
 import { createHash, randomUUID } from 'node:crypto'
+import { isDeepStrictEqual } from 'node:util'
 import type { Logger } from 'pino'
 import { Mutex, PeriodicTask } from '#async'
 import type { ConsumerStore, Feed, ConsumerRegistration } from '#feed'
@@ -6,6 +7,7 @@ import { toRoomStreamName } from '#room'
 import type { HttpPostResult, DeliveryClient } from '../engine/delivery-client.js'
 import { toDeliveryAttempt, runDeliveryLoop, type DeliveryAttempt } from '../engine/delivery-loop.js'
 import type { RetryDelays } from '../engine/delivery-state.js'
+import { getHeadersFor, type CustomHeaders } from './custom-headers.js'
 import { createFeedSource, type SerializedFeedEvent } from './feed-source.js'
 import { DeliveryPauseController, type LaneFilter } from '../engine/shared-pause.js'
 import { createSignatureHeaders } from './signature.js'
@@ -21,6 +23,8 @@ type WebhookSettings = {
   readonly batch?: number
   /** `until` is the secret's expiry time in RFC 3339 format, or null if the secret is valid until it is replaced. */
   readonly secrets: readonly { readonly secret: string; readonly until: string | null }[]
+  /** Read them with `getHeadersFor`. */
+  readonly headers?: CustomHeaders
   readonly state: 'active' | 'paused' | 'failed'
   /** The reason why the service deactivated the webhook. It is not set if a client paused the webhook. */
   readonly why?: string | null
@@ -87,7 +91,8 @@ export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
     const secrets = getActiveSecrets(settings, now).map(({ secret }) => secret)
     const contentType = batch === undefined ? 'application/cloudevents+json' : 'application/cloudevents-batch+json'
     const signatureHeaders = createSignatureHeaders(secrets, id, Math.floor(now / 1000), body)
-    return post(url, { 'content-type': contentType, 'user-agent': 'room-ledger', ...signatureHeaders }, body)
+    const customHeaders = Object.fromEntries(getHeadersFor(settings).map(({ name, value }) => [name, value]))
+    return post(url, { 'content-type': contentType, 'user-agent': 'room-ledger', ...customHeaders, ...signatureHeaders }, body)
   }
 
   /** @param previousLoop The webhook's previous loop, which may still be waiting for a response. The new loop starts after it ends. */
@@ -95,10 +100,13 @@ export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
     const settings = getWebhookSettings(registration)
     const controller = new AbortController()
     const { name, types } = registration
-    const hasSameTarget = (current: ConsumerRegistration): boolean => getWebhookSettings(current).url === settings.url
+    const hasSameTarget = (current: ConsumerRegistration): boolean => {
+      const { url, headers } = getWebhookSettings(current)
+      return url === settings.url && isDeepStrictEqual(headers, settings.headers)
+    }
     const deactivate = async (reason: 'gone' | 'failed'): Promise<void> => {
       try {
-        // A response from the former URL can arrive after a move, and must not stop deliveries to the new URL.
+        // A response to the former URL or headers can arrive after they have changed, and must not stop the new deliveries.
         await consumers.updatePushSettingsIf(name, deactivations[reason], hasSameTarget)
         controller.abort()
       } catch (error) {
