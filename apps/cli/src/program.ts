@@ -4,7 +4,7 @@ import { Command, Option } from 'commander'
 import { groupCommands } from './common/help-groups.js'
 import { resolveManualPaths } from './common/help-manual.js'
 import type { VerifyOptions } from './verify.js'
-import type * as Webhooks from './webhooks.js'
+import type * as Webhooks from './webhooks/webhooks.js'
 
 interface CommandOptions {
   /** The exit code if the command throws a `UserError`. */
@@ -272,8 +272,10 @@ export const createProgram = (): Command => {
       .requiredOption('--service <url>', 'the URL of the service')
       .requiredOption('--key-file <file>', 'a file that contains an API key with the events:read scope')
       .option('--json', 'print the response as JSON')
+  const headersFileOption = '--headers-file <file>'
+  const headersFileHelp = 'a file with lines of "Name: value"'
   const webhookAction = (name: keyof typeof Webhooks) =>
-    lazy(async () => (await import('./webhooks.js'))[name] as (...args: unknown[]) => unknown)
+    lazy(async () => (await import('./webhooks/webhooks.js'))[name] as (...args: unknown[]) => unknown)
   addWebhookCommand('list', 'List the webhooks that the API key can access').action(webhookAction('listWebhooks'))
   addWebhookCommand('show <name>', 'Show the status of a webhook, its recent responses, and any rooms whose deliveries are blocked').action(
     webhookAction('showWebhook'),
@@ -284,10 +286,15 @@ export const createProgram = (): Command => {
     .option('--types <names>', 'only these event types, separated by commas')
     .option('--room <id>', 'only events of this room')
     .option('--batch <number>', 'the maximum number of events per delivery, from 1 to 500')
+    .option(headersFileOption, `${headersFileHelp}, to send with each delivery`)
     .action(webhookAction('setWebhook'))
   addWebhookCommand('move <name>', 'Change the URL and resume deliveries. The webhook keeps its undelivered events and its secret')
     .requiredOption('--url <url>', 'the new URL to send events to')
+    .option(headersFileOption, `${headersFileHelp}. It is required if a webhook with headers moves to another origin`)
     .action(webhookAction('moveWebhook'))
+  addWebhookCommand('headers <name>', 'Replace the headers that each delivery has, and retry failed deliveries immediately')
+    .requiredOption(headersFileOption, `${headersFileHelp}. An empty file removes the headers`)
+    .action(webhookAction('replaceWebhookHeaders'))
   addWebhookCommand('test <name>', 'Send a test event. Exits with code 1 if the delivery fails').action(webhookAction('testWebhook'))
   addWebhookCommand('pause <name>', 'Pause deliveries').action(webhookAction('pauseWebhook'))
   addWebhookCommand('resume <name>', 'Resume deliveries and retry failed ones immediately').action(webhookAction('resumeWebhook'))

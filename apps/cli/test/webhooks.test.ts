@@ -6,7 +6,9 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { callProgram } from '../../../test/support/programs/call-program.js'
 import { serve, waitForUrl, type Program } from '../../../test/support/programs/program.js'
 import { startReceiver } from '../../../test/support/servers/receiver.js'
+import { startRoomReceiver } from '../../../test/support/servers/room-receiver.js'
 import { buildTestSettings, writeKey } from '../../../test/support/service/test-settings.js'
+import { createCallbackClient } from '../../../test/support/vendors/vendor-load.js'
 
 describe('room-ledger webhooks', () => {
   let directory: string
@@ -73,6 +75,50 @@ describe('room-ledger webhooks', () => {
     for (const sensitiveValue of [secret, rotatedSecret, 'only-for-us', 'moved-for-us']) {
       expect(service.output()).not.toContain(sensitiveValue)
     }
+  })
+
+  it('says that a move has worked, without the responses of the former URL', async () => {
+    await runWebhooks('set', 'failing', '--url', `${receiver.url}/former`, '--from', 'start')
+    const client = createCallbackClient(url, 1)
+    await client.send({ CallbackCommand: 'Live.CallbackAfterDestroyRoom', RoomId: 'hall', EventTime: Date.now() })
+    await client.close()
+    await expect.poll(async () => (await runWebhooks('show', 'failing')).stdout).toMatch(/ no .* 500$/m)
+    const newReceiver = await startRoomReceiver()
+
+    const { stdout } = await runWebhooks('move', 'failing', '--url', newReceiver.url)
+
+    expect(stdout).toMatch(/^Moved: failing\n/)
+    expect(stdout).not.toMatch(/ 500$/m)
+  })
+
+  it('takes headers from a file in any usual encoding, and prints only their names', async () => {
+    const runWithFile = (content: string | Buffer, ...args: string[]) => {
+      writeFileSync(join(directory, 'headers.txt'), content)
+      return runWebhooks(...args, '--headers-file', 'headers.txt')
+    }
+    const [first, second] = [await startRoomReceiver(), await startRoomReceiver()]
+
+    const created = await runWithFile(Buffer.from('\uFEFFX-Key: first-token\r\n', 'utf16le'), 'set', 'gated', '--url', first.url)
+    await runWebhooks('test', 'gated')
+    const refused = await runWebhooks('move', 'gated', '--url', second.url)
+    await runWithFile('\uFEFFAuthorization: Bearer second-token\n', 'move', 'gated', '--url', second.url)
+    await runWebhooks('test', 'gated')
+
+    expect(created.stdout).toMatch(/^headers +x-key$/m)
+    expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining('--headers-file') })
+    expect(first.deliveries).toMatchObject([{ headers: { 'x-key': 'first-token' } }])
+    expect(second.deliveries).toMatchObject([{ headers: { authorization: 'Bearer second-token' } }])
+    for (const [content, message] of [
+      ['X-Key: a\nthird-token', 'line 2 of headers.txt'],
+      ['X-Key: third-token\nx-key: third-token', 'repeats the header x-key'],
+      ['Host: third-token', '"Host"'],
+    ] as const) {
+      const { code, stderr } = await runWithFile(content, 'headers', 'gated')
+      expect([code, stderr]).toEqual([1, expect.stringContaining(message)])
+      expect(stderr).not.toContain('third-token')
+    }
+    expect((await runWebhooks('show', 'gated')).stdout).toMatch(/^headers +authorization$/m)
+    expect((await runWithFile('', 'headers', 'gated')).stdout).toMatch(/^Removed the headers of gated\n/)
   })
 
   it('prints the error and exits with code 1 if the service rejects a request', async () => {

@@ -15,6 +15,7 @@ export {
   type CsvOptions,
 } from './csv.js'
 export { decodeText } from './decode-text.js'
+export { parseHeaderLines } from './header-lines.js'
 export { readRawJsonMembers } from './raw-json-members.js'
 export { scanJson } from './scan-json.js'
 export { SerializedJson } from './serialized-json.js'

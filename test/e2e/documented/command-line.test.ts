@@ -24,7 +24,7 @@ const commands = [
 const subcommands = {
   keys: ['add', 'list', 'rotate', 'remove'],
   projections: ['list', 'status', 'rebuild'],
-  webhooks: ['list', 'show', 'set', 'move', 'test', 'pause', 'resume', 'seek', 'skip', 'secret', 'attempts', 'delete'],
+  webhooks: ['list', 'show', 'set', 'move', 'headers', 'test', 'pause', 'resume', 'seek', 'skip', 'secret', 'attempts', 'delete'],
 }
 const allCommands = [...commands, ...Object.entries(subcommands).flatMap(([group, names]) => names.map((name) => `${group} ${name}`))]
 

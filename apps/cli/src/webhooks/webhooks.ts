@@ -1,6 +1,7 @@
 import type { DeliveryAttempt } from '#feed/deliveries'
-import { toSingleLine, formatTable, print, UserError } from './common/run-command.js'
-import { createServiceClient } from './common/service-client.js'
+import { toSingleLine, formatTable, print, UserError } from '../common/run-command.js'
+import { createServiceClient } from '../common/service-client.js'
+import { readHeadersFile } from './headers-file.js'
 
 /** The fields of a webhook in the `GET /v1/webhooks` response that the CLI displays. */
 interface Webhook {
@@ -9,6 +10,8 @@ interface Webhook {
   readonly types: readonly string[] | null
   readonly roomId: string | null
   readonly batch: number | null
+  /** Absent if the service is older than 0.14.0. */
+  readonly headerNames?: readonly string[]
   readonly state: string
   readonly why: string | null
   readonly position: string
@@ -39,12 +42,13 @@ const formatAttempts = (attempts: readonly DeliveryAttempt[]): string =>
   )
 
 const formatWebhook = (webhook: Webhook): string => {
-  const { name, url, types, roomId, batch, state, why, position, waitingRooms, lastAnswers } = webhook
+  const { name, url, types, roomId, batch, headerNames = [], state, why, position, waitingRooms, lastAnswers } = webhook
   const batching = batch === null ? 'one at a time' : `up to ${batch} at a time`
   const lines = [
     ['name', name],
     ['url', url],
     ['events', `${types?.join(', ') ?? 'all types'}${roomId === null ? '' : ` of ${roomId}`}, ${batching}`],
+    ...(headerNames.length > 0 ? [['headers', headerNames.join(', ')]] : []),
     ['state', why === null ? state : `${state}: ${why}`],
     ['cursor', position],
     ['lag', formatLag(webhook)],
@@ -59,10 +63,13 @@ interface WebhookOptions {
   readonly keyFile: string
   readonly json?: true
 }
-interface MoveOptions extends WebhookOptions {
+interface HeadersOptions extends WebhookOptions {
+  readonly headersFile?: string
+}
+interface MoveOptions extends HeadersOptions {
   readonly url: string
 }
-interface SetOptions extends WebhookOptions {
+interface SetOptions extends HeadersOptions {
   readonly url: string
   readonly from: string
   readonly types?: string
@@ -103,14 +110,38 @@ const callAndPrintWebhook = async (options: WebhookOptions, method: string, path
 export const showWebhook = (name: string, options: WebhookOptions) => callAndPrintWebhook(options, 'GET', webhookPath(name))
 export const pauseWebhook = (name: string, options: WebhookOptions) => callAndPrintWebhook(options, 'POST', webhookPath(name, '/pause'))
 export const resumeWebhook = (name: string, options: WebhookOptions) => callAndPrintWebhook(options, 'POST', webhookPath(name, '/resume'))
-export const moveWebhook = (name: string, options: MoveOptions) =>
-  callAndPrintWebhook(options, 'POST', webhookPath(name, '/move'), { url: options.url })
 export const seekWebhook = (name: string, to: string, options: WebhookOptions) =>
   callAndPrintWebhook(options, 'POST', webhookPath(name, '/seek'), { to })
 
+const readHeaders = ({ headersFile }: HeadersOptions) => (headersFile === undefined ? undefined : readHeadersFile(headersFile))
+
+/** Prints the webhook without its recent responses, because they were given to the former URL or headers. */
+const printChangedTarget = (options: WebhookOptions, webhook: Webhook, summary: string): void =>
+  printResult(options, webhook, `${summary}\n${formatWebhook({ ...webhook, lastAnswers: [] })}`)
+
+export const moveWebhook = async (name: string, options: MoveOptions): Promise<void> => {
+  const webhook = await callService<Webhook>(options, 'POST', webhookPath(name, '/move'), {
+    url: options.url,
+    headers: readHeaders(options),
+  })
+  printChangedTarget(options, webhook, `Moved: ${name}`)
+}
+
+export const replaceWebhookHeaders = async (name: string, options: HeadersOptions): Promise<void> => {
+  const webhook = await callService<Webhook>(options, 'POST', webhookPath(name, '/headers'), { headers: readHeaders(options) })
+  printChangedTarget(options, webhook, `${webhook.headerNames?.length ? 'Replaced' : 'Removed'} the headers of ${name}`)
+}
+
 export const setWebhook = async (name: string, options: SetOptions): Promise<void> => {
   const { url, from, types, room: roomId, batch } = options
-  const body = { url, from, roomId, types: types?.split(','), batch: batch === undefined ? undefined : Number(batch) }
+  const body = {
+    url,
+    from,
+    roomId,
+    types: types?.split(','),
+    batch: batch === undefined ? undefined : Number(batch),
+    headers: readHeaders(options),
+  }
   const webhook = await callService<Webhook & { secret?: string }>(options, 'PUT', webhookPath(name), body)
   printResult(options, webhook, formatWebhook(webhook) + (webhook.secret ? formatSecret(webhook.secret) + expressHint : ''))
 }

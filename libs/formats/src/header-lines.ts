@@ -1,0 +1,33 @@
+export type HeaderLinesResult =
+  | { readonly headers: Readonly<Record<string, string>> }
+  /** `line` counts from 1. A problem never quotes its line, which may be a secret. */
+  | { readonly problem: 'not-a-header'; readonly line: number }
+  | { readonly problem: 'repeated'; readonly line: number; readonly name: string }
+
+/** A Chinese keyboard types the full-width colon. A name does not begin with a brace, but a JSON object does. */
+const headerLinePattern = /^([^:：{][^:：]*)[:：](.*)$/s
+
+/**
+ * Reads lines of the form `Name: value`, and skips blank lines and those that begin with `#`. It leaves the rules for names and values to
+ * the service.
+ */
+export const parseHeaderLines = (text: string): HeaderLinesResult => {
+  const entriesByName = new Map<string, readonly [name: string, value: string]>()
+  for (const [index, rawLine] of text.split(/\r\n?|\n/).entries()) {
+    // Windows' `echo` keeps the quotes around its argument.
+    const content = rawLine.trim().replace(/^(["'])(.*)\1$/, '$2')
+    if (content === '' || content.startsWith('#')) {
+      continue
+    }
+    const [, rawName, value] = headerLinePattern.exec(content) ?? []
+    if (rawName === undefined || value === undefined) {
+      return { problem: 'not-a-header', line: index + 1 }
+    }
+    const name = rawName.trim()
+    if (entriesByName.has(name.toLowerCase())) {
+      return { problem: 'repeated', line: index + 1, name }
+    }
+    entriesByName.set(name.toLowerCase(), [name, value.trim()])
+  }
+  return { headers: Object.fromEntries(entriesByName.values()) }
+}
