@@ -108,6 +108,142 @@ withRequiredPrograms(['chromium'], 'webhooks and status pages', () => {
       await expect.poll(() => newReceiver.getRevisionsByRoom()[roomId]?.slice(0, 2)).toEqual([0, 1])
     })
 
+    it.each([
+      {
+        language: 'English',
+        create: 'Create webhook',
+        manage: 'Manage',
+        headers: 'Headers',
+        replace: 'Replace headers',
+        remove: 'Remove headers',
+        line: 'Line 2',
+      },
+      {
+        language: 'Chinese',
+        create: '创建 Webhook',
+        manage: '管理',
+        headers: '请求头',
+        replace: '替换请求头',
+        remove: '移除请求头',
+        line: '第 2 行',
+      },
+    ])('sets, replaces, and removes headers, and shows only their names, in $language', async ({ language, ...labels }) => {
+      const name = `gated-${language}`
+      const path = `/v1/webhooks/${name}`
+      onTestFinished(async () => void (await world.api('delete', path).expect(204)))
+      const gateway = await startRoomReceiver()
+      const readSentHeaders = async () => {
+        await world.api('post', `${path}/test`).expect(200)
+        return gateway.deliveries.at(-1)!.headers
+      }
+      const page = await openConsole(browser, world, '/webhooks')
+      if (language === 'Chinese') {
+        await switchToChinese(page)
+      }
+      const dialog = page.getByRole('dialog')
+      const field = dialog.locator('textarea:visible')
+      const press = (label: string) => dialog.getByRole('button', { name: label, exact: true }).click()
+      await page.getByRole('button', { name: labels.create }).click()
+      await dialog.locator('[name=name]').fill(name)
+      await dialog.locator('[name=url]').fill(gateway.url)
+      await field.fill('Authorization: Bearer first-token')
+      await press(labels.create)
+      await page.getByText(/^whsec_/).waitFor()
+      expect(await readSentHeaders()).toHaveProperty('authorization', 'Bearer first-token')
+      await page.keyboard.press('Escape')
+
+      await page.getByRole('row', { name }).getByRole('button', { name: labels.manage, exact: true }).click()
+      await dialog.getByText(labels.headers, { exact: true }).click()
+      await dialog.getByText(/authorization$/).waitFor()
+      await field.fill('X-Key: second-token\nno colon')
+      await press(labels.replace)
+      await dialog.getByText(labels.line).waitFor()
+      await field.fill('Host: second-token')
+      await press(labels.replace)
+      await dialog.getByRole('alert').getByText('"Host"').first().waitFor()
+      await field.fill('X-Key: second-token')
+      await press(labels.replace)
+      await dialog.getByText(/x-key$/).waitFor()
+
+      expect(await readSentHeaders()).toHaveProperty('x-key', 'second-token')
+      expect((await page.content()) + (await field.inputValue())).not.toMatch(/(first|second)-token/)
+      await expectAccessible(page)
+      await page.screenshot({ path: `test-results/webhook-headers-${language}.png` })
+      await press(labels.remove)
+      await expect.poll(async () => (await world.api('get', path)).body.headerNames).toEqual([])
+    })
+
+    it('moves a webhook with headers to another origin only with new headers, or with none', async () => {
+      const path = '/v1/webhooks/relocated'
+      await world
+        .api('put', path)
+        .send({ url: receiver.url, from: 'now', headers: { 'X-Former': 'a' } })
+        .expect(201)
+      onTestFinished(async () => void (await world.api('delete', path).expect(204)))
+      const other = await startRoomReceiver()
+      const page = await openConsole(browser, world, '/webhooks')
+      const dialog = page.getByRole('dialog')
+      const moveTo = async (url: string): Promise<void> => {
+        await dialog.getByLabel('New URL').fill(url)
+        await dialog.getByRole('button', { name: 'Move webhook' }).click()
+      }
+      const readWebhook = async () => (await world.api('get', path)).body
+      await page.getByRole('row', { name: 'relocated' }).getByRole('button', { name: 'Manage', exact: true }).click()
+      await dialog.getByText('Move to a new URL').click()
+
+      await moveTo(other.url)
+      await dialog.getByRole('alert').getByText('another origin').first().waitFor()
+      await dialog.getByLabel('Headers for the new receiver').fill('X-Other: b')
+      await moveTo(other.url)
+      await dialog.getByText(`Events are now sent to ${other.url}`).waitFor()
+      expect(await readWebhook()).toMatchObject({ url: other.url, headerNames: ['x-other'] })
+
+      await dialog.getByLabel('Drop the current headers').check()
+      await moveTo(receiver.url)
+      await expect.poll(readWebhook).toMatchObject({ url: receiver.url, headerNames: [] })
+    })
+
+    it('shows the remedies for 100 blocked rooms without scrolling, above the buttons that drop events', async () => {
+      let status = 404
+      const broken = await startReceiver(() => status)
+      const path = '/v1/webhooks/blocked'
+      await world.api('put', path).send({ url: broken.url, from: 'now' }).expect(201)
+      onTestFinished(async () => {
+        await world.api('delete', path).expect(204)
+        await broken.close()
+      })
+      for (let number = 0; number < 100; number += 1) {
+        await world.callback({ CallbackCommand: 'Live.CallbackAfterDestroyRoom', RoomId: `blocked-${number}`, EventTime: Date.now() })
+      }
+      await eventually(async () => (await world.api('get', path)).body.waitingRooms.length === 100)
+      const page = await openConsole(browser, world, '/webhooks')
+      await page.setViewportSize({ width: 1_280, height: 600 })
+      const dialog = page.getByRole('dialog')
+
+      await page.getByRole('button', { name: 'Manage', exact: true }).click()
+
+      const firstSkip = (await dialog.getByRole('button', { name: 'Skip event' }).first().boundingBox())!
+      for (const label of ['Retry now', 'Move to a new URL', 'Headers']) {
+        const { y, height } = (await dialog.getByText(label, { exact: true }).boundingBox())!
+        expect(y, label).toBeGreaterThan(0)
+        expect(y + height, label).toBeLessThan(Math.min(600, firstSkip.y))
+      }
+      await page.screenshot({ path: 'test-results/webhook-blocked.png' })
+      status = 204
+      await dialog.getByRole('button', { name: 'Retry now' }).click()
+      await expect.poll(async () => (await world.api('get', path)).body.lag).toBe(0)
+    })
+
+    it("lists a write to a webhook in its requester's activity, without calling it denied", async () => {
+      await world.api('put', '/v1/webhooks/audited').send({ url: receiver.url, from: 'now' }).expect(201)
+      await world.api('delete', '/v1/webhooks/audited').expect(204)
+
+      const page = await openConsole(browser, world, '/audit/people?person=all')
+
+      const row = page.getByRole('row', { name: 'Request to the webhook audited' }).first()
+      expect(await row.textContent()).toMatch(/^(?!.*denied).*DELETE \/v1\/webhooks/i)
+    })
+
     it('counts recent callbacks and lists them with their room', async () => {
       await createRoomSteps(world).create('reported').set('Prefer', 'wait=10').expect(200)
       const page = await openConsole(browser, world, '/callbacks')

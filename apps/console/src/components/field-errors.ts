@@ -22,6 +22,7 @@ const textsByMessage = [
   [/shorter than or equal to (\d+) characters/, 'maxCharacters'],
   [/not contain control characters/, 'controlCharacters'],
   [/not contain the account/, 'namesAccount'],
+  [/^headers must be given for a move/, 'headersRequired'],
 ] as const
 
 const describeMessages = (messages: readonly string[], { fieldErrors: texts }: UiStrings): string => {
@@ -32,7 +33,9 @@ const describeMessages = (messages: readonly string[], { fieldErrors: texts }: U
       return typeof text === 'string' ? text : text(Number(match[1]))
     }
   }
-  return texts.other(messages.join('; '))
+  const message = messages.join('; ')
+  const headerName = /^headers has .*?(".*?")/.exec(message)?.[1]
+  return headerName === undefined ? texts.other(message) : texts.header(message, headerName)
 }
 
 /** Returns one message for each field that the service rejected. */

@@ -42,7 +42,7 @@ interface DialogFormProps extends Omit<FormProps, 'ref'> {
 }
 
 /** Scrolls to the first input that has an error, or else to the form's error notice. On a phone, either may be off the screen. */
-const revealError = (form: HTMLFormElement, [input]: readonly HTMLInputElement[]): void => {
+const revealError = (form: HTMLFormElement, [input]: readonly HTMLElement[]): void => {
   input?.closest('details')?.setAttribute('open', '')
   input?.focus()
   const target = input ?? form.querySelector('[role=alert]')
@@ -62,7 +62,7 @@ export const DialogForm = ({ error, onSubmit, ...props }: DialogFormProps) => {
     revealError(form.current!, inputs)
   }, [error, texts])
   const submit = (read: FieldReader, element: HTMLFormElement) => {
-    const inputs = [...element.querySelectorAll<HTMLInputElement>('input:invalid')]
+    const inputs = [...element.querySelectorAll<HTMLInputElement>('input:invalid, textarea:invalid')]
     if (inputs.length === 0) {
       return onSubmit?.(read, element)
     }

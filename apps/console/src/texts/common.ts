@@ -113,6 +113,7 @@ export const commonTexts = {
     seatTemplate: ['Seat template', '麦位模板'],
     roomName: ['Name', '名称'],
     notice: ['Notice', '公告'],
+    headers: ['Headers', '请求头'],
     maxMemberCount: ['Maximum members', '人数上限'],
     activityStatus: ['Activity status', '活动状态'],
     category: ['Categories', '分类'],

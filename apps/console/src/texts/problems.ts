@@ -97,6 +97,14 @@ export const problemTexts = {
     maxCharacters: (limit: number) => [`Must be at most ${limit} characters.`, `内容过长：最多 ${limit} 个字符。`],
     controlCharacters: ['Must not contain control characters, such as tabs.', '不能包含制表符等控制字符。'],
     namesAccount: ['Must not contain the account, because the text is stored permanently.', '此内容会永久保存，因此不能包含该账号。'],
+    headersRequired: [
+      'The new URL has another origin. Enter its headers, or drop the current ones.',
+      '新的 URL 属于另一个源。请填写它的请求头，或选择不再发送当前的请求头。',
+    ],
+    header: (message: string, name: string) => [
+      message,
+      `请求头 ${name} 无效。不能使用 Host 等保留名称，值只能包含可打印的 ASCII 字符，数量和总大小也不能超出限制。`,
+    ],
     other: (message: string) => [message, '此内容无效，请检查后重新填写。'],
   },
 }

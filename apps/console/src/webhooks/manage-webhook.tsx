@@ -5,6 +5,7 @@ import { Button, ErrorNotice } from '../components/page.js'
 import { Badge, EventLink, SecretValue } from '../components/inline.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 import { MoveWebhookForm } from './move-webhook.js'
+import { WebhookHeadersForm } from './webhook-headers.js'
 
 export type Webhook = Schemas['Webhook']
 
@@ -19,8 +20,9 @@ interface ManageWebhookDialogProps {
   readonly onClose: () => void
 }
 
-/** A dialog for managing a webhook: test, pause, move, or delete it, change its feed position, rotate its secret, or skip failed events. */
-export const ManageWebhookDialog = ({ webhook: { name, state, types, lastAnswers, waitingRooms }, onClose }: ManageWebhookDialogProps) => {
+/** A dialog for managing a webhook. The remedies for a failing receiver come first, and the actions that drop events last. */
+export const ManageWebhookDialog = ({ webhook, onClose }: ManageWebhookDialogProps) => {
+  const { name, state, types, lastAnswers, waitingRooms } = webhook
   const { webhooks: texts, feed } = useUiStrings()
   const onSuccess = useRefetchWebhooks()
   const params = { path: { name } }
@@ -53,17 +55,20 @@ export const ManageWebhookDialog = ({ webhook: { name, state, types, lastAnswers
     <Dialog title={name} onClose={onClose}>
       <div className="row">
         <SendTestButton name={name} />
+        {isActive && waitingRooms.length > 0 && <Button label={texts.retryNow} onClick={() => resume.mutate({ params })} />}
         <Button label={isActive ? feed.pause : feed.resume} onClick={() => (isActive ? pause : resume).mutate({ params })} />
         <Button label={texts.rotateSecret} onClick={() => secret.mutate({ params, body: {} })} />
       </div>
       <div role="status">{secret.data && <WebhookSecret secret={secret.data.secret} isRotated />}</div>
       <ErrorNotice error={[pause, resume, seek, skip, secret, remove].find(({ error }) => error)?.error} />
-      {waitingRooms.map((room) => (
-        <p key={room.roomId} className="row">
-          {texts.roomBlocked(room.roomId)}
-          <Button label={texts.skip} onClick={() => skip.mutate(room)} />
-        </p>
-      ))}
+      <details>
+        <summary>{texts.changeUrl}</summary>
+        <MoveWebhookForm webhook={webhook} onMoved={onSuccess} />
+      </details>
+      <details>
+        <summary>{texts.headers}</summary>
+        <WebhookHeadersForm webhook={webhook} onChanged={onSuccess} />
+      </details>
       {lastAnswers.length > 0 && (
         <section aria-label={texts.recentResponses} className="stack">
           <h3>{texts.recentResponses}</h3>
@@ -80,10 +85,12 @@ export const ManageWebhookDialog = ({ webhook: { name, state, types, lastAnswers
           ))}
         </section>
       )}
-      <details>
-        <summary>{texts.changeUrl}</summary>
-        <MoveWebhookForm name={name} onMoved={onSuccess} />
-      </details>
+      {waitingRooms.map((room) => (
+        <p key={room.roomId} className="row">
+          {texts.roomBlocked(room.roomId)}
+          <Button label={texts.skip} onClick={() => skip.mutate(room)} />
+        </p>
+      ))}
       <details>
         <summary>{texts.changePosition}</summary>
         <Form onSubmit={(read) => seek.mutate({ params, body: { to: read('to') } })}>

@@ -14,6 +14,7 @@ import {
   WebhookSecret,
   type Webhook,
 } from './manage-webhook.js'
+import { HeadersField, toHeaders } from './webhook-headers.js'
 
 /** Lists the webhooks and the delivery status of each. */
 export const WebhooksPage = () => {
@@ -114,12 +115,14 @@ const BlockedRooms = ({ webhooks }: { readonly webhooks: readonly Webhook[] }) =
 
 const buildRequestBody = (read: FieldReader, form: HTMLFormElement): Schemas['WebhookBody'] => {
   const types = new FormData(form).getAll('types') as NonNullable<Schemas['WebhookBody']['types']>
+  const headers = toHeaders(read('headers'))
   return {
     url: read('url'),
     from: read('from') || 'now',
     ...(read('roomId') && { roomId: read('roomId') }),
     ...(read('batch') && { batch: Number(read('batch')) }),
     ...(types.length > 0 && { types }),
+    ...(headers && { headers }),
   }
 }
 
@@ -147,6 +150,7 @@ const NewWebhookDialog = ({ onClose }: { readonly onClose: () => void }) => {
         <Field label={feed.name} name="name" required pattern="[\w.\-]+" maxCharacters={64} placeholder="warehouse" />
         <Field label={texts.url} name="url" type="url" required placeholder="https://example.com/events" />
         <Field label={texts.from} name="from" placeholder={feed.seekDetail} defaultValue="now" />
+        <HeadersField label={texts.optionalHeaders} />
         <details>
           <summary>{more}</summary>
           <Field label={fields.roomId} name="roomId" />
