@@ -11,7 +11,7 @@ import { actAsEmployee, eraseEmployee, mentionPerson } from './steps/names.js'
 import { backUp, loseServer, restore, rotateKey } from './steps/operations.js'
 import { endWhileDown } from './steps/remembered-checks.js'
 import { gift, importLog, retryCommands } from './steps/traffic.js'
-import { moveReceiver, moveWebhook } from './steps/webhooks.js'
+import { moveReceiver, moveWebhook, replaceReceiverToken, replaceWebhookHeaders } from './steps/webhooks.js'
 
 const { ROBUSTNESS_SEEDS, ROBUSTNESS_SHRINKS } = process.env
 /**
@@ -100,7 +100,9 @@ describe.each(['sqlite', 'eventstoredb'] as const)('a random lifetime on %s', (e
   })
 
   it.each(chooseSeeds(fixedWebhookSeeds[engine]))('follows a receiver that moves with seed %i', { timeout: timeoutMs }, async (seed) => {
-    await expect(runLifetime({ seed, engine, maxShrinks, extraSteps: { moveReceiver, moveWebhook } })).resolves.toBeUndefined()
+    const extraSteps = { moveReceiver, moveWebhook, replaceReceiverToken, replaceWebhookHeaders }
+
+    await expect(runLifetime({ seed, engine, maxShrinks, extraSteps })).resolves.toBeUndefined()
   })
 
   it.each(chooseSeeds(fixedAuditSeeds[engine]))(

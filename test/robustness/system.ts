@@ -81,6 +81,8 @@ export class System {
   receiver: Awaited<ReturnType<typeof startMovingReceiver>> | undefined
   /** That webhook's URL, if it is certain. */
   webhookUrl: string | undefined
+  /** The token in that webhook's headers, if it is certain. */
+  webhookToken: string | undefined
   readonly #cleanup = new AsyncDisposableStack()
 
   constructor(

@@ -1,14 +1,19 @@
 import { startReceiver } from '../../support/servers/receiver.js'
 
-/** Starts a webhook receiver that can move. */
+/** Starts a webhook receiver that can move, and that demands a token. */
 export const startMovingReceiver = async () => {
   /** The cursors of the accepted events, in the order of their arrival. */
   const acceptedCursors: string[] = []
   let version = 0
+  let tokenVersion = 0
   let formerStatus = 404
-  const receiver = await startReceiver(({ url, body }) => {
+  const getToken = () => `Bearer ${tokenVersion}`
+  const receiver = await startReceiver(({ url, headers, body }) => {
     if (!url.endsWith(`?version=${version}`)) {
       return formerStatus
+    }
+    if (headers.authorization !== getToken()) {
+      return 401
     }
     acceptedCursors.push(JSON.parse(body).cursor)
     return 204
@@ -21,6 +26,8 @@ export const startMovingReceiver = async () => {
       version += 1
       formerStatus = status
     },
+    getToken,
+    replaceToken: (): void => void (tokenVersion += 1),
     close: receiver.close,
   }
 }

@@ -132,6 +132,7 @@ const repeatLostDecisions = async (system: System, instance: Instance): Promise<
   Object.assign(system.model.arrival, copyStatements(system.backup!.snapshot.gaps))
   system.webhooks.forEach((_, name) => system.webhooks.set(name, 'unknown'))
   system.webhookUrl = undefined
+  system.webhookToken = undefined
   await system.endFault(instance)
   await clock.sleep(3_000)
   for (const hold of system.model.holds) {

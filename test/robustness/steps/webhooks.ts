@@ -10,9 +10,11 @@ const path = '/v1/webhooks/moving'
 /** Call it before the first step, so that every backup has the webhook. */
 export const createMovingWebhook = (system: System): Promise<void> =>
   untilFinished(async () => {
-    const { body, text } = await system.instances[0].call('PUT', path, { url: system.receiver!.getUrl(), from: 'start' })
+    const headers = { Authorization: system.receiver!.getToken() }
+    const { body, text } = await system.instances[0].call('PUT', path, { url: system.receiver!.getUrl(), from: 'start', headers })
     ensure('finishes', body?.url, text)
     system.webhookUrl = body.url
+    system.webhookToken = headers.Authorization
   })
 
 export const moveReceiver = defineStep({
@@ -34,16 +36,41 @@ export const moveWebhook = defineStep({
     }),
 })
 
+export const replaceReceiverToken = defineStep({
+  weight: 4,
+  args: {},
+  run: async ({ receiver }) => receiver!.replaceToken(),
+})
+
+export const replaceWebhookHeaders = defineStep({
+  weight: 4,
+  args: {},
+  run: (system, instance) =>
+    system.mutex.runExclusive(path, async () => {
+      const token = system.receiver!.getToken()
+      system.webhookToken = undefined
+      if ((await system.call(instance, 'POST', `${path}/headers`, { headers: { Authorization: token } })).status === 200) {
+        system.webhookToken = token
+      }
+    }),
+})
+
 /** An erasure changes the IDs of events, but not this part of their cursors. */
 const toEventKey = (cursor: string): string => cursor.slice(0, 24)
 
-/** Checks that the last move has lasted, and that the receiver gets every event in its room's order once the webhook has its URL. */
+/**
+ * Checks that the last move and the last headers have lasted, and that the receiver gets every event in its room's order once the webhook
+ * has its URL and token.
+ */
 export const checkMovingWebhook = async (system: System, instance: Instance): Promise<void> => {
   const { url } = await untilFinished(() => read(instance, path))
   ensureEqual('decisionsLast', url, system.webhookUrl ?? url, 'The URL of the webhook')
   await untilFinished(async () => {
     if (system.webhookUrl !== system.receiver!.getUrl()) {
       await moveWebhook.run(system, instance, {})
+    }
+    if (system.webhookToken !== system.receiver!.getToken()) {
+      await replaceWebhookHeaders.run(system, instance, {})
     }
     const { events } = await read(instance, '/v1/events?limit=500')
     const arrivals = [...new Set(system.receiver!.acceptedCursors.map(toEventKey))]
