@@ -35,6 +35,7 @@ export const inlineRefs = (document: unknown, node = document, activeRefs: reado
 }
 
 const getTypes = ({ type, nullable }: Schema): readonly unknown[] => [...toArray(type), ...(nullable === true ? ['null'] : [])]
+const getVariants = ({ anyOf, oneOf }: Schema) => toArray(anyOf ?? oneOf) as readonly Schema[]
 
 /** Compares JSON Schemas without references. */
 export const findSchemaBreaks = (before: Schema, after: Schema | undefined, direction: Direction, path: string): readonly string[] => {
@@ -44,7 +45,7 @@ export const findSchemaBreaks = (before: Schema, after: Schema | undefined, dire
   const [types, currentTypes] = [getTypes(before), getTypes(after)]
   const [enumValues, currentEnumValues] = [toArray(before['enum']), toArray(after['enum'])]
   const [required, currentRequired] = [toArray(before['required']), toArray(after['required'])]
-  const [variants, currentVariants] = [toArray(before['anyOf']), toArray(after['anyOf'])] as [readonly Schema[], readonly Schema[]]
+  const [variants, currentVariants] = [getVariants(before), getVariants(after)]
   const hasIncompatibleType =
     types.length > 0 &&
     currentTypes.length > 0 &&

@@ -202,6 +202,10 @@ describe('the backward compatibility check', () => {
     ['a request field becomes required', () => findBreaksAfterEdit('"required":["newOwner"]', '"required":["newOwner","reason"]')],
     ['a request field gets a new limit', () => findSchemaBreaks({ type: 'string' }, { type: 'string', maxLength: 9 }, 'request', 'name')],
     ['a request field becomes an enum', () => findSchemaBreaks({ type: 'string' }, { type: 'string', enum: ['a'] }, 'request', 'name')],
+    [
+      'a nullable reference loses its object',
+      () => findSchemaBreaks({ oneOf: [{ type: 'object' }, { type: 'null' }] }, { type: 'null' }, 'answer', 'statistics'),
+    ],
     ['an enum value is removed', () => findBreaksAfterEdit('"enum":["active","destroyed"]', '"enum":["active"]')],
     ['a parameter is removed', () => findBreaksAfterEdit('"name":"updatedSince"', '"name":"changedSince"')],
     ['a tag is removed', () => findBreaksAfterEdit('"tags":["commands"]', '"tags":["writes"]')],

@@ -159,13 +159,19 @@ export const buildExample = (schema: JsonSchema, named: Readonly<Record<string, 
   if (example !== undefined) {
     return example
   }
-  const { $ref, anyOf, type, items, properties = {}, required = [], enum: enumValues, format } = schema
+  const { $ref, type, items, properties = {}, required = [], enum: enumValues, format } = schema
   if (typeof $ref === 'string') {
     const target = $ref.split('/').at(-1)!
     return buildExample(named[target]!, named, name, target)
   }
-  if (Array.isArray(anyOf)) {
-    return buildExample(anyOf.find((option: JsonSchema) => option['type'] !== 'null') as JsonSchema, named, name, owner)
+  const variants = getVariants(schema)
+  if (variants) {
+    return buildExample(
+      variants.find((variant) => variant['type'] !== 'null')!,
+      named,
+      name,
+      owner,
+    )
   }
   if (Array.isArray(enumValues)) {
     return enumValues[0]
@@ -191,9 +197,13 @@ export const buildExample = (schema: JsonSchema, named: Readonly<Record<string, 
   }
 }
 
-const fits = (value: unknown, { type, enum: enumValues, $ref, anyOf }: JsonSchema): boolean => {
-  if (Array.isArray(anyOf)) {
-    return anyOf.some((option: JsonSchema) => fits(value, option))
+const getVariants = ({ anyOf, oneOf }: JsonSchema) => (anyOf ?? oneOf) as readonly JsonSchema[] | undefined
+
+const fits = (value: unknown, schema: JsonSchema): boolean => {
+  const { type, enum: enumValues, $ref } = schema
+  const variants = getVariants(schema)
+  if (variants) {
+    return variants.some((variant) => fits(value, variant))
   }
   if (Array.isArray(enumValues)) {
     return enumValues.includes(value)

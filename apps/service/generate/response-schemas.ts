@@ -161,7 +161,10 @@ const nameAnonymousSchema = (method: string, schema: JsonSchema | undefined, nam
 
 const mayBeUndefined = (type: ts.Type): boolean => type.isUnion() && type.types.some(({ flags }) => flags & TypeFlags.Undefined)
 
-/** Merges a union of enums, or of one type and null, into a single schema. Any other union becomes `anyOf`. */
+/**
+ * Merges a union of enums, or of one type and null, into a single schema. A nullable reference becomes `oneOf`, because NSwag reads no
+ * other form as nullable. Any other union becomes `anyOf`, because its members may overlap.
+ */
 const toUnionSchema = (members: readonly JsonSchema[]): JsonSchema => {
   const distinct = [...new Map(members.map((item) => [JSON.stringify(item), item])).values()]
   if (distinct.length === 1) {
@@ -178,5 +181,5 @@ const toUnionSchema = (members: readonly JsonSchema[]): JsonSchema => {
   if (rest.length === 1 && only!['type']) {
     return { ...only, type: [only!['type'], ...orNull].flat() }
   }
-  return { anyOf: distinct }
+  return rest.length === 1 && only!['$ref'] ? { oneOf: distinct } : { anyOf: distinct }
 }

@@ -46,6 +46,14 @@ describe('the OpenAPI document', () => {
     expect(paths['/v1/webhooks/{name}/seek'].post.requestBody.required).toBe(true)
   })
 
+  it('writes every nullable reference as oneOf, because NSwag rejects the null of an anyOf', () => {
+    const compactText = JSON.stringify(JSON.parse(text))
+    const unions = [
+      ...compactText.matchAll(/"(\w+Of)":\[(?:\{"type":"null"\},\{"\$ref":"[^"]+"\}|\{"\$ref":"[^"]+"\},\{"type":"null"\})\]/g),
+    ]
+    expect(new Set(unions.map(([, keyword]) => keyword))).toEqual(new Set(['oneOf']))
+  })
+
   it('declares that every cursor accepts a string, which is the type of nextCursor', () => {
     const operations = Object.values(JSON.parse(text).paths).flatMap((path) => Object.values(path))
     const cursors = operations.flatMap(({ parameters }) => parameters.filter(({ name }) => name === 'cursor'))
