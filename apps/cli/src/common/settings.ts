@@ -7,6 +7,9 @@ import {
   createSettingsReader,
   isVariableSet,
   listEnvWarnings,
+  listOverriddenSettings,
+  readEnvFileVariables,
+  StartupSettings,
   loadSettings,
   isVendorConfigured,
   withEnvFile,
@@ -31,6 +34,19 @@ export const readEnvWarnings = (): readonly string[] => {
     throw error
   }
 }
+
+/**
+ * Lists the lines of `.env` that the environment overrides. Only `serve` and `doctor` print these warnings, because the manual passes
+ * variables to other commands on purpose.
+ * @throws SettingsError
+ */
+export const readOverrideWarnings = (): readonly string[] =>
+  listOverriddenSettings(process.env, readEnvFileVariables('.env')).map(
+    (name) => `${name} in .env is ignored, because the environment sets another value.`,
+  )
+
+/** @throws SettingsError */
+export const readStartupSettings = (): StartupSettings => new StartupSettings(process.env, '.env')
 
 /** Adds the settings for sandbox mode. `LIVE_BASE_URL` is a placeholder until the sandbox has started. */
 export const withSandboxDefaults = (env: Environment) => {

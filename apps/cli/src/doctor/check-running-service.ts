@@ -1,8 +1,7 @@
-import { existsSync } from 'node:fs'
 import { getReadModelFilePath } from '#index/projectors'
 import { fingerprintCredentials, getLocalUrl, type Settings } from '#platform/settings'
-import { isSqliteBusyError, lockSqliteFile } from '#store/sqlite-file'
 import { createErrorFinding, createOkFinding, createSkippedFinding, type DoctorFinding } from './finding.js'
+import { isInUse } from './is-in-use.js'
 
 const titles = { directory: 'The room index', tree: 'The Merkle tree' }
 
@@ -87,16 +86,4 @@ const checkReadModels = (details: ReadinessDetails): readonly DoctorFinding[] =>
     return [createErrorFinding('read models', `${title} is stuck at ${location}. The service log has the cause`)]
   })
   return findings.length > 0 ? findings : [createOkFinding('read models', 'the room index and the Merkle tree follow the log')]
-}
-
-const isInUse = (file: string): boolean => {
-  if (!existsSync(`${file}-lock`)) {
-    return false
-  }
-  try {
-    lockSqliteFile(file)[Symbol.dispose]()
-    return false
-  } catch (error) {
-    return isSqliteBusyError(error)
-  }
 }

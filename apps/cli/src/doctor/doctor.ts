@@ -3,7 +3,8 @@ import { openStore } from '#ledger/open'
 import { isVariableSet, isVendorConfigured, SettingsError, type ChecklistItem, type Settings } from '#platform/settings'
 import { formatCount, print } from '../common/run-command.js'
 import { parseUrlOption } from '../common/service-client.js'
-import { loadServeSettings, readEnv, readEnvWarnings } from '../common/settings.js'
+import { loadServeSettings, readEnv, readEnvWarnings, readOverrideWarnings } from '../common/settings.js'
+import { checkAppliedSettings } from './check-applied-settings.js'
 import { checkCertificates } from './check-certificates.js'
 import { checkConnection } from './check-connection.js'
 import { checkApiKeys, checkAuditKey, checkDataDir, checkFilePermissions } from './check-files.js'
@@ -91,10 +92,12 @@ export const runDoctor = async ({ callback }: { readonly callback?: string | tru
 async function* runChecks(testTarget: string | true | undefined): AsyncGenerator<DoctorFinding> {
   yield* readEnvWarnings().map((warning) => createNoteFinding('settings', warning))
   const env = readEnv()
+  yield* readOverrideWarnings().map((warning) => createNoteFinding('settings', warning))
   const inSandbox = !isVendorConfigured(env)
   const settings = loadServeSettings(env)
   const sandboxNote = '; LIVE_BASE_URL is not set, so the service will start a vendor sandbox'
   yield createOkFinding('settings', `valid${inSandbox ? sandboxNote : ''}`)
+  yield* await checkAppliedSettings(settings.dataDir, env)
   const connectionProblems = await checkStoreConnection(settings)
   const canReadStore = connectionProblems.length === 0
   yield* connectionProblems

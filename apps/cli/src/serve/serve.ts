@@ -1,12 +1,12 @@
 import { setImmediate } from 'node:timers/promises'
-import { makeOutputNonBlocking, isVendorConfigured, getStartupExitCode, type Environment } from '#platform/settings'
+import { makeOutputNonBlocking, isVendorConfigured, getStartupExitCode, type Environment, type StartupSettings } from '#platform/settings'
 import { snapshotFileOwnership } from '../common/file-ownership.js'
-import { readEnv } from '../common/settings.js'
+import { readEnv, readOverrideWarnings, readStartupSettings } from '../common/settings.js'
 import { prepareComposeDemo } from './compose-demo.js'
 import { seedDemo } from './demo.js'
 import { exitWhenNpmExits } from './exit-with-npm.js'
 import { enterSandboxMode, type SettingsValidator } from './sandbox-mode.js'
-import { reportFailure, print } from '../common/run-command.js'
+import { reportFailure, print, printError } from '../common/run-command.js'
 
 /**
  * The service's entry point. It runs in this process, so that it handles signals and sets exit codes itself. It is a separate app, so
@@ -16,9 +16,13 @@ const serviceEntry = new URL('../../../service/src/startup/run.js', import.meta.
 interface ServeOptions {
   readonly inboxOnly?: boolean
 }
+interface RunOptions extends ServeOptions {
+  readonly hasBuiltInSandbox: boolean
+  readonly startupSettings: StartupSettings
+}
 interface ServiceProgram {
   loadAndVerifySettings: SettingsValidator
-  run(env: Environment, options: ServeOptions & { readonly hasBuiltInSandbox: boolean }): Promise<{ url: string }>
+  run(env: Environment, options: RunOptions): Promise<{ url: string }>
 }
 
 /** Runs `room-ledger serve`. If startup fails, it prints one message to standard error and sets the exit code. */
@@ -61,13 +65,15 @@ const start = async (options: ServeOptions, onServiceStart: () => void): Promise
   process.once('exit', snapshotFileOwnership())
   // `bin/room-ledger.js` may have launched this process to switch Node versions. In that case, shut down when the launcher exits.
   process.once('disconnect', () => process.kill(process.pid, 'SIGTERM'))
+  const startupSettings = readStartupSettings()
   const env = readEnv()
+  readOverrideWarnings().forEach((warning) => printError(`Warning: ${warning}`))
   const { run, loadAndVerifySettings } = (await import(serviceEntry)) as ServiceProgram
   const sandbox = isVendorConfigured(env) ? undefined : await enterSandboxMode(env, loadAndVerifySettings)
   const composeDemo = sandbox || options.inboxOnly ? undefined : prepareComposeDemo(env)
   onServiceStart()
   const [{ url }] = await Promise.all([
-    run((sandbox ?? composeDemo)?.env ?? env, { ...options, hasBuiltInSandbox: sandbox !== undefined }),
+    run((sandbox ?? composeDemo)?.env ?? env, { ...options, hasBuiltInSandbox: sandbox !== undefined, startupSettings }),
     sandbox?.ready,
   ])
   if (!sandbox) {

@@ -144,6 +144,7 @@ export const healthTexts = {
       },
     },
     checks: {
+      'settings-applied': ['Apply the changed settings', '应用已更改的设置'],
       'disk-space': ['Keep enough disk space free', '保留足够的磁盘空间'],
       'real-vendor': ['Connect to the real vendor', '连接真实的服务商'],
       'recent-backup': ['Back up the ledger every day', '每天备份账本'],

@@ -8,6 +8,7 @@ import { runChecklist } from '#ledger/checklist'
 import { Coverage } from '#ledger/coverage'
 import type { LiveEngineClient } from '#live-engine'
 import { type HealthCheck, type Settings } from '#platform'
+import type { ChecklistItem, StartupSettings } from '#platform/settings'
 import type { EventStore } from '#store'
 import type { Projections } from '#store/projections'
 import { CHECKPOINT_SIGNER } from '../audit/tokens.js'
@@ -20,7 +21,7 @@ import { ConsumerService } from '../feed/consumer.service.js'
 import { ClockMonitor } from '../health/clock-monitor.js'
 import { StoreHealthCheck } from '../health/store.health.js'
 import { VendorHealthCheck } from '../health/vendor.health.js'
-import { AUDIT_LOG, EVENT_STORE, LIVE_ENGINE, PROJECTIONS, ROOM_INDEX, SETTINGS } from '../infrastructure/tokens.js'
+import { AUDIT_LOG, EVENT_STORE, LIVE_ENGINE, PROJECTIONS, ROOM_INDEX, SETTINGS, STARTUP_SETTINGS } from '../infrastructure/tokens.js'
 import { RECONCILER } from '../reconciliation/tokens.js'
 import { RetentionControl } from '../retention/retention-control.service.js'
 
@@ -39,6 +40,7 @@ export class StatusService {
 
   constructor(
     @Inject(SETTINGS) private readonly settings: Settings,
+    @Inject(STARTUP_SETTINGS) private readonly startupSettings: StartupSettings | undefined,
     @Inject(EVENT_STORE) private readonly store: EventStore,
     @Inject(PROJECTIONS) private readonly projections: Projections,
     @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
@@ -104,8 +106,14 @@ export class StatusService {
       /** The other instances that may hold callbacks which the ledger lacks. Start them again, or call `DELETE /v1/instances/{id}`. */
       silentInstances: this.coverage.silentInstances,
       /** The production-readiness checks and their results. */
-      checklist: await runChecklist(this.settings, this.store),
+      checklist: await this.checklist(),
     }
+  }
+
+  private async checklist(): Promise<readonly ChecklistItem[]> {
+    const items = await runChecklist(this.settings, this.store)
+    const detail = this.startupSettings?.compare().problem
+    return detail === undefined ? items : [{ id: 'settings-applied', ok: false, isUrgent: true, detail }, ...items]
   }
 
   private async storeStatus() {

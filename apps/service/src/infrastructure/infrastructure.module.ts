@@ -1,6 +1,7 @@
 import { Module, type DynamicModule, type Provider } from '@nestjs/common'
 import { KeyedMutex } from '#async'
 import { LOGGER, provide, type ApiKeys, type Logger, type Settings } from '#platform'
+import type { StartupSettings } from '#platform/settings'
 import { DownloadSender } from '../common/streaming/download-sender.js'
 import { Clock } from './clock.js'
 import { liveEngineProvider } from './live-engine.provider.js'
@@ -21,12 +22,14 @@ import {
   ROOM_MUTEX,
   SETTINGS,
   SIGNING_KEY,
+  STARTUP_SETTINGS,
   TRACING,
 } from './tokens.js'
 
 /** The objects that are created before Nest starts. */
 export interface InfrastructureOptions {
   readonly settings: Settings
+  readonly startupSettings?: StartupSettings | undefined
   readonly logger: Logger
   readonly apiKeys: ApiKeys | undefined
   readonly resources: Resources
@@ -63,9 +66,10 @@ const sharedProviders: Provider[] = [
 /** Provides the settings, the store, the vendor client, and the other services that every feature module may inject. */
 @Module({})
 export class InfrastructureModule {
-  static forRoot({ settings, logger, apiKeys, resources, clock, ownWritesWaitMs }: InfrastructureOptions): DynamicModule {
+  static forRoot({ settings, startupSettings, logger, apiKeys, resources, clock, ownWritesWaitMs }: InfrastructureOptions): DynamicModule {
     const providers: Provider[] = [
       provide(SETTINGS, {}, () => settings),
+      provide(STARTUP_SETTINGS, {}, () => startupSettings),
       provide(LOGGER, {}, () => logger),
       provide(API_KEYS, {}, () => apiKeys),
       provide(RESOURCES, {}, () => resources),

@@ -7,6 +7,7 @@ import type { LogTaskRunner, RoomLedger } from '#ledger'
 import type { LiveEngineClient } from '#live-engine'
 import type { ApiKeys, Settings } from '#platform'
 import { createToken } from '#platform/injection'
+import type { StartupSettings } from '#platform/settings'
 import type { EventStore } from '#store'
 import type { Projections } from '#store/projections'
 import type { Resources } from './resources.js'
@@ -15,6 +16,9 @@ import type { Tracing } from './tracing/tracing.js'
 
 /** The validated environment variables. */
 export const SETTINGS = createToken<Settings>('SETTINGS')
+
+/** Finds the settings that have changed since the start. Undefined unless `room-ledger serve` has started the service. */
+export const STARTUP_SETTINGS = createToken<StartupSettings | undefined>('STARTUP_SETTINGS')
 
 /** Undefined if `API_KEYS_FILE` is not set. */
 export const API_KEYS = createToken<ApiKeys | undefined>('API_KEYS')

@@ -4,12 +4,21 @@ import { withTimeout } from '#async'
 import { getInboxPath, Inbox, InboxInUseError } from '#ledger/inbox'
 import { addSettingNameToStoreError, assertNoOtherLedger, openLedger } from '#ledger/open'
 import { createLogger, type Logger } from '#platform/logging'
-import { applyProxySettings, openApiKeys, SettingsError, type ApiKeys, type Environment, type Settings } from '#platform/settings'
+import {
+  applyProxySettings,
+  openApiKeys,
+  SettingsError,
+  type ApiKeys,
+  type Environment,
+  type Settings,
+  type StartupSettings,
+} from '#platform/settings'
 import { DiskMonitor } from '../health/disk-monitor.js'
 import { openResources } from '../infrastructure/resources.js'
 import { loadAndVerifySettings } from './verify-settings.js'
 import type { ServicePort } from './service-port.js'
 import { restrictFilePermissions } from './file-permissions.js'
+import { startSettingsReporter } from './settings-reporter.js'
 
 export interface RunningService {
   readonly url: string
@@ -24,6 +33,8 @@ export interface StartOptions {
   readonly inboxOnly?: boolean
   /** True if the vendor is a sandbox that starts and stops with this process, so that a stop cannot miss a callback. */
   readonly hasBuiltInSandbox?: boolean
+  /** What `serve` has read from `.env`. Without it, the service reports no later change to its settings. */
+  readonly startupSettings?: StartupSettings
   /** Called when the port opens ahead of the store, with a function that closes it without losing a callback. */
   readonly onAcceptingCallbacks?: (close: () => Promise<void>) => void
   /**
@@ -57,7 +68,7 @@ export const startWithSettings = async (settings: Settings, options: StartOption
   await using cleanup = new AsyncDisposableStack()
   cleanup.use(apiKeys && watchApiKeys(apiKeys, logger))
 
-  const context = { settings, logger, apiKeys, hasBuiltInSandbox: options.hasBuiltInSandbox }
+  const context = { settings, logger, apiKeys, hasBuiltInSandbox: options.hasBuiltInSandbox, startupSettings: options.startupSettings }
   const url = await (options.inboxOnly ? startInboxOnly(context, cleanup) : startLedger(context, cleanup, options))
   // Log the warnings last, so that they do not distract from a startup error.
   cleanup.use(new DiskMonitor(settings, logger)).start()
@@ -71,7 +82,7 @@ export const startWithSettings = async (settings: Settings, options: StartOption
   return { url, reloadKeys: () => reloadApiKeys(apiKeys, logger), stop: () => running.disposeAsync() }
 }
 
-interface StartContext extends Pick<StartOptions, 'hasBuiltInSandbox'> {
+interface StartContext extends Pick<StartOptions, 'hasBuiltInSandbox' | 'startupSettings'> {
   readonly settings: Settings
   readonly logger: Logger
   readonly apiKeys: ApiKeys | undefined
@@ -84,6 +95,7 @@ const startInboxOnly = async (context: StartContext, cleanup: AsyncDisposableSta
   const { createServicePort } = await import('./service-port.js')
   const state = 'The service runs with --inbox-only, so it accepts only callbacks.'
   const port = cleanup.adopt(await createServicePort(context, openInbox(context), state), closePort)
+  cleanup.use(await reportSettings(context))
   const url = await port.listen()
   port.gateway.startForwarding()
   context.logger.info({ url, ...port.gateway.inbox.backlog }, `listening on ${url}, inbox only`)
@@ -104,6 +116,7 @@ const startLedger = async (context: StartContext, cleanup: AsyncDisposableStack,
     const [{ createApp }, { createServicePort }] = await loading
     const state = 'The service is starting, or is waiting for its store.'
     const port = cleanup.adopt(await createServicePort(context, earlyInbox ?? openInbox(context), state), closePort)
+    cleanup.use(await reportSettings(context))
     // Without an inbox, the callbacks that wait on an inherited socket would be rejected until the store is open.
     if (earlyInbox && (earlyInbox.isEnabled || settings.inheritedSockets.length === 0)) {
       const url = await port.listen()
@@ -126,6 +139,9 @@ const startLedger = async (context: StartContext, cleanup: AsyncDisposableStack,
     throw addSettingNameToStoreError(error)
   }
 }
+
+const reportSettings = async ({ startupSettings, settings, logger }: StartContext): Promise<AsyncDisposable | undefined> =>
+  startupSettings && startSettingsReporter(startupSettings, settings.dataDir, logger)
 
 const wasDataDirUsed = ({ dataDir, eventStore }: Settings): boolean => {
   const ledgerFiles = eventStore.kind === 'sqlite' ? [eventStore.path] : []

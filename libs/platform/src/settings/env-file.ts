@@ -3,7 +3,7 @@ import { parseEnv } from 'node:util'
 import { distance } from 'fastest-levenshtein'
 import { decodeText } from '#formats'
 import { isKubernetesVariable, isVariableSet, type Environment } from './environment.js'
-import { readSettings } from './load-settings.js'
+import { isSetting, listSettingNames } from './setting-variables.js'
 import { SettingsError, type SettingProblem } from './settings-error.js'
 
 interface EnvLine {
@@ -76,6 +76,12 @@ export const listEnvWarnings = (env: Environment, file: string): readonly string
   return warnings
 }
 
+/**
+ * Returns the file's variables without checking its lines. A missing file has none.
+ * @throws SettingsError if the file is unreadable.
+ */
+export const readEnvFileVariables = (file: string): Environment => readEnvFile(file).variables
+
 const readEnvFile = (file: string): { readonly variables: Environment; readonly lines: readonly EnvLine[] } => {
   const content = readText(file)
   const lines = content.split('\n').map((text, index) => {
@@ -96,12 +102,6 @@ const readText = (file: string): string => {
     throw new SettingsError([{ variable: file, message: `cannot be read (${code ?? 'unknown reason'})` }])
   }
 }
-
-const listSettingNames = (): readonly string[] => [...readSettings({}).known]
-
-/** The proxy variables are also read in lower case. */
-const isSetting = (name: string, settingNames: readonly string[]): boolean =>
-  settingNames.includes(name) || /^(https?|no)_proxy$/.test(name)
 
 /** Detects UTF-16 that was appended to a UTF-8 file, which shows as zero bytes, and the reverse, which shows as unrelated characters. */
 const checkEncoding = ({ text, location }: EnvLine, settingNames: readonly string[]): SettingProblem | undefined => {

@@ -8,7 +8,7 @@ export { maxBodyBytes } from '../http/body-limit.js'
 export { makeOutputNonBlocking } from '../logging/non-blocking-output.js'
 export { escapeControlCharacters } from '../logging/escape-control-characters.js'
 export { isVariableSet, isVendorConfigured, type Environment } from './environment.js'
-export { listEnvWarnings, withEnvFile } from './env-file.js'
+export { listEnvWarnings, readEnvFileVariables, withEnvFile } from './env-file.js'
 export {
   describeEventStore,
   findPrefixProblem,
@@ -31,4 +31,7 @@ export {
   type SettingProblem,
 } from './settings-error.js'
 export { createSettingsReader } from './settings-reader.js'
+export { listOverriddenSettings, listSecretFiles, selectSettings } from './setting-variables.js'
+export { getFileVersion, getSettingsReportPath, type SettingsReport } from './settings-report.js'
+export { StartupSettings } from './startup-settings.js'
 export { findVendorAppMismatch } from './validate-ledger-app.js'

@@ -1,0 +1,115 @@
+import { existsSync, readFileSync, statSync } from 'node:fs'
+import { resolve } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
+import { getReadModelFilePath } from '#index/projectors'
+import { getInboxPath } from '#ledger/inbox'
+import {
+  getFileVersion,
+  getSettingsReportPath,
+  listSecretFiles,
+  readEnvFileVariables,
+  selectSettings,
+  type Environment,
+  type SettingsReport,
+} from '#platform/settings'
+import { getErrorCode } from '../common/run-command.js'
+import { createErrorFinding, createNoteFinding, createOkFinding, createSkippedFinding, type DoctorFinding } from './finding.js'
+import { isInUse } from './is-in-use.js'
+
+const topic = 'restart'
+/** The service looks at its files every second. */
+const reportTimeoutMs = 5_000
+const pollIntervalMs = 100
+
+/**
+ * Checks that the running service uses the settings that all other checks describe. It reads the service's report from `DATA_DIR`
+ * instead of calling the service, so it needs no credential, and also works after a change to `PORT` or `HOST`.
+ * @param env The environment merged with `.env`.
+ */
+export const checkAppliedSettings = async (dataDir: string, env: Environment): Promise<readonly DoctorFinding[]> => {
+  const envFile = resolve('.env')
+  const files = [envFile, ...listSecretFiles(env).map(({ path }) => path)]
+  const report = await waitForCurrentReport(dataDir, files)
+  if (!report) {
+    return explainMissingReport(dataDir, envFile)
+  }
+  const fileSettings = selectSettings(readEnvFileVariables(envFile))
+  const unusedNames = Object.keys(selectSettings(env)).filter((name) => !report.namesInUse.includes(name))
+  const unusedLines = unusedNames.filter((name) => name in fileSettings)
+  const problem = report.problem ?? findUnseenChange(report, files, unusedLines)
+  const overrides = report.overridden.filter((name) => name in fileSettings)
+  return [
+    problem === undefined
+      ? createOkFinding(topic, 'not needed: no setting has changed since the service started')
+      : createErrorFinding(topic, problem),
+    ...overrides.map((name) =>
+      createNoteFinding('service', `${name} in .env is ignored, because the running service's environment sets another value`),
+    ),
+    ...unusedNames
+      .filter((name) => !(name in fileSettings))
+      .map((name) => createNoteFinding('service', `${name} is set in this shell, but not for the running service`)),
+  ]
+}
+
+const explainMissingReport = (dataDir: string, envFile: string): readonly DoctorFinding[] => {
+  if (isInUse(getReadModelFilePath(dataDir, 'directory'))) {
+    const reason = 'it is an older version, runs as another user, or cannot write to DATA_DIR'
+    return [createSkippedFinding(topic, `not checked, because the service reports no settings: ${reason}. Restart it after any change`)]
+  }
+  const message = `not checked, because no running service reports from ${dataDir}. If you have changed DATA_DIR, restart the service`
+  return existsSync(envFile) ? [createSkippedFinding(topic, message)] : []
+}
+
+/**
+ * Covers the files that the report does not describe. A supervisor may read `.env` for a service in another directory, and a full disk
+ * keeps the service from updating its report. Without the earlier values, any edit counts.
+ */
+const findUnseenChange = (report: SettingsReport, files: readonly string[], unusedLines: readonly string[]): string | undefined => {
+  if (unusedLines.length > 0) {
+    return `The running service started without ${unusedLines.join(', ')}. Restart it with this .env`
+  }
+  const changedFiles = files.filter((file) => {
+    if (file in report.fileVersions) {
+      return isOutdated(report, file)
+    }
+    const stats = statSync(file, { throwIfNoEntry: false })
+    // No restart would get ahead of a time in the future.
+    return stats?.isFile() && stats.mtimeMs > report.startedAt && stats.mtimeMs <= Date.now()
+  })
+  return changedFiles.length === 0
+    ? undefined
+    : `${changedFiles.join(', ')} changed after the service started. Restart the service, which uses the earlier settings until then`
+}
+
+const isOutdated = ({ fileVersions }: SettingsReport, file: string): boolean =>
+  file in fileVersions && fileVersions[file] !== getFileVersion(file)
+
+const waitForCurrentReport = async (dataDir: string, files: readonly string[]): Promise<SettingsReport | undefined> => {
+  const deadline = performance.now() + reportTimeoutMs
+  for (;;) {
+    const report = readReportOfRunningService(dataDir)
+    if (!report || !files.some((file) => isOutdated(report, file)) || performance.now() > deadline) {
+      return report
+    }
+    await setTimeout(pollIntervalMs)
+  }
+}
+
+/** A process ID can be reused, and an older release locks the inbox without replacing the report, so both must agree. */
+const readReportOfRunningService = (dataDir: string): SettingsReport | undefined => {
+  try {
+    const report = JSON.parse(readFileSync(getSettingsReportPath(dataDir), 'utf8')) as SettingsReport
+    return isRunning(report.pid) && isInUse(getInboxPath(dataDir)) ? report : undefined
+  } catch {
+    return undefined
+  }
+}
+
+const isRunning = (pid: number): boolean => {
+  try {
+    // Signal 0 is never delivered.
+    return process.kill(pid, 0)
+  } catch (error) {
+    return getErrorCode(error) === 'EPERM'
+  }
+}

@@ -1,0 +1,41 @@
+import { rm } from 'node:fs/promises'
+import { PeriodicTask } from '#async'
+import { replaceFileAtomically } from '#files'
+import type { Logger } from '#platform/logging'
+import { getSettingsReportPath, type SettingsReport, type StartupSettings } from '#platform/settings'
+
+const pollIntervalMs = 1000
+
+/**
+ * Maintains the file from which `doctor` learns whether this service needs a restart, and logs when it does. Start it only while this
+ * process holds the inbox's lock, so that a second service in the same `DATA_DIR` cannot replace the first one's report.
+ * @returns An object whose disposal deletes the file.
+ */
+export const startSettingsReporter = async (
+  startupSettings: StartupSettings,
+  dataDir: string,
+  logger: Logger,
+): Promise<AsyncDisposable> => {
+  const path = getSettingsReportPath(dataDir)
+  const removeFile = (): Promise<void> => rm(path, { force: true }).catch(() => undefined)
+  let savedReport: SettingsReport | undefined
+  let loggedProblem: string | undefined
+  const update = async (): Promise<void> => {
+    const report = startupSettings.compare()
+    if (report.problem !== undefined && report.problem !== loggedProblem) {
+      logger.warn(report.problem)
+    }
+    loggedProblem = report.problem
+    if (report !== savedReport) {
+      await replaceFileAtomically(path, JSON.stringify(report))
+      savedReport = report
+    }
+  }
+  // A full or read-only disk must not stop the service. `doctor` notices a missing or outdated report, and the next run tries again.
+  const ignoreError = (): void => undefined
+  await removeFile()
+  await update().catch(ignoreError)
+  const task = new PeriodicTask({ intervalMs: pollIntervalMs, run: update, onError: ignoreError })
+  task.start()
+  return { [Symbol.asyncDispose]: () => task.stop().then(removeFile) }
+}
