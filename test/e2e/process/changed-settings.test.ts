@@ -75,6 +75,16 @@ describe('doctor beside a running service', () => {
     expect(await findItem(restarted.url)).toBeUndefined()
   })
 
+  it("finds the service at its unit's own port", async () => {
+    const { url } = await start({ env: { PORT: String(await findFreePort()), LOG_LEVEL: 'debug' } })
+
+    const output = await runDoctor()
+
+    expect(output).toMatch(clean)
+    expect(output).toMatch(/^ok +read models/m)
+    expect(output).toContain(`is in use by the service at ${url};`)
+  })
+
   it('only warns about the environment, also beside --inbox-only', async () => {
     editEnvFile({ LOG_LEVEL: 'error' })
     const { program } = await start({ env: { LOG_LEVEL: 'info', REQUIRE_REASON: 'true' }, args: ['--inbox-only'] })

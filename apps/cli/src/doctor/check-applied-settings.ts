@@ -1,18 +1,16 @@
-import { existsSync, readFileSync, statSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { getReadModelFilePath } from '#index/projectors'
-import { getInboxPath } from '#ledger/inbox'
 import {
   getFileVersion,
-  getSettingsReportPath,
   listSecretFiles,
   readEnvFileVariables,
   selectSettings,
   type Environment,
   type SettingsReport,
 } from '#platform/settings'
-import { getErrorCode } from '../common/run-command.js'
+import { readReportOfRunningService } from './find-service.js'
 import { createErrorFinding, createNoteFinding, createOkFinding, createSkippedFinding, type DoctorFinding } from './finding.js'
 import { isInUse } from './is-in-use.js'
 
@@ -92,24 +90,5 @@ const waitForCurrentReport = async (dataDir: string, files: readonly string[]): 
       return report
     }
     await setTimeout(pollIntervalMs)
-  }
-}
-
-/** A process ID can be reused, and an older release locks the inbox without replacing the report, so both must agree. */
-const readReportOfRunningService = (dataDir: string): SettingsReport | undefined => {
-  try {
-    const report = JSON.parse(readFileSync(getSettingsReportPath(dataDir), 'utf8')) as SettingsReport
-    return isRunning(report.pid) && isInUse(getInboxPath(dataDir)) ? report : undefined
-  } catch {
-    return undefined
-  }
-}
-
-const isRunning = (pid: number): boolean => {
-  try {
-    // Signal 0 is never delivered.
-    return process.kill(pid, 0)
-  } catch (error) {
-    return getErrorCode(error) === 'EPERM'
   }
 }

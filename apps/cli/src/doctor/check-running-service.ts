@@ -1,5 +1,6 @@
 import { getReadModelFilePath } from '#index/projectors'
-import { fingerprintCredentials, getLocalUrl, type Settings } from '#platform/settings'
+import { fingerprintCredentials, type Settings } from '#platform/settings'
+import { findServiceUrl } from './find-service.js'
 import { createErrorFinding, createOkFinding, createSkippedFinding, type DoctorFinding } from './finding.js'
 import { isInUse } from './is-in-use.js'
 
@@ -25,8 +26,8 @@ const failingStoreAdvice =
   'cannot use its store. Do not stop it or restore a backup before you have read its log, because a deleted or replaced file can be rescued only while it runs. See docs/how-to/repair-a-damaged-store.md'
 
 /** Returns undefined if no service is using `DATA_DIR`. */
-const findReadinessUrl = ({ dataDir, host, port }: Settings): string | undefined =>
-  isInUse(getReadModelFilePath(dataDir, 'directory')) ? `${getLocalUrl(host, port)}/health/ready` : undefined
+const findReadinessUrl = (settings: Settings): string | undefined =>
+  isInUse(getReadModelFilePath(settings.dataDir, 'directory')) ? `${findServiceUrl(settings)}/health/ready` : undefined
 
 const fetchReadiness = (url: string): Promise<Readiness | undefined> =>
   fetch(url, { redirect: 'manual', signal: AbortSignal.timeout(10_000) })

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { findStoreWithStagedRestore, UnusableStoreFileError, type StoreFileErrorReason } from '#store/sqlite'
 import { readLedgerIdentity } from '#ledger'
-import { getLocalUrl, findVendorAppMismatch, checkFileAccess, checkDirectoryWritable, type Settings } from '#platform/settings'
+import { findVendorAppMismatch, checkFileAccess, checkDirectoryWritable, type Settings } from '#platform/settings'
 import { findFaultedOutputStream, type Projections, type ProjectionStatus } from '#store/projections'
 import { detectMisplacedLedger, detectOtherLedger, detectWrongPrefix, openStore } from '#ledger/open'
 import { readLedgerFile } from '../common/stores.js'
@@ -10,6 +10,7 @@ import { checkCheckpoints, checkSigning, checkSinkOfNewLedger } from './check-si
 import { checkErasedDataOnDisk } from './check-erased-data.js'
 import { checkStreams } from './check-streams.js'
 import { checkWebhookKeys } from './check-webhooks.js'
+import { findServiceUrl } from './find-service.js'
 import { createErrorFinding, createOkFinding, createSkippedFinding, type DoctorFinding } from './finding.js'
 
 type StoreCheckSettings = Pick<
@@ -107,8 +108,8 @@ const remedies: Partial<Record<StoreFileErrorReason, string>> = {
 }
 
 /** Checks whether the running service is the process that has locked the database file. If so, the lock is not a problem. */
-const checkLockHolder = async (path: string, { host, port }: StoreCheckSettings): Promise<DoctorFinding> => {
-  const url = getLocalUrl(host, port)
+const checkLockHolder = async (path: string, settings: StoreCheckSettings): Promise<DoctorFinding> => {
+  const url = findServiceUrl(settings)
   const response = await fetch(`${url}/health/live`, { redirect: 'manual', signal: AbortSignal.timeout(5_000) }).catch(() => undefined)
   return response?.ok && !response.headers.get('content-type')?.startsWith('text/html')
     ? createOkFinding('store', `${path} is in use by the service at ${url}; see ${url}/health/ready for its status`)

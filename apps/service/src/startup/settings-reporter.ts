@@ -2,7 +2,14 @@ import { rm } from 'node:fs/promises'
 import { PeriodicTask } from '#async'
 import { replaceFileAtomically } from '#files'
 import type { Logger } from '#platform/logging'
-import { getSettingsReportPath, type SettingsReport, type StartupSettings } from '#platform/settings'
+import {
+  getLocalUrl,
+  getSettingsReportPath,
+  type Settings,
+  type SettingsComparison,
+  type SettingsReport,
+  type StartupSettings,
+} from '#platform/settings'
 
 const pollIntervalMs = 1000
 
@@ -13,22 +20,23 @@ const pollIntervalMs = 1000
  */
 export const startSettingsReporter = async (
   startupSettings: StartupSettings,
-  dataDir: string,
+  { dataDir, host, port }: Settings,
   logger: Logger,
 ): Promise<AsyncDisposable> => {
   const path = getSettingsReportPath(dataDir)
   const removeFile = (): Promise<void> => rm(path, { force: true }).catch(() => undefined)
-  let savedReport: SettingsReport | undefined
+  let savedComparison: SettingsComparison | undefined
   let loggedProblem: string | undefined
   const update = async (): Promise<void> => {
-    const report = startupSettings.compare()
-    if (report.problem !== undefined && report.problem !== loggedProblem) {
-      logger.warn(report.problem)
+    const comparison = startupSettings.compare()
+    if (comparison.problem !== undefined && comparison.problem !== loggedProblem) {
+      logger.warn(comparison.problem)
     }
-    loggedProblem = report.problem
-    if (report !== savedReport) {
+    loggedProblem = comparison.problem
+    if (comparison !== savedComparison) {
+      const report: SettingsReport = { ...comparison, pid: process.pid, localUrl: getLocalUrl(host, port) }
       await replaceFileAtomically(path, JSON.stringify(report))
-      savedReport = report
+      savedComparison = comparison
     }
   }
   // A full or read-only disk must not stop the service. `doctor` notices a missing or outdated report, and the next run tries again.

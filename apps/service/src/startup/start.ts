@@ -141,7 +141,7 @@ const startLedger = async (context: StartContext, cleanup: AsyncDisposableStack,
 }
 
 const reportSettings = async ({ startupSettings, settings, logger }: StartContext): Promise<AsyncDisposable | undefined> =>
-  startupSettings && startSettingsReporter(startupSettings, settings.dataDir, logger)
+  startupSettings && startSettingsReporter(startupSettings, settings, logger)
 
 const wasDataDirUsed = ({ dataDir, eventStore }: Settings): boolean => {
   const ledgerFiles = eventStore.kind === 'sqlite' ? [eventStore.path] : []

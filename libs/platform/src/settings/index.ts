@@ -32,6 +32,6 @@ export {
 } from './settings-error.js'
 export { createSettingsReader } from './settings-reader.js'
 export { listOverriddenSettings, listSecretFiles, selectSettings } from './setting-variables.js'
-export { getFileVersion, getSettingsReportPath, type SettingsReport } from './settings-report.js'
+export { getFileVersion, getSettingsReportPath, type SettingsComparison, type SettingsReport } from './settings-report.js'
 export { StartupSettings } from './startup-settings.js'
 export { findVendorAppMismatch } from './validate-ledger-app.js'

@@ -1,13 +1,11 @@
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
 
-/** What a running service tells `doctor` about its settings. It has names and paths, but no value and nothing derived from one. */
-export interface SettingsReport {
-  /** Tells the report of a running service from one that a killed service has left. */
-  readonly pid: number
+/** How the files compare with what the service read at its start. It has names and paths, but no value and nothing derived from one. */
+export interface SettingsComparison {
   /** When the service read its settings, in Unix milliseconds. */
   readonly startedAt: number
-  /** The version of `.env` and of each secret's file that this report describes, by absolute path. */
+  /** The version of `.env` and of each secret's file that was compared, by absolute path. */
   readonly fileVersions: Readonly<Record<string, string>>
   /** The settings that had a value at the start. */
   readonly namesInUse: readonly string[]
@@ -15,6 +13,14 @@ export interface SettingsReport {
   readonly overridden: readonly string[]
   /** Says what has changed since the start, and what to do. Undefined if nothing has. */
   readonly problem?: string | undefined
+}
+
+/** What a running service tells `doctor`. */
+export interface SettingsReport extends SettingsComparison {
+  /** Tells the report of a running service from one that a killed service has left. */
+  readonly pid: number
+  /** The URL for the service's `HOST` and `PORT`. */
+  readonly localUrl: string
 }
 
 /** The file is not in `derived`, because a restore moves that directory while a service with `--inbox-only` runs. */

@@ -5,7 +5,7 @@ import { readEnvFileVariables } from './env-file.js'
 import { isVendorConfigured, type Environment } from './environment.js'
 import { unquote } from './raw-values.js'
 import { listOverriddenSettings, listSecretFiles, selectSettings } from './setting-variables.js'
-import { getFileVersion, type SettingsReport } from './settings-report.js'
+import { getFileVersion, type SettingsComparison } from './settings-report.js'
 
 /**
  * Remembers what the service has read at its start, and compares that with the files as they are now. The values stay in this process's
@@ -20,7 +20,7 @@ export class StartupSettings {
   readonly #valuesInUse: Environment
   readonly #overridden: readonly string[]
   readonly #secretFiles: readonly { readonly name: string; readonly path: string; readonly secret: string | undefined }[]
-  #lastReport: SettingsReport | undefined
+  #lastComparison: SettingsComparison | undefined
 
   /**
    * Create it just before the settings are read, so that an edit between the two reads is reported rather than missed.
@@ -37,12 +37,11 @@ export class StartupSettings {
   }
 
   /** It is cheap and never throws. The files are read only if one of them has changed since the last call. */
-  compare(): SettingsReport {
+  compare(): SettingsComparison {
     const paths = [this.#envFile, ...this.#secretFiles.map(({ path }) => path)]
     const fileVersions = Object.fromEntries(paths.map((path) => [path, getFileVersion(path)]))
-    if (!this.#lastReport || paths.some((path) => this.#lastReport?.fileVersions[path] !== fileVersions[path])) {
-      this.#lastReport = {
-        pid: process.pid,
+    if (!this.#lastComparison || paths.some((path) => this.#lastComparison?.fileVersions[path] !== fileVersions[path])) {
+      this.#lastComparison = {
         startedAt: this.#startedAt,
         fileVersions,
         namesInUse: Object.keys(this.#valuesInUse),
@@ -50,7 +49,7 @@ export class StartupSettings {
         problem: this.#findProblem(),
       }
     }
-    return this.#lastReport
+    return this.#lastComparison
   }
 
   #findProblem(): string | undefined {
