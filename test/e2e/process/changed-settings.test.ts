@@ -2,6 +2,7 @@ import * as fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
+import { closedAddress } from '../../support/faults/unreachable.js'
 import { callProgram } from '../../support/programs/call-program.js'
 import { runProgram, waitForUrl } from '../../support/programs/program.js'
 import { adminAccount, buildTestSettings, createApiCaller, sdkAppId, secretKey, writeKey } from '../../support/service/test-settings.js'
@@ -83,6 +84,11 @@ describe('doctor beside a running service', () => {
     expect(output).toMatch(clean)
     expect(output).toMatch(/^ok +read models/m)
     expect(output).toContain(`is in use by the service at ${url};`)
+
+    // A container's port can be published under another number.
+    const report = JSON.parse(fs.readFileSync(getReportPath(), 'utf8'))
+    fs.writeFileSync(getReportPath(), JSON.stringify({ ...report, hostname: 'a-container', localUrl: `http://${closedAddress}` }))
+    expect(await runDoctor({ PORT: new URL(url).port })).toContain(`is in use by the service at ${url};`)
   })
 
   it('only warns about the environment, also beside --inbox-only', async () => {

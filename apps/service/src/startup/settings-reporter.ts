@@ -1,4 +1,5 @@
 import { rm } from 'node:fs/promises'
+import { hostname } from 'node:os'
 import { PeriodicTask } from '#async'
 import { replaceFileAtomically } from '#files'
 import type { Logger } from '#platform/logging'
@@ -20,10 +21,11 @@ const pollIntervalMs = 1000
  */
 export const startSettingsReporter = async (
   startupSettings: StartupSettings,
-  { dataDir, host, port }: Settings,
+  { dataDir, host, port, inheritedSockets }: Settings,
   logger: Logger,
 ): Promise<AsyncDisposable> => {
   const path = getSettingsReportPath(dataDir)
+  const localUrl = port === 0 || inheritedSockets.length > 0 ? undefined : getLocalUrl(host, port)
   const removeFile = (): Promise<void> => rm(path, { force: true }).catch(() => undefined)
   let savedComparison: SettingsComparison | undefined
   let loggedProblem: string | undefined
@@ -34,7 +36,7 @@ export const startSettingsReporter = async (
     }
     loggedProblem = comparison.problem
     if (comparison !== savedComparison) {
-      const report: SettingsReport = { ...comparison, pid: process.pid, localUrl: getLocalUrl(host, port) }
+      const report: SettingsReport = { ...comparison, pid: process.pid, hostname: hostname(), localUrl }
       await replaceFileAtomically(path, JSON.stringify(report))
       savedComparison = comparison
     }

@@ -19,8 +19,10 @@ export interface SettingsComparison {
 export interface SettingsReport extends SettingsComparison {
   /** Tells the report of a running service from one that a killed service has left. */
   readonly pid: number
-  /** The URL for the service's `HOST` and `PORT`. */
-  readonly localUrl: string
+  /** The name of the machine or container in which `localUrl` is valid. */
+  readonly hostname: string
+  /** The URL for the service's `HOST` and `PORT`. Undefined if it listens on any free port, or on a socket from systemd. */
+  readonly localUrl?: string | undefined
 }
 
 /** The file is not in `derived`, because a restore moves that directory while a service with `--inbox-only` runs. */
