@@ -244,6 +244,16 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
     },
   )
 
+  it("makes doctor report a room's stream that another program's projection has truncated", async () => {
+    await server.create('reset')
+    await server.changeOwner('reset', 'anna', 'ben')
+
+    // A projection that was reset writes this metadata to its result stream.
+    await server.admin.appendToStream('$$room-reset', jsonEvent({ type: '$metadata', data: { $tb: 1, $acl: {} } }))
+
+    expect(await findDoctorLines('room-reset')).toEqual([expect.stringMatching(/remove \$tb .* before the next scavenge/)])
+  })
+
   it('removes a room from lists once $maxAge has expired its events', async () => {
     await server.create('aged')
     await server.admin.setStreamMetadata('room-aged', { maxAge: 2 })

@@ -74,7 +74,7 @@ const scanEvents = async (store: EventStore, advance: ProgressCallback) => {
 
 const checkOutputStreams = async (store: EventStore): Promise<readonly DoctorFinding[]> => {
   const findings: DoctorFinding[] = []
-  for (const stream of (await store.listConfiguredStreams?.(projectionStreamPrefixes)) ?? []) {
+  for (const stream of (await store.listConfiguredStreams?.(projectionStreamPrefixes, { ignoreProjectionSettings: true })) ?? []) {
     const restriction = (await store.inspectStream?.(stream))?.restriction
     // Two restrictions are normal for a projection's output streams: a rebuild truncates them, and only the server may write to them.
     if (restriction && restriction !== 'truncated' && restriction !== 'read-only') {

@@ -61,6 +61,7 @@ export const withStreamPrefix = (store: ServerStore, namePrefix: string): Server
     },
     isDeleted: (stream) => store.isDeleted!(addPrefix(stream)),
     inspectStream: (stream) => store.inspectStream!(addPrefix(stream)),
-    listConfiguredStreams: async (prefixes) => (await store.listConfiguredStreams!(toServerFilter(prefixes))).map(removePrefix),
+    listConfiguredStreams: async (prefixes, options) =>
+      (await store.listConfiguredStreams!(toServerFilter(prefixes), options)).map(removePrefix),
   }
 }

@@ -129,9 +129,17 @@ export interface StreamRestrictions {
   readonly inspectStream: (stream: string) => Promise<StreamInspection>
 
   /**
-   * Lists the streams that match a prefix and have ever had a retention limit, an ACL, or a soft delete.
+   * Lists the streams that match a prefix and have ever had a retention limit, an ACL, a truncation, or a soft delete.
    */
-  readonly listConfiguredStreams: (prefixes: readonly string[]) => Promise<readonly string[]>
+  readonly listConfiguredStreams: (prefixes: readonly string[], options?: ConfiguredStreamsOptions) => Promise<readonly string[]>
+}
+
+export interface ConfiguredStreamsOptions {
+  /**
+   * Ignores the settings that a projection gives its output streams. Use it only for the output of the ledger's own projections, because
+   * another projection can truncate a room's stream with the same settings.
+   */
+  readonly ignoreProjectionSettings?: boolean
 }
 
 /** Tracks whether the server was restored from an older backup while the store was open. */

@@ -2,6 +2,7 @@ import { BACKWARDS, END, type ResolvedEvent } from '@eventstore/db-client'
 import {
   StreamAccessDeniedError,
   StreamDeleted,
+  type ConfiguredStreamsOptions,
   type RawEventStore,
   type EventToAppend,
   type StreamInspection,
@@ -82,13 +83,16 @@ export const createStreamInspector = ({ connection, reader, append, retryForMs }
     return { restriction: await findRestriction(stream, firstRevision), firstRevision }
   }
 
-  const listConfiguredStreams = async (prefixes: readonly string[]): Promise<readonly string[]> => {
+  const listConfiguredStreams = async (
+    prefixes: readonly string[],
+    { ignoreProjectionSettings = false }: ConfiguredStreamsOptions = {},
+  ): Promise<readonly string[]> => {
     const streams = new Set<string>()
     const addIfRestricted = ({ stream, settings }: StreamChange): void => {
       const { $maxAge, $maxCount, $tb, $acl } = (settings ?? {}) as StreamSettings
       // A projection gives each of its output streams an empty ACL, and truncates the stream on a rebuild.
       const isSetByProjection = $acl && Object.keys($acl).length === 0 && Number($tb ?? 0) < softDeleteMarker
-      if ($maxAge !== undefined || $maxCount !== undefined || !isSetByProjection) {
+      if (!ignoreProjectionSettings || $maxAge !== undefined || $maxCount !== undefined || !isSetByProjection) {
         streams.add(stream)
       }
     }

@@ -194,7 +194,7 @@ export const createRewritableStore = async (store: ServerStore, logger?: Logger,
     readStream: (stream, options = {}) => (hasRewrites() ? readStream(stream, options) : store.readStream(stream, options)),
     readAll: (options = {}) => (hasRewrites() || !options.prefixes ? readAll(options) : store.readAll(options)),
     follow,
-    listConfiguredStreams: async (prefixes) => ((await store.listConfiguredStreams?.(prefixes)) ?? []).filter(hasOwnName),
+    listConfiguredStreams: async (prefixes, options) => ((await store.listConfiguredStreams?.(prefixes, options)) ?? []).filter(hasOwnName),
     last: async (prefixes) => {
       const last = await store.last(prefixes)
       return last && loader.overlay.apply(last)
