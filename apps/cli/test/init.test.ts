@@ -99,6 +99,14 @@ it('tells Compose that a URL is not a directory', async () => {
   expect(listEnvWarnings({}, join(directory, '.env'))).toEqual([])
 })
 
+it.each([
+  [[], /The store is SQLite, in \/.*\/data\/room-ledger\.db\./],
+  [['--compose'], /The store is SQLite, in the Docker volume "data"\./],
+  [['--event-store', 'esdb://store.test:2113'], /The store is EventStoreDB\./],
+])('says which store it chose with the options %j', async (args, message) => {
+  expect((await runInit(...flags, ...args)).stderr).toMatch(message)
+})
+
 it('takes an EventStoreDB URL and a prefix, and does not show the password', async () => {
   const store = { EVENT_STORE_URL: 'esdb://ledger:hunter2@store.test:2113?tls=true', EVENT_STORE_PREFIX: 'prod' }
 

@@ -53,6 +53,7 @@ export const initialize = async (options: InitOptions): Promise<void> => {
     giveSecretsToContainer()
   }
   printError(`Created ${files.join(', ')} in ${resolve('.')}.`)
+  printError(describeStore(settings, options))
   printError('Save the API key "operator", which has every scope. It cannot be shown again.\n')
   print(`${apiKey}\n`)
   printError(`\n${describeNextSteps(settings, options)}`)
@@ -171,6 +172,15 @@ const writeFiles = (
     createKeyFile(variables['AUDIT_SIGNING_KEY_FILE'])
   }
   rollback.move()
+}
+
+/** Omits the URL of an EventStoreDB, which contains a password. */
+const describeStore = ({ eventStore }: Settings, { compose }: InitOptions): string => {
+  if (eventStore.kind === 'eventstoredb') {
+    return 'The store is EventStoreDB.'
+  }
+  const location = compose ? 'the Docker volume "data"' : resolve(eventStore.path)
+  return `The store is SQLite, in ${location}.`
 }
 
 const describeNextSteps = ({ publicUrl }: Settings, { sandbox, compose }: InitOptions): string => {
