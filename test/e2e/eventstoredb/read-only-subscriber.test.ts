@@ -1,10 +1,11 @@
 import { once } from 'node:events'
 import { createServer } from 'node:https'
+import { json } from 'node:stream/consumers'
 import { AccessDeniedError, EventStoreDBClient, jsonEvent, START, streamNameFilter } from '@eventstore/db-client'
 import { expect, it, onTestFinished } from 'vitest'
 import { createCertificate } from '../../double/certificate.js'
 import { startExternalProgram } from '../../support/programs/documented-programs.js'
-import { readAclCommands, startSecuredDouble } from '../../support/servers/secured-server.js'
+import { readSecuringCommands, readSubscriberLoginCommands, startSecuredDouble } from '../../support/servers/secured-server.js'
 import { startTwoInstances } from '../../support/service/two-instances.js'
 
 /** The admin URL of a real, empty server with TLS. */
@@ -16,42 +17,54 @@ const connect = (url: string): EventStoreDBClient => {
   return client
 }
 
-const expectAclCommandsToSucceed = async (host: string, password: string, caFile: string): Promise<void> => {
-  const script = (await readAclCommands())
-    .replace('admin:PASSWORD', `admin:${password}`)
-    .replace('HOST:2113', host)
-    .replace('ca.crt', caFile)
-  const shell = startExternalProgram('sh', ['-euc', script])
-  expect([await shell.ended, shell.output()]).toEqual([[0, null], expect.any(String)])
+/** Runs the commands of both guides with known passwords. The subscriber's come first, because a new password works only after a delay. */
+const expectSecuringCommandsToSucceed = async (host: string, password: string, caFile: string): Promise<void> => {
+  const securingCommands = (await readSecuringCommands()).replace('admin:changeit', `admin:${password}`)
+  const loginCommands = (await readSubscriberLoginCommands())
+    .replace('$(openssl rand -hex 24)', 'ANALYTICS-PASSWORD')
+    .replace('-u admin', `-u admin:${password}`)
+  const passwords = { ADMIN_PASSWORD: 'ADMIN-PASSWORD', OPS_PASSWORD: 'OPS-PASSWORD', LEDGER_PASSWORD: 'LEDGER-PASSWORD' }
+  const env = { PATH: process.env['PATH'], SERVER: host, CA_FILE: caFile, ...passwords }
+  const shell = startExternalProgram('sh', ['-euc', `${loginCommands}\n${securingCommands}`], { env })
+  expect([await shell.ended, shell.output()]).toEqual([[0, null], expect.stringContaining('Secured')])
 }
 
-/** Runs the manual's commands on a real server, or starts a double. @returns the admin URL */
+/** Runs the manual's commands on a real server, or starts a double. @returns a URL of the server */
 const startSecuredServer = async (): Promise<string> => {
   if (!realAdminUrl) {
     return (await startSecuredDouble()).urlAs('admin', 'changeit')
   }
   const { host, password, searchParams } = new URL(realAdminUrl)
-  await expectAclCommandsToSucceed(host, password, searchParams.get('tlsCAFile')!)
+  await expectSecuringCommandsToSucceed(host, password, searchParams.get('tlsCAFile')!)
   return realAdminUrl
 }
 
-it("runs the manual's ACL commands against a server with a private certificate authority", async () => {
+it("sets the ACLs, adds the logins, and changes both default passwords with the manual's commands", async () => {
   const { cert, key, caFile, remove } = await createCertificate()
   onTestFinished(remove)
-  const paths: string[] = []
+  const requests: [string, unknown][] = []
   const server = createServer({ cert, key }, (request, response) => {
-    paths.push(request.url!)
-    request.resume().on('end', () => response.writeHead(201).end())
+    void json(request).then((body) => {
+      requests.push([request.url!, body])
+      return response.writeHead(201).end()
+    })
   })
   onTestFinished(() => void server.close())
   await once(server.listen(0, '127.0.0.1'), 'listening')
 
-  await expectAclCommandsToSucceed(`127.0.0.1:${server.address().port}`, 'changeit', caFile)
+  await expectSecuringCommandsToSucceed(`127.0.0.1:${server.address().port}`, 'changeit', caFile)
 
-  expect(paths).toEqual(['/users/', '/users/', '/streams/%24settings', '/streams/%24all/metadata'])
+  expect(requests).toMatchObject([
+    ['/users/', { loginName: 'analytics', groups: ['readers'], password: 'ANALYTICS-PASSWORD' }],
+    ['/streams/%24settings', [{ eventType: 'update-default-acl' }]],
+    ['/streams/%24all/metadata', [{ eventType: '$metadata' }]],
+    ['/users/', { loginName: 'ledger', groups: ['$ops'], password: 'LEDGER-PASSWORD' }],
+    ['/users/ops/command/reset-password', { newPassword: 'OPS-PASSWORD' }],
+    ['/users/admin/command/reset-password', { newPassword: 'ADMIN-PASSWORD' }],
+  ])
 })
 
-it("lets a subscriber only read under the manual's ACLs, while two instances record, erase, back up, and restore", async () => {
+it("rejects a subscriber's direct writes under the manual's ACLs, while two instances record, erase, back up, and restore", async () => {
   const adminUrl = await startSecuredServer()
   const toUrl = (login: string) => adminUrl.replace(/\/\/.*@/, `//${login}@`)
   const { world, second, backups, settings, run, get, ...steps } = await startTwoInstances({

@@ -33,7 +33,7 @@ export const listManualErasureSteps = async ({
   if (keepsOriginals) {
     instructions.push(
       "EventStoreDB still has the account's data on disk. To remove it, move to a new store with `room-ledger migrate`, then delete the old store.",
-      'Until then, anyone who can read EventStoreDB directly can still read the original events, the entries in the `roomHistory-` and `ownerTrail-` streams, and the old stream names. This data reveals who was erased, so restrict read access to the server.',
+      'Until then, every login on the EventStoreDB server can still read the original events, the entries in the `roomHistory-` and `ownerTrail-` streams, and the old stream names. This data reveals who was erased, and ACLs do not hide it, so remove the logins that must not see it.',
       'Programs that subscribe to EventStoreDB directly must update their copies with the changes in the `rewrittenEvents` stream. See docs/how-to/subscribe-to-eventstoredb.md.',
     )
   } else {
