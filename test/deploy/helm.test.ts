@@ -1,5 +1,6 @@
 import { execFile, execFileSync } from 'node:child_process'
-import { mkdir, mkdtemp, readFile, rm, symlink } from 'node:fs/promises'
+import { existsSync } from 'node:fs'
+import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
@@ -8,7 +9,7 @@ import { parse } from 'yaml'
 import { createLedgerClient } from '#client'
 import { createSandbox } from '../../apps/sandbox/src/index.js'
 import packageJson from '../../package.json' with { type: 'json' }
-import { startDouble } from '../double/index.js'
+import { startDouble, type Double } from '../double/index.js'
 import { readCodeBlock, writeNpx } from '../support/programs/documented-programs.js'
 import { withRequiredPrograms } from '../support/runner/required-programs.js'
 import { programBuildDirectory, runProgram, waitForUrl } from '../support/programs/program.js'
@@ -21,18 +22,21 @@ const documentedValues = await readCodeBlock(guide, '# ledger-values.yaml')
 const [, imageVariables] = /^ENV (.*)$/m.exec(await readFile('Dockerfile', 'utf8'))!
 const imageEnv = Object.fromEntries(imageVariables!.split(' ').map((assignment) => assignment.split('=')))
 const secretKey = crypto.getRandomValues(Buffer.alloc(32)).toString('hex')
+const ledgerUser = { password: 'ledger-password', groups: ['$admins'] }
 
 const getContainer = (resources) => resources.StatefulSet.spec.template.spec.containers[0]
 const getEnv = (container): Record<string, string> => Object.fromEntries(container.env.map(({ name, value }) => [name, value]))
 
 /** Runs the guide's commands that fill the Secret. Returns the directory with its files, and the API key. */
-const createSecretFiles = async (directory: string, eventStoreUrl?: string) => {
+const createSecretFiles = async (directory: string, eventStore?: Double) => {
   await writeNpx(directory, programBuildDirectory)
   await symlink(join(root, 'deploy'), join(directory, 'deploy'))
-  const env = { PATH: `${directory}:${process.env['PATH']}`, VENDOR_SECRET_KEY: secretKey, EVENT_STORE_URL: eventStoreUrl }
+  const serverUrl = eventStore && new URL(eventStore.urlAs('ledger', ledgerUser.password))
+  const serverEnv = { SERVER: serverUrl?.host, LEDGER_PASSWORD: serverUrl?.password, CA_FILE: serverUrl?.searchParams.get('tlsCAFile') }
+  const env = { PATH: `${directory}:${process.env['PATH']}`, VENDOR_SECRET_KEY: secretKey, ...serverEnv }
   const runBlock = async (text: string) => promisify(execFile)('sh', ['-ec', await readCodeBlock(guide, text)], { cwd: directory, env })
   const { stdout } = await runBlock('mkdir -m 700 secrets')
-  if (eventStoreUrl) {
+  if (eventStore) {
     await runBlock('make-audit-key.mjs')
   }
   return { secretDirectory: join(directory, 'secrets'), apiKey: stdout }
@@ -46,6 +50,10 @@ const startPod = async (container, directory: string, secretDirectory: string) =
     await mkdir(hostPath, { recursive: true })
     for (const [variable, value] of Object.entries(env)) {
       env[variable] = value.replace(new RegExp(`^(sqlite:)?${mountPath}/`), `$1${hostPath}/`)
+    }
+    const urlFile = join(hostPath, 'EVENT_STORE_URL')
+    if (existsSync(urlFile)) {
+      await writeFile(urlFile, (await readFile(urlFile, 'utf8')).replace(`=${mountPath}/`, `=${hostPath}/`))
     }
   }
   const program = runProgram(container.args, { ...env, HOST: '127.0.0.1', PORT: '0' }, directory)
@@ -149,9 +157,9 @@ withRequiredPrograms(['helm', 'openssl'], 'the Helm chart', () => {
       const sandbox = createSandbox({ sdkAppId: 1600012345, secretKey, adminAccounts: ['room-ledger'] })
       await sandbox.listen(0)
       onTestFinished(() => sandbox.close())
-      const double = store === 'eventstoredb' ? await startDouble() : undefined
+      const double = store === 'eventstoredb' ? await startDouble({ tls: true, users: { ledger: ledgerUser } }) : undefined
       onTestFinished(() => double?.close())
-      const { secretDirectory, apiKey } = await createSecretFiles(directory, double?.url)
+      const { secretDirectory, apiKey } = await createSecretFiles(directory, double)
       // The probe must not call the guide's host name.
       const resources = renderChart(
         documentedValues,
