@@ -58,7 +58,10 @@ describe('doctor beside a running service', () => {
 
     fs.mkdirSync(join(directory, 'sink'))
     editEnvFile({ AUDIT_CHECKPOINT_SINK: join(directory, 'sink') })
-    expect(await runDoctor()).toMatch(/^fix +restart +AUDIT_CHECKPOINT_SINK changed after the service started\. Restart the service/m)
+    const output = await runDoctor()
+    expect(output).toMatch(/^fix +restart +AUDIT_CHECKPOINT_SINK changed after the service started\. Restart the service/m)
+    expect(output).toMatch(/^note +sink +after the restart: /m)
+    expect(output).not.toMatch(/^ok +sink/m)
 
     fs.writeFileSync(tokenFile, 'the-second-callback-token')
     editEnvFile({ PORT: String(await findFreePort()), RECONCILE_RATE: '', REQUIRE_REASON: 'true' })
@@ -73,6 +76,7 @@ describe('doctor beside a running service', () => {
     expect(fs.existsSync(getReportPath())).toBe(false)
     const restarted = await start()
     expect(await runDoctor()).toMatch(clean)
+    expect(await runDoctor()).toMatch(/^ok +sink/m)
     expect(await findItem(restarted.url)).toBeUndefined()
   })
 

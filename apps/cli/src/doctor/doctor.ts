@@ -1,6 +1,6 @@
 import { runChecklist } from '#ledger/checklist'
 import { openStore } from '#ledger/open'
-import { isVariableSet, isVendorConfigured, SettingsError, type ChecklistItem, type Settings } from '#platform/settings'
+import { isVariableSet, isVendorConfigured, SettingsError, type ChecklistItem, type Environment, type Settings } from '#platform/settings'
 import { formatCount, print } from '../common/run-command.js'
 import { parseUrlOption } from '../common/service-client.js'
 import { loadServeSettings, readEnv, readEnvWarnings, readOverrideWarnings } from '../common/settings.js'
@@ -97,7 +97,21 @@ async function* runChecks(testTarget: string | true | undefined): AsyncGenerator
   const settings = loadServeSettings(env)
   const sandboxNote = '; LIVE_BASE_URL is not set, so the service will start a vendor sandbox'
   yield createOkFinding('settings', `valid${inSandbox ? sandboxNote : ''}`)
-  yield* await checkAppliedSettings(settings.dataDir, env)
+  const appliedFindings = await checkAppliedSettings(settings.dataDir, env)
+  yield* appliedFindings
+  const needsRestart = appliedFindings.some(({ verdict }) => verdict === 'fix')
+  for await (const finding of checkInstallation(settings, env, testTarget)) {
+    // The checks use the settings as they are now, so until the restart, they cannot approve the running service.
+    yield needsRestart && finding.verdict === 'ok' ? createNoteFinding(finding.topic, `after the restart: ${finding.message}`) : finding
+  }
+}
+
+async function* checkInstallation(
+  settings: Settings,
+  env: Environment,
+  testTarget: string | true | undefined,
+): AsyncGenerator<DoctorFinding> {
+  const inSandbox = !isVendorConfigured(env)
   const connectionProblems = await checkStoreConnection(settings)
   const canReadStore = connectionProblems.length === 0
   yield* connectionProblems
