@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { StoreUnavailableError } from '#store'
 import { AccessRecorder } from '../../../apps/service/src/audit/access-log/access-recorder.service.js'
+import { KeyChangeRecorder } from '../../../apps/service/src/audit/access-log/key-change-recorder.service.js'
 import { routes } from '../../../libs/client/src/generated/routes.js'
 import { startReceiver } from '../../support/servers/receiver.js'
 import { allScopes, buildKeyEntry } from '../../support/service/keys-file.js'
@@ -105,6 +106,17 @@ describe('writes to a webhook, in the access log', () => {
     await requestAs('reader', 'get', 'private').expect(403)
 
     expect(await listEntries('reader')).toHaveLength(1)
+  })
+
+  it('logs the pending changes of API keys before a write that runs, but not before a rejected one', async () => {
+    const spy = vi.spyOn(KeyChangeRecorder.prototype, 'recordNow')
+    onTestFinished(() => spy.mockRestore())
+
+    await requestAs('owner', 'delete', 'missing').expect(404)
+    expect(spy).not.toHaveBeenCalled()
+
+    await create('owner', 'after-the-keys').expect(201)
+    expect(spy).toHaveBeenCalledOnce()
   })
 
   it('changes nothing if the entry cannot be written', async () => {

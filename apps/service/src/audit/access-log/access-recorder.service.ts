@@ -99,8 +99,10 @@ export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog
   }
 
   async recordWrite(request: AuthenticatedRequest, status?: number): Promise<void> {
-    // A webhook is reported if the removal of its key follows it in the log, so an earlier removal of the same ID must get there first.
-    await this.keyChanges.recordNow()
+    if (status === undefined) {
+      // A webhook is reported if the removal of its key follows it in the log, so an earlier removal of the same ID must get there first.
+      await this.keyChanges.recordNow()
+    }
     await this.recordActivity(await this.describe(request), status)
   }
 
