@@ -160,6 +160,8 @@ describe("a webhook's own headers", () => {
     ...[...reservedNames, 'Proxy-Authorization', 'Webhook-Id'].map((name) => [`the name ${name}`, { [name]: marker }, name]),
     ['a space in a name', { 'Api Key': marker }, 'Api Key'],
     ['a whole line as a name', { [`X-Key: ${marker}`]: '' }, 'X-Key'],
+    ['a name that has its value after an equals sign', { [`X-Key=${marker}`]: 'rest' }, 'X-Key'],
+    ['a name that has its value after a space', { [`Authorization Basic ${marker}`]: 'rest' }, 'Authorization'],
     ['names that differ only in case', { 'x-key': marker, 'X-Key': marker }, 'X-Key'],
     ['a line break', { 'X-Key': `${marker}\r\nX-Other: 1` }, 'X-Key'],
     ['a trailing line break', { 'X-Key': `${marker}\n` }, 'X-Key'],

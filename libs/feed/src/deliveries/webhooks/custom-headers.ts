@@ -58,8 +58,11 @@ const findHeaderProblem = (name: string, value: unknown, seenNames: ReadonlySet<
   return isPrintableAscii(value) ? undefined : 'must have only printable ASCII characters in its value, without line breaks'
 }
 
-/** Leaves out anything after a colon, because someone may have given a whole line as the name. */
-const quoteName = (name: string): string => JSON.stringify(name.replace(/([:：]).+/s, '$1…').slice(0, 100))
+/** Someone may have given a whole line, or a value, as the name. So a name ends at a separator, and a long one also at a space. */
+const quoteName = (name: string): string => {
+  const restPattern = name.length > 20 ? /([:：=\s]).+/s : /([:：=]).+/s
+  return JSON.stringify(name.replace(restPattern, '$1…').slice(0, 100))
+}
 
 /** Returns the stored form of valid headers, which are sent only to the origin of `url`. */
 export const toCustomHeaders = (headers: Readonly<Record<string, string>>, url: string): CustomHeaders => ({
