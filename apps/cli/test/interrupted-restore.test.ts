@@ -2,6 +2,7 @@ import { hash } from 'node:crypto'
 import * as fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
+import { DatabaseSync } from 'node:sqlite'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { findFilesContaining } from '../../../test/support/checks/file-search.js'
 import { callProgram } from '../../../test/support/programs/call-program.js'
@@ -75,6 +76,12 @@ const readLedgerFiles = () =>
     .filter((file) => !file.includes('-lock'))
     .toSorted()
     .map((file) => [file, hash('sha256', fs.readFileSync(pathTo(file)))])
+
+const expectOldLedgerServed = async (): Promise<void> => {
+  const service = await startService({ ...env, LOG_LEVEL: 'fatal' })
+  const { body } = await callApi(`${service.url}/v1/legal-holds`, 'GET').finally(() => service.stop())
+  expect(body.items).toHaveLength(1)
+}
 
 const expectDecisionsKept = async ({ holdCount = 1 } = {}): Promise<void> => {
   expect(findFilesContaining(pathTo('data'), account)).toEqual([])
@@ -212,6 +219,38 @@ describe('a restore that is killed, and then run again', () => {
     })
   })
 
+  it.each([[[]], [['-head']]])(
+    'keeps the write-ahead log if another program has read the main file, moved back with %j',
+    async (suffixes) => {
+      expect(await killRestore(1, 'data/ledger.json')).toBe(true)
+      for (const suffix of ['', ...suffixes]) {
+        fs.renameSync(pathTo(`old/room-ledger.db${suffix}`), ledgerFile + suffix)
+      }
+      const reader = new DatabaseSync(ledgerFile, { readOnly: true })
+      reader.exec('SELECT count(*) FROM events')
+      reader.close()
+      expect(fs.statSync(`${ledgerFile}-wal`).size).toBe(0)
+
+      await expect(startService({ ...env, LOG_LEVEL: 'fatal' }).then((service) => service.stop())).rejects.toThrow('Move it to')
+      fs.renameSync(ledgerFile, pathTo('old/room-ledger.db'))
+
+      expect(await run(restore)).toMatchObject({ code: 0 })
+      await expectDecisionsKept()
+      expect(await listTypes(pathTo('old/room-ledger.db'))).toContain('LegalHoldPlaced')
+    },
+  )
+
+  it('starts on a cleanly stopped ledger that is back without its empty write-ahead log', async () => {
+    await (await startService({ ...env, LOG_LEVEL: 'fatal' })).stop()
+    expect(await killRestore(1, 'data/ledger.json')).toBe(true)
+    expect(fs.statSync(pathTo('old/room-ledger.db-wal')).size).toBe(0)
+    for (const suffix of ['', '-head']) {
+      fs.renameSync(pathTo(`old/room-ledger.db${suffix}`), ledgerFile + suffix)
+    }
+
+    await expectOldLedgerServed()
+  })
+
   it('does not start on half a ledger if it cannot see the directory with the other files', async () => {
     expect(await killRestore(1, 'data/ledger.json')).toBe(true)
     fs.renameSync(pathTo('old/room-ledger.db'), ledgerFile)
@@ -226,9 +265,7 @@ describe('a restore that is killed, and then run again', () => {
       fs.renameSync(pathTo('old', name), pathTo('data', name))
     }
 
-    const service = await startService({ ...env, LOG_LEVEL: 'fatal' })
-    const { body } = await callApi(`${service.url}/v1/legal-holds`, 'GET').finally(() => service.stop())
-    expect(body.items).toHaveLength(1)
+    await expectOldLedgerServed()
   })
 
   it('does not delete the moved ledger if someone has put another file in its place', async () => {

@@ -109,8 +109,12 @@ export const hasDataToMove = ({ dataDir, audit }: Settings, ledgerFile: string, 
  * @throws UserError
  */
 export const moveDataAside = ({ dataDir, audit, eventStore }: Settings, ledgerFile: string, destination: string): void => {
-  const { suffixes, derived } = listExistingData(dataDir, ledgerFile)
   const files = getBackupFiles(destination)
+  // After an interrupted run, a reader of the main file may have left an empty write-ahead log, which must not replace the moved one.
+  if (!existsSync(ledgerFile) && statSync(`${ledgerFile}-wal`, { throwIfNoEntry: false })?.size === 0) {
+    rmSync(`${ledgerFile}-wal`)
+  }
+  const { suffixes, derived } = listExistingData(dataDir, ledgerFile)
   const owner = statSync(existsSync(ledgerFile) ? ledgerFile : dataDir)
   if (!isUnfinishedDestination(destination)) {
     createPrivateDirectory(destination, unfinishedMarker)

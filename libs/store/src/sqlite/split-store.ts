@@ -1,6 +1,6 @@
 // A restore moves the store's files to another directory before it puts the new store in place. If it is killed, someone may bring back
 // only the main file, which lacks the events in the write-ahead log.
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { UnusableStoreFileError } from './errors.js'
 import { getRestorePlanPath, getStagedRestorePath } from './staged-restore.js'
@@ -8,9 +8,12 @@ import { getRestorePlanPath, getStagedRestorePath } from './staged-restore.js'
 /** The name of the store in a backup, and in the directory to which a restore moves it. */
 export const backupStoreName = 'room-ledger.db'
 
+/** Any reader of a store can leave an empty write-ahead log behind, which is as good as none. */
+const hasContent = (path: string): boolean => existsSync(path) && statSync(path).size > 0
+
 /** Returns true if `destination` has a companion file that the store lacks. */
 export const hasFilesLeftIn = (destination: string, storePath: string): boolean =>
-  ['-wal', '-head'].some((suffix) => existsSync(join(destination, backupStoreName + suffix)) && !existsSync(storePath + suffix))
+  ['-wal', '-head'].some((suffix) => hasContent(join(destination, backupStoreName + suffix)) && !hasContent(storePath + suffix))
 
 /** Says what is wrong with a store that lacks its companion files, and where its main file belongs. */
 export const describeSplitStore = (storePath: string, destination: string): string => {
@@ -18,7 +21,7 @@ export const describeSplitStore = (storePath: string, destination: string): stri
   const remedy = existsSync(movedPath)
     ? `The complete ledger already exists at ${movedPath}. Move ${storePath} to another directory`
     : `Move it to ${movedPath} again`
-  return `${storePath} was put back without its other files after an interrupted restore. ${remedy}, and repeat room-ledger restore`
+  return `${storePath} was put back without its other files after an interrupted restore. ${remedy}, and repeat room-ledger restore. To keep the old ledger instead, bring back all of ${movedPath}*`
 }
 
 /**
