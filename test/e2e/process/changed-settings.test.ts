@@ -44,7 +44,7 @@ const runDoctor = async (env = {}) => {
   expect(stdout).not.toContain(secretKey)
   return stdout
 }
-const clean = /^ok +restart +not needed/m
+const clean = /^ok +restart +no setting has changed/m
 
 describe('doctor beside a running service', () => {
   it('names each changed setting until the restart, as do the log and the status', async () => {
@@ -60,7 +60,7 @@ describe('doctor beside a running service', () => {
     editEnvFile({ AUDIT_CHECKPOINT_SINK: join(directory, 'sink') })
     const output = await runDoctor()
     expect(output).toMatch(/^fix +restart +AUDIT_CHECKPOINT_SINK changed after the service started\. Restart the service/m)
-    expect(output).toMatch(/^note +sink +after the restart: /m)
+    expect(output).toMatch(/^note +sink +with the new settings: /m)
     expect(output).not.toMatch(/^ok +sink/m)
 
     fs.writeFileSync(tokenFile, 'the-second-callback-token')

@@ -37,9 +37,7 @@ export const checkAppliedSettings = async (dataDir: string, env: Environment): P
   const problem = report.problem ?? findUnseenChange(report, files, unusedLines)
   const overrides = report.overridden.filter((name) => name in fileSettings)
   return [
-    problem === undefined
-      ? createOkFinding(topic, 'not needed: no setting has changed since the service started')
-      : createErrorFinding(topic, problem),
+    problem === undefined ? createOkFinding(topic, 'no setting has changed since the service started') : createErrorFinding(topic, problem),
     ...overrides.map((name) =>
       createNoteFinding('service', `${name} in .env is ignored, because the running service's environment sets another value`),
     ),

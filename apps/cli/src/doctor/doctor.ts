@@ -102,7 +102,7 @@ async function* runChecks(testTarget: string | true | undefined): AsyncGenerator
   const needsRestart = appliedFindings.some(({ verdict }) => verdict === 'fix')
   for await (const finding of checkInstallation(settings, env, testTarget)) {
     // The checks use the settings as they are now, so until the restart, they cannot approve the running service.
-    yield needsRestart && finding.verdict === 'ok' ? createNoteFinding(finding.topic, `after the restart: ${finding.message}`) : finding
+    yield needsRestart && finding.verdict === 'ok' ? createNoteFinding(finding.topic, `with the new settings: ${finding.message}`) : finding
   }
 }
 
