@@ -57,6 +57,7 @@ describe('a denied write', () => {
         status: 'rejected',
         requestedBy: entry.by,
         call,
+        ...(route.startsWith('/v1/webhooks/') && { webhook: 'a/b' }),
       })
     }
     expect(await audit('activity?person=nosy&count=true&limit=1')).toMatchObject({ total: writingRoutes.length })
@@ -78,7 +79,7 @@ describe('a denied write', () => {
     }
     expect(roomIds).toEqual(['third', 'second', 'first'])
     const { text } = await sendAs('auditor', 'get', '/v1/audit/activity?person=plain&format=csv')
-    expect(text).toMatch(/,second,AuditAccessed,.*,rejected,.*,POST \/v1\/rooms\/\{roomId\}\/reconcile,false\r\n/)
+    expect(text).toMatch(/,second,AuditAccessed,.*,rejected,.*,POST \/v1\/rooms\/\{roomId\}\/reconcile,false,\r\n/)
   })
 
   it.each(['plain', 'nosy'])('does not name a person for whom the key %s may not act', async (id) => {

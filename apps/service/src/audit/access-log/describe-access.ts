@@ -2,7 +2,6 @@ import { unescape } from 'node:querystring'
 import { getParameterKind } from '#ledger'
 import type { AuthenticatedRequest } from '#platform'
 import { findWebhookInPath, unknownIdPlaceholder } from '#room'
-import { isSubscriberName } from '../../feed/name-param.js'
 
 /** The details of an HTTP request that are stored in the access log. */
 export interface AccessDescription {
@@ -34,6 +33,9 @@ const routesWithRoomInCursor = ['/v1/audit/owner-changes', '/v1/audit/activity',
 /** A denied request is not validated, so its reason can also have a name such as `Reason` or `reason[]`. */
 const reasonParameterPattern = /reason/i
 
+/** Matches a URL, a header's line, and a signing secret, but no valid name of a webhook. */
+const urlOrSecretPattern = /[:?=]/
+
 /**
  * Builds the access log entry for a request. The entry has a bounded size and contains no secrets. Nor does it contain the reason of a
  * denied write, because an erasure cannot remove free text from the access log.
@@ -46,15 +48,14 @@ export const describeAccess = (
   const isSecret = (name: string, value: string): boolean =>
     secretParameterPattern.test(name) || (bearerToken !== undefined && value.includes(bearerToken))
 
-  const [path = ''] = url.split(/[?#]/)
+  const [sentPath = ''] = url.split(/[?#]/)
   const route = (routeOptions.url ?? '').replaceAll(/:(\w+)/g, '{$1}')
-  const webhook = findWebhookInPath(route, path)
-  if (webhook !== undefined) {
-    // These routes take no query. A query or an invalid name is a mistake, and may well be the webhook's URL or one of its secrets.
-    return { method, route, path: route.replace('{name}', isSubscriberName(webhook) ? webhook : redactedPlaceholder), query: {} }
-  }
+  // A webhook's routes take no query. Someone who sends one, or such a name, has probably misplaced the webhook's URL or a secret.
+  const webhook = findWebhookInPath(route, sentPath)
+  const path = urlOrSecretPattern.test(webhook ?? '') ? route.replace('{name}', redactedPlaceholder) : sentPath
+  const loggedQuery = webhook === undefined ? (query as Readonly<Record<string, unknown>>) : {}
   // An erasure matches whole values, so each value of a repeatable parameter gets its own name: `owner`, `owner[1]`, and so on.
-  const allParameters = Object.entries(query as Readonly<Record<string, unknown>>).flatMap(([name, value]) => {
+  const allParameters = Object.entries(loggedQuery).flatMap(([name, value]) => {
     const values = Array.isArray(value) && routeOptions.config?.repeatable?.includes(name) ? (value as unknown[]) : [value]
     return values.map((item, index) => [index === 0 ? name : `${name}[${index}]`, item] as const)
   })
