@@ -60,7 +60,11 @@ it('preserves feed consumers and their read positions when migrating from SQLite
   expect(await migrateLog(sqliteStore, server, withoutProgress)).toMatchObject({ difference: undefined })
   const after = openFeed(server)
   // Each store has its own log positions.
-  const atAnyPosition = (registration: object) => ({ ...registration, changedAtPosition: expect.any(BigInt) })
+  const atAnyPosition = (registration: object) => ({
+    ...registration,
+    createdAtPosition: expect.any(BigInt),
+    changedAtPosition: expect.any(BigInt),
+  })
   expect(await after.consumers.list()).toEqual((await before.consumers.list()).map(atAnyPosition))
   for (const name of ['all', 'some']) {
     const consumer = (await before.consumers.find(name))!
