@@ -251,6 +251,17 @@ describe('a restore that is killed, and then run again', () => {
     await expectOldLedgerServed()
   })
 
+  it('starts on a ledger that was only copied to another file system, although a program has since merged its write-ahead log', async () => {
+    expect(await killRestore(1, 'data/room-ledger.db-head', { OTHER_FILE_SYSTEM: pathTo('old') })).toBe(true)
+    expect(fs.statSync(pathTo('old/room-ledger.db-wal')).size).toBeGreaterThan(0)
+    const program = new DatabaseSync(ledgerFile)
+    program.exec('SELECT count(*) FROM events')
+    program.close()
+    expect(fs.existsSync(`${ledgerFile}-wal`)).toBe(false)
+
+    await expectOldLedgerServed()
+  })
+
   it('does not start on half a ledger if it cannot see the directory with the other files', async () => {
     expect(await killRestore(1, 'data/ledger.json')).toBe(true)
     fs.renameSync(pathTo('old/room-ledger.db'), ledgerFile)

@@ -5,30 +5,20 @@
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import type { RestoreRecord } from '#audit'
 import { replaceFileAtomicallySync } from '#files'
-import { getRestorePlanPath, getStagedRestorePath, hasFilesLeftIn } from '#store/sqlite'
+import { getRestorePlanPath, getStagedRestorePath, identifyFile, isStoreSplit, type StoreMove } from '#store/sqlite'
 import { getBackupFiles } from './backup-directory.js'
 import type { RestoreRequest } from './stage-backup.js'
 
-export interface RestorePlan {
+export interface RestorePlan extends StoreMove {
   /** The result of `identifyRequest`. */
   readonly requestId: string
-  /** The result of `identifyFile` for the ledger that is replaced, if there is one. */
-  readonly oldFileId: string | undefined
   /** The result of `identifyFile` for the staged copy. */
   readonly newFileId: string | undefined
-  /** The directory that receives the existing data. */
-  readonly destination?: string | undefined
   readonly eventCount: number
   readonly isKeyReplaced: boolean
   /** The report on the decisions that were carried over. */
   readonly description: string
   readonly restore: RestoreRecord | undefined
-}
-
-/** Returns an ID that survives a rename, and that differs for a file that someone has put in its place. Undefined if there is no file. */
-export const identifyFile = (path: string): string | undefined => {
-  const stats = statSync(path, { bigint: true, throwIfNoEntry: false })
-  return stats && `${stats.ino} ${stats.birthtimeNs}`
 }
 
 /** Returns the same ID for two runs that restore the same backup for the same reason. */
@@ -61,7 +51,7 @@ export const getRestoreStage = (ledgerFile: string, plan: RestorePlan): 'not-beg
   if (fileId === undefined) {
     return 'moving'
   }
-  if (plan.destination !== undefined && hasFilesLeftIn(plan.destination, ledgerFile)) {
+  if (isStoreSplit(ledgerFile, plan)) {
     return 'split'
   }
   return fileId === plan.oldFileId ? 'not-begun' : 'outdated'

@@ -4,7 +4,7 @@ import type { RestoreRecord } from '#audit'
 import { syncDirectory } from '#files'
 import { forgetOwnLedger } from '#ledger/open'
 import type { Settings } from '#platform/settings'
-import { describeSplitStore, findStoreWithStagedRestore, getStagedRestorePath, removeStagedRestore } from '#store/sqlite'
+import { describeSplitStore, findStoreWithStagedRestore, getStagedRestorePath, identifyFile, removeStagedRestore } from '#store/sqlite'
 import { formatCount, print, UserError } from '../common/run-command.js'
 import { getBackupFiles } from './backup-directory.js'
 import {
@@ -16,7 +16,7 @@ import {
   moveDataAside,
 } from './move-aside.js'
 import { prepareRestoredLedger } from './prepare-restored-ledger.js'
-import { getRestoreStage, identifyFile, identifyRequest, readRestorePlan, writeRestorePlan, type RestorePlan } from './restore-plan.js'
+import { getRestoreStage, identifyRequest, readRestorePlan, writeRestorePlan, type RestorePlan } from './restore-plan.js'
 import { copySigningKey } from './signing-key.js'
 import { lockForRestore, prepareDataDirectory, stageBackup, type RestoreRequest } from './stage-backup.js'
 

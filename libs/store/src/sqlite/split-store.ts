@@ -8,20 +8,43 @@ import { getRestorePlanPath, getStagedRestorePath } from './staged-restore.js'
 /** The name of the store in a backup, and in the directory to which a restore moves it. */
 export const backupStoreName = 'room-ledger.db'
 
+/** The part of a restore's plan that says where the old store goes. */
+export interface StoreMove {
+  /** The result of `identifyFile` for the store that is replaced, if there is one. */
+  readonly oldFileId: string | undefined
+  /** The directory that receives the existing data. */
+  readonly destination?: string | undefined
+}
+
+/** Returns an ID that survives a rename, and that differs for a file that someone has put in its place. Undefined if there is no file. */
+export const identifyFile = (path: string): string | undefined => {
+  const stats = statSync(path, { bigint: true, throwIfNoEntry: false })
+  return stats && `${stats.ino} ${stats.birthtimeNs}`
+}
+
 /** Any reader of a store can leave an empty write-ahead log behind, which is as good as none. */
 const hasContent = (path: string): boolean => existsSync(path) && statSync(path).size > 0
 
-/** Returns true if `destination` has a companion file that the store lacks. */
-export const hasFilesLeftIn = (destination: string, storePath: string): boolean =>
-  ['-wal', '-head'].some((suffix) => hasContent(join(destination, backupStoreName + suffix)) && !hasContent(storePath + suffix))
+/** Returns true if the store lacks a companion file that the restore has moved. */
+export const isStoreSplit = (storePath: string, { destination, oldFileId }: StoreMove): boolean => {
+  if (destination === undefined) {
+    return false
+  }
+  const movedPath = join(destination, backupStoreName)
+  // A move to another file system begins with copies, which may be unfinished. The original is complete for as long as it is in place.
+  if (existsSync(movedPath) && identifyFile(storePath) === oldFileId) {
+    return false
+  }
+  return ['-wal', '-head'].some((suffix) => hasContent(movedPath + suffix) && !hasContent(storePath + suffix))
+}
 
 /** Says what is wrong with a store that lacks its companion files, and where its main file belongs. */
 export const describeSplitStore = (storePath: string, destination: string): string => {
   const movedPath = join(destination, backupStoreName)
   const remedy = existsSync(movedPath)
-    ? `The complete ledger already exists at ${movedPath}. Move ${storePath} to another directory`
-    : `Move it to ${movedPath} again`
-  return `${storePath} was put back without its other files after an interrupted restore. ${remedy}, and repeat room-ledger restore. To keep the old ledger instead, bring back all of ${movedPath}*`
+    ? `The complete ledger already exists at ${movedPath}. Move ${storePath} to another directory, and repeat room-ledger restore`
+    : `Move it to ${movedPath} again, and repeat room-ledger restore. To keep the old ledger instead, move the ${backupStoreName}-* files in that directory back too`
+  return `${storePath} was put back without its other files after an interrupted restore. ${remedy}`
 }
 
 /**
@@ -33,18 +56,17 @@ export const assertStoreNotSplit = (storePath: string): void => {
   if (![storePath, getStagedRestorePath(storePath), planPath].every((path) => existsSync(path))) {
     return
   }
-  const destination = readDestination(planPath)
+  const move = readMove(planPath)
   // A restore that ran as root, or in another container, can leave files that this process cannot read.
-  const isSplit =
-    destination !== undefined && isReadable(destination) ? hasFilesLeftIn(destination, storePath) : !existsSync(`${storePath}-head`)
-  if (isSplit) {
-    throw new UnusableStoreFileError('split', describeSplitStore(storePath, destination ?? `(the "destination" in ${planPath})`))
+  const canSeeDestination = move?.destination !== undefined && isReadable(move.destination)
+  if (canSeeDestination ? isStoreSplit(storePath, move) : !existsSync(`${storePath}-head`)) {
+    throw new UnusableStoreFileError('split', describeSplitStore(storePath, move?.destination ?? `(the "destination" in ${planPath})`))
   }
 }
 
-const readDestination = (planPath: string): string | undefined => {
+const readMove = (planPath: string): StoreMove | undefined => {
   try {
-    return (JSON.parse(readFileSync(planPath, 'utf8')) as { readonly destination?: string }).destination
+    return JSON.parse(readFileSync(planPath, 'utf8')) as StoreMove
   } catch {
     return undefined
   }
