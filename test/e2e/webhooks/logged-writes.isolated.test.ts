@@ -88,13 +88,17 @@ describe('writes to a webhook, in the access log', () => {
     expect(statuses).toEqual(['allowed', 'allowed', 'rejected', 'rejected', 'rejected', 'rejected'])
   })
 
-  it('leaves out a URL that was sent in the query or as the name', async () => {
+  it('leaves out a URL or a secret that was sent in the query or as the name', async () => {
     const url = encodeURIComponent('https://receiver.example/misplaced')
 
     await requestAs('clumsy', 'post', `private/move?url=${url}`).expect(400)
-    await requestAs('clumsy', 'delete', url).expect(400)
+    const names = [url, 'receiver.example%2Fmisplaced', 'Bearer%20misplaced', 'whsec_misplaced%2B1']
+    for (const name of names) {
+      await requestAs('clumsy', 'delete', name).expect(400)
+    }
 
-    expect(await listEntries('clumsy')).toMatchObject([{ path: '/v1/webhooks/private/move' }, { path: '/v1/webhooks/[redacted]' }])
+    const paths = (await listEntries('clumsy')).map(({ path }) => path)
+    expect(paths).toEqual(['/v1/webhooks/private/move', ...names.map(() => '/v1/webhooks/[redacted]')])
     expect(JSON.stringify((await world.store.events('auditAccess')).map(({ data }) => data))).not.toContain('misplaced')
   })
 

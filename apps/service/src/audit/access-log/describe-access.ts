@@ -33,8 +33,8 @@ const routesWithRoomInCursor = ['/v1/audit/owner-changes', '/v1/audit/activity',
 /** A denied request is not validated, so its reason can also have a name such as `Reason` or `reason[]`. */
 const reasonParameterPattern = /reason/i
 
-/** Matches a URL, a header's line, and a signing secret, but no valid name of a webhook. */
-const urlOrSecretPattern = /[:?=]/
+/** Matches a URL with or without its scheme, a header's line or value, and most signing secrets, but no valid name of a webhook. */
+const urlOrSecretPattern = /[:?=+\s]|[._].*\//
 
 /**
  * Builds the access log entry for a request. The entry has a bounded size and contains no secrets. Nor does it contain the reason of a
