@@ -140,11 +140,9 @@ withRequiredPrograms(['chromium', 'python3', 'curl'], "the manual's subscribers"
         const reports = events.filter(({ type, subject }) => type === 'room-ledger.OwnerChanged' && subject === 'cooking-class')
         expect(reports.at(-1).data.to).not.toBe(owner)
         expect(reports.length).toBeGreaterThan(changeCount)
-        for (const guide of ['consume-the-feed', 'receive-webhooks', 'subscribe-to-eventstoredb']) {
-          const commands = (await readGuideBlock(guide, '/v1/owner-changes')).trim().split('\n')
-          const outputs = await Promise.all(commands.map((line) => run('sh', ['-c', line], { env: { PATH: process.env['PATH'], ...env } })))
-          expect(outputs.map(({ stdout }) => JSON.parse(stdout))).toMatchObject([{ owner }, { total: changeCount }])
-        }
+        const commands = (await readCodeBlock('docs/reference/feed.md', '/v1/owner-changes')).trim().split('\n')
+        const outputs = await Promise.all(commands.map((line) => run('sh', ['-c', line], { env: { PATH: process.env['PATH'], ...env } })))
+        expect(outputs.map(({ stdout }) => JSON.parse(stdout))).toMatchObject([{ owner }, { total: changeCount }])
 
         subscribedInstance = world
         await second?.stop()
