@@ -191,9 +191,14 @@ describe('a restore that is killed, and then run again', () => {
     expect(await listTypes(pathTo('old/room-ledger.db'))).toContain('LegalHoldPlaced')
   })
 
+  const moveAndCopy = (from: string, to: string): void => {
+    fs.renameSync(from, to)
+    fs.copyFileSync(to, from)
+  }
   describe.each([
     ['moved back', fs.renameSync, [], `Move it to ${pathTo('old/room-ledger.db')}`],
     ['moved back with its -head file', fs.renameSync, ['-head'], `Move it to ${pathTo('old/room-ledger.db')}`],
+    ['moved back, and copied to the other directory again', moveAndCopy, [], `exists at ${pathTo('old/room-ledger.db')}`],
     ['copied back', fs.copyFileSync, [], `exists at ${pathTo('old/room-ledger.db')}`],
   ])('with a main file that someone has %s', (_, putBack, suffixes, remedy) => {
     it('refuses to serve, back up, or restore half a ledger, changes no file, and says where it belongs', async () => {

@@ -31,8 +31,8 @@ export const isStoreSplit = (storePath: string, { destination, oldFileId }: Stor
     return false
   }
   const movedPath = join(destination, backupStoreName)
-  // A move to another file system begins with copies, which may be unfinished. The original is complete for as long as it is in place.
-  if (existsSync(movedPath) && identifyFile(storePath) === oldFileId) {
+  // A move to another file system begins with copies, which may be unfinished. The original is complete while its files are in place.
+  if (existsSync(movedPath) && identifyFile(storePath) === oldFileId && hasContent(`${storePath}-head`)) {
     return false
   }
   return ['-wal', '-head'].some((suffix) => hasContent(movedPath + suffix) && !hasContent(storePath + suffix))
@@ -43,7 +43,7 @@ export const describeSplitStore = (storePath: string, destination: string): stri
   const movedPath = join(destination, backupStoreName)
   const remedy = existsSync(movedPath)
     ? `The complete ledger already exists at ${movedPath}. Move ${storePath} to another directory, and repeat room-ledger restore`
-    : `Move it to ${movedPath} again, and repeat room-ledger restore. To keep the old ledger instead, move the ${backupStoreName}-* files in that directory back too`
+    : `Move it to ${movedPath} again, and repeat room-ledger restore. To keep the old ledger instead, leave it in place, and move the -wal and -head files of that directory to ${storePath}-wal and ${storePath}-head`
   return `${storePath} was put back without its other files after an interrupted restore. ${remedy}`
 }
 
