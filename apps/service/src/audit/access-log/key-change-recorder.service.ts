@@ -15,7 +15,7 @@ export class KeyChangeRecorder {
   private readonly mutex = new Mutex()
   private readonly task = new PeriodicTask({
     intervalMs: () => (this.backlog.length > 0 ? retryIntervalMs : pollIntervalMs),
-    run: () => this.mutex.runExclusive(() => this.flush()),
+    run: () => this.flush(),
     onError: (error) => this.reportError(error),
   })
 
@@ -30,7 +30,7 @@ export class KeyChangeRecorder {
 
   /** Records the keys once, and only logs a failure. */
   async recordNow(): Promise<void> {
-    await this.mutex.runExclusive(() => this.flush()).catch((error: Error) => this.reportError(error))
+    await this.flush().catch((error: Error) => this.reportError(error))
   }
 
   start(): void {
@@ -42,13 +42,20 @@ export class KeyChangeRecorder {
     await this.recordNow()
   }
 
-  private async flush(): Promise<void> {
-    this.backlog.push(...(this.apiKeys?.takeNewVersions() ?? []))
-    while (this.backlog[0]) {
-      const keys = this.backlog[0].map(({ credential: { id, scopes, mayActFor }, fingerprint }) => ({ id, scopes, mayActFor, fingerprint }))
-      await this.accessLog.keyChanges.record(keys)
-      this.backlog.shift()
-    }
+  private flush(): Promise<void> {
+    return this.mutex.runExclusive(async () => {
+      this.backlog.push(...(this.apiKeys?.takeNewVersions() ?? []))
+      while (this.backlog[0]) {
+        const keys = this.backlog[0].map(({ credential: { id, scopes, mayActFor }, fingerprint }) => ({
+          id,
+          scopes,
+          mayActFor,
+          fingerprint,
+        }))
+        await this.accessLog.keyChanges.record(keys)
+        this.backlog.shift()
+      }
+    })
   }
 
   private reportError({ message }: Error): void {
