@@ -18,6 +18,7 @@ export {
   customHeaderLimits,
   getHeadersFor,
   headerNamePattern,
+  headerValuePattern,
   toCustomHeaders,
   validateCustomHeaders,
   type CustomHeaders,

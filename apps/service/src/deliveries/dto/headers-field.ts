@@ -1,7 +1,7 @@
 import { applyDecorators } from '@nestjs/common'
 import { ApiProperty, type ApiPropertyOptions } from '@nestjs/swagger'
 import { ValidateBy } from 'class-validator'
-import { customHeaderLimits, headerNamePattern, validateCustomHeaders } from '#feed/deliveries'
+import { customHeaderLimits, headerNamePattern, headerValuePattern, validateCustomHeaders } from '#feed/deliveries'
 import { OptionalField } from '../../common/dto/optional-field.js'
 
 const findProblem = (value: unknown): string | undefined =>
@@ -24,7 +24,7 @@ const buildSchema = (description: string): ApiPropertyOptions =>
     description: `${description} At most ${customHeaderLimits.count}, with ${customHeaderLimits.bytes} bytes of names and values in total. The values are never shown again.`,
     maxProperties: customHeaderLimits.count,
     propertyNames: { pattern: headerNamePattern.source },
-    additionalProperties: { type: 'string', pattern: '^[\\t -~]*$' },
+    additionalProperties: { type: 'string', pattern: headerValuePattern.source },
   }) as ApiPropertyOptions
 
 /** The headers that a webhook sends with each request, by name. */

@@ -15,8 +15,9 @@ export type HeaderEntry = { readonly name: string; readonly value: string }
 export const customHeaderLimits = { count: 20, bytes: 8 * 1024 }
 /** A token of RFC 9110, section 5.6.2. */
 export const headerNamePattern = /^[\w!#$%&'*+.^`|~-]+$/
+export const headerValuePattern = /^[\t -~]*$/
 /** Tabs are allowed only as surrounding white space, which is removed. */
-const isPrintableAscii = (value: string): boolean => /^[\t -~]*$/.test(value) && !value.trim().includes('\t')
+const isPrintableAscii = (value: string): boolean => headerValuePattern.test(value) && !value.trim().includes('\t')
 const reservedNamePattern =
   /^(host|content-length|content-encoding|expect|connection|keep-alive|te|trailer|transfer-encoding|upgrade|proxy-.*|webhook-.*)$/i
 
