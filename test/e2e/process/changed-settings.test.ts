@@ -111,6 +111,27 @@ describe('doctor beside a running service', () => {
     ])
   })
 
+  it.each([
+    ["the service's environment overrides its line", { inFile: 'first', inService: 'second' }, 'note'],
+    ['the shell overrides its line', { inFile: 'first', inShell: 'second' }, 'note'],
+    ['only the shell sets it', { inShell: 'first' }, 'note'],
+    ['the shell and the service override its line alike', { inFile: 'first', inService: 'second', inShell: 'second' }, 'ok'],
+    ['the shell repeats its line', { inFile: 'first', inShell: 'first' }, 'ok'],
+  ])('approves a sink only if the service uses it: %s', async (_, { inFile, inService, inShell }, verdict) => {
+    fs.mkdirSync(join(directory, 'first'))
+    fs.mkdirSync(join(directory, 'second'))
+    const useSink = (name) => (name ? { AUDIT_CHECKPOINT_SINK: join(directory, name) } : {})
+    editEnvFile(useSink(inFile))
+    await start({ env: { ...useSink(inService), LOG_LEVEL: 'debug' } })
+
+    const output = await runDoctor(useSink(inShell))
+
+    expect(output.match(/^\w+(?= +sink )/m)[0]).toBe(verdict)
+    expect(output.includes('with another AUDIT_CHECKPOINT_SINK than the service uses')).toBe(verdict === 'note')
+    expect(output).toMatch(clean)
+    expect(output).toMatch(/^ok +vendor/m)
+  })
+
   it('notices an edit if a supervisor reads .env for a service in another directory', async () => {
     const cwd = join(directory, 'elsewhere')
     fs.mkdirSync(cwd)

@@ -4,6 +4,7 @@ import { setTimeout } from 'node:timers/promises'
 import { getReadModelFilePath } from '#index/projectors'
 import {
   getFileVersion,
+  listOverriddenSettings,
   listSecretFiles,
   readEnvFileVariables,
   selectSettings,
@@ -19,32 +20,41 @@ const topic = 'restart'
 const reportTimeoutMs = 5_000
 const pollIntervalMs = 100
 
+export interface AppliedSettings {
+  readonly findings: readonly DoctorFinding[]
+  /** The settings that differ between this process and the service because only one of their environments sets them. */
+  readonly differingNames: readonly string[]
+}
+
 /**
  * Checks that the running service uses the settings that all other checks describe. It reads the service's report from `DATA_DIR`
  * instead of calling the service, so it needs no credential, and also works after a change to `PORT` or `HOST`.
  * @param env The environment merged with `.env`.
  */
-export const checkAppliedSettings = async (dataDir: string, env: Environment): Promise<readonly DoctorFinding[]> => {
+export const checkAppliedSettings = async (dataDir: string, env: Environment): Promise<AppliedSettings> => {
   const envFile = resolve('.env')
   const files = [envFile, ...listSecretFiles(env).map(({ path }) => path)]
   const report = await waitForCurrentReport(dataDir, files)
   if (!report) {
-    return explainMissingReport(dataDir, envFile)
+    return { findings: explainMissingReport(dataDir, envFile), differingNames: [] }
   }
   const fileSettings = selectSettings(readEnvFileVariables(envFile))
   const unusedNames = Object.keys(selectSettings(env)).filter((name) => !report.namesInUse.includes(name))
   const unusedLines = unusedNames.filter((name) => name in fileSettings)
   const problem = report.problem ?? findUnseenChange(report, files, unusedLines)
   const overrides = report.overridden.filter((name) => name in fileSettings)
-  return [
+  const shellOnlyNames = unusedNames.filter((name) => !(name in fileSettings))
+  const findings = [
     problem === undefined ? createOkFinding(topic, 'no setting has changed since the service started') : createErrorFinding(topic, problem),
     ...overrides.map((name) =>
       createNoteFinding('service', `${name} in .env is ignored, because the running service's environment sets another value`),
     ),
-    ...unusedNames
-      .filter((name) => !(name in fileSettings))
-      .map((name) => createNoteFinding('service', `${name} is set in this shell, but not for the running service`)),
+    ...shellOnlyNames.map((name) => createNoteFinding('service', `${name} is set in this shell, but not for the running service`)),
   ]
+  const shellOverrides = listOverriddenSettings(env, fileSettings)
+  // If both environments override a line, they are usually the same environment, as in a container. The report has no value to compare.
+  const overriddenInOne = [...overrides, ...shellOverrides].filter((name) => overrides.includes(name) !== shellOverrides.includes(name))
+  return { findings, differingNames: [...shellOnlyNames, ...overriddenInOne] }
 }
 
 const explainMissingReport = (dataDir: string, envFile: string): readonly DoctorFinding[] => {

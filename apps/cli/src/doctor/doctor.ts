@@ -25,6 +25,7 @@ import {
   createOkFinding,
   createSkippedFinding,
 } from './finding.js'
+import { withholdApproval } from './withhold-approval.js'
 
 const openStepTopic = 'production'
 
@@ -97,12 +98,10 @@ async function* runChecks(testTarget: string | true | undefined): AsyncGenerator
   const settings = loadServeSettings(env)
   const sandboxNote = '; LIVE_BASE_URL is not set, so the service will start a vendor sandbox'
   yield createOkFinding('settings', `valid${inSandbox ? sandboxNote : ''}`)
-  const appliedFindings = await checkAppliedSettings(settings.dataDir, env)
-  yield* appliedFindings
-  const needsRestart = appliedFindings.some(({ verdict }) => verdict === 'fix')
+  const appliedSettings = await checkAppliedSettings(settings.dataDir, env)
+  yield* appliedSettings.findings
   for await (const finding of checkInstallation(settings, env, testTarget)) {
-    // The checks use the settings as they are now, so until the restart, they cannot approve the running service.
-    yield needsRestart && finding.verdict === 'ok' ? createNoteFinding(finding.topic, `with the new settings: ${finding.message}`) : finding
+    yield withholdApproval(finding, appliedSettings)
   }
 }
 
