@@ -275,6 +275,29 @@ describe('a restore that is killed, and then run again', () => {
     await expect(startService({ ...env, LOG_LEVEL: 'fatal' }).then((service) => service.stop())).rejects.toThrow(pathTo('old'))
   })
 
+  it('does not advise overwriting the old ledger in a directory that it cannot see', async () => {
+    expect(await killRestore(1, 'data/ledger.json')).toBe(true)
+    fs.copyFileSync(pathTo('backup/room-ledger.db'), ledgerFile)
+    fs.renameSync(pathTo('old'), pathTo('unmounted'))
+
+    const service = serve(directory, env)
+    expect(await service.ended).toMatchObject({ code: 78 })
+    expect(service.output()).not.toContain('Move it to')
+    expect(service.output()).toContain('Repeat room-ledger restore with access to that directory')
+
+    fs.renameSync(pathTo('unmounted'), pathTo('old'))
+    expect(await run(restore)).toMatchObject({ code: 1, stderr: expect.stringContaining(`exists at ${pathTo('old/room-ledger.db')}`) })
+  })
+
+  it('starts on a newly restored ledger that a second restore has not moved, although it cannot see the destination', async () => {
+    expect(await run([...restore.slice(0, -1), 'first'])).toMatchObject({ code: 0 })
+    expect(await killRestore(1, 'unfinished-restore')).toBe(true)
+    expect(['', '-head', '-restoring.json'].map((suffix) => fs.existsSync(ledgerFile + suffix))).toEqual([true, false, true])
+    fs.renameSync(pathTo('old'), pathTo('unmounted'))
+
+    await expectDecisionsKept()
+  })
+
   it('starts on the old ledger once all of its files are back', async () => {
     expect(await killRestore(1, 'data/ledger.json')).toBe(true)
     for (const name of fs.readdirSync(pathTo('old')).filter((entry) => entry.startsWith('room-ledger.db'))) {

@@ -4,7 +4,14 @@ import type { RestoreRecord } from '#audit'
 import { syncDirectory } from '#files'
 import { forgetOwnLedger } from '#ledger/open'
 import type { Settings } from '#platform/settings'
-import { describeSplitStore, findStoreWithStagedRestore, getStagedRestorePath, identifyFile, removeStagedRestore } from '#store/sqlite'
+import {
+  describeSplitStore,
+  findStoreWithStagedRestore,
+  getStagedRestorePath,
+  identifyFile,
+  isSingleFileStore,
+  removeStagedRestore,
+} from '#store/sqlite'
 import { formatCount, print, UserError } from '../common/run-command.js'
 import { getBackupFiles } from './backup-directory.js'
 import {
@@ -80,7 +87,14 @@ const planRestore = async (settings: Settings, ledgerFile: string, request: Rest
   const requestId = identifyRequest(request)
   const staged = await stageBackup(settings, request.directory, stagedFile)
   const prepared = await prepareRestoredLedger(settings, { stagedFile, ledgerFile }, request.reason)
-  return { requestId, oldFileId: identifyFile(ledgerFile), newFileId: identifyFile(stagedFile), ...staged, ...prepared }
+  return {
+    requestId,
+    oldFileId: identifyFile(ledgerFile),
+    isSingleFile: isSingleFileStore(ledgerFile),
+    newFileId: identifyFile(stagedFile),
+    ...staged,
+    ...prepared,
+  }
 }
 
 /** Moves the existing data aside, and puts the staged file in its place. It skips the steps that an interrupted run has done. */

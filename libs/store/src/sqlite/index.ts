@@ -5,7 +5,7 @@ export { UnusableStoreFileError, type StoreFileErrorReason } from './errors.js'
 export { isSqliteEventStore } from './inspect-file.js'
 export { openSqliteEventLog } from './open-log.js'
 export { openSqliteEventStore, type SqliteEventStoreOptions } from './sqlite-event-store.js'
-export { backupStoreName, describeSplitStore, identifyFile, isStoreSplit, type StoreMove } from './split-store.js'
+export { backupStoreName, describeSplitStore, identifyFile, isSingleFileStore, isStoreSplit, type StoreMove } from './split-store.js'
 export {
   findStoreWithStagedRestore,
   getRestorePlanPath,

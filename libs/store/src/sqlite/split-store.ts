@@ -12,6 +12,8 @@ export const backupStoreName = 'room-ledger.db'
 export interface StoreMove {
   /** The result of `identifyFile` for the store that is replaced, if there is one. */
   readonly oldFileId: string | undefined
+  /** True if that store is complete without a companion file, as an earlier restore leaves it. Older releases do not record this. */
+  readonly isSingleFile?: boolean | undefined
   /** The directory that receives the existing data. */
   readonly destination?: string | undefined
 }
@@ -25,6 +27,10 @@ export const identifyFile = (path: string): string | undefined => {
 /** Any reader of a store can leave an empty write-ahead log behind, which is as good as none. */
 const hasContent = (path: string): boolean => existsSync(path) && statSync(path).size > 0
 
+const companionSuffixes = ['-wal', '-head']
+
+export const isSingleFileStore = (storePath: string): boolean => !companionSuffixes.some((suffix) => hasContent(storePath + suffix))
+
 /** Returns true if the store lacks a companion file that the restore has moved. */
 export const isStoreSplit = (storePath: string, { destination, oldFileId }: StoreMove): boolean => {
   if (destination === undefined) {
@@ -35,7 +41,7 @@ export const isStoreSplit = (storePath: string, { destination, oldFileId }: Stor
   if (existsSync(movedPath) && identifyFile(storePath) === oldFileId && hasContent(`${storePath}-head`)) {
     return false
   }
-  return ['-wal', '-head'].some((suffix) => hasContent(movedPath + suffix) && !hasContent(storePath + suffix))
+  return companionSuffixes.some((suffix) => hasContent(movedPath + suffix) && !hasContent(storePath + suffix))
 }
 
 /** Says what is wrong with a store that lacks its companion files, and where its main file belongs. */
@@ -57,10 +63,20 @@ export const assertStoreNotSplit = (storePath: string): void => {
     return
   }
   const move = readMove(planPath)
-  // A restore that ran as root, or in another container, can leave files that this process cannot read.
-  const canSeeDestination = move?.destination !== undefined && isReadable(move.destination)
-  if (canSeeDestination ? isStoreSplit(storePath, move) : !existsSync(`${storePath}-head`)) {
-    throw new UnusableStoreFileError('split', describeSplitStore(storePath, move?.destination ?? `(the "destination" in ${planPath})`))
+  if (move?.destination !== undefined && isReadable(move.destination)) {
+    if (isStoreSplit(storePath, move)) {
+      throw new UnusableStoreFileError('split', describeSplitStore(storePath, move.destination))
+    }
+    return
+  }
+  // A restore that ran as root, or in another container, can leave files that this process cannot read. The destination may already have
+  // a main file, so advice to move this one there could overwrite the old ledger.
+  if (!move?.isSingleFile && !existsSync(`${storePath}-head`)) {
+    const destination = move?.destination ?? `the "destination" in ${planPath}`
+    throw new UnusableStoreFileError(
+      'split',
+      `${storePath} may lack files that an interrupted restore has moved to ${destination}, which this process cannot read. Repeat room-ledger restore with access to that directory. It finishes the restore, or says where the file belongs`,
+    )
   }
 }
 
