@@ -137,4 +137,24 @@ describe('writes to a webhook, in the access log', () => {
     expect((await requestAs('owner', 'get', 'guarded').expect(200)).body).toEqual(before)
     await requestAs('owner', 'get', 'unlogged').expect(404)
   })
+
+  it('gives a rejected write its own error if the entry cannot be written', async () => {
+    await create('owner', 'repeated').expect(201)
+    const spy = vi.spyOn(AccessRecorder.prototype, 'recordActivity').mockRejectedValue(new StoreUnavailableError('The disk is full'))
+    onTestFinished(() => spy.mockRestore())
+    const put = () => requestAs('owner', 'put', 'invalid')
+
+    const responses = [
+      await put().send({ url: 5 }),
+      await put().type('json').send('{"url":'),
+      await put().type('xml').send('<url/>'),
+      await requestAs('owner', 'delete', 'missing'),
+    ]
+
+    expect(responses.map(({ status, type }) => [status, type])).toEqual(
+      [400, 400, 415, 404].map((status) => [status, 'application/problem+json']),
+    )
+    await create('owner', 'repeated').expect(503)
+    await requestAs('stranger', 'delete', 'repeated').expect(503)
+  })
 })

@@ -48,6 +48,7 @@ const consolePageRoutes = [
 export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog']> {
   readonly scopes: readonly Scope[] = ['audit:read', 'audit:hold', 'admin']
   private readonly rejectedAttempts: FailedAuthLimiter
+  private readonly logger: Logger
 
   constructor(
     @Inject(ACCESS_LOG) private readonly accessLog: AccessLog,
@@ -57,10 +58,10 @@ export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog
     private readonly keyChanges: KeyChangeRecorder,
     @Inject(LOGGER) rootLogger: Logger,
   ) {
-    const logger = rootLogger.child({ context: 'audit' })
+    this.logger = rootLogger.child({ context: 'audit' })
     this.rejectedAttempts = createFailedAuthLimiter({
       onTooMany: (credential) =>
-        logger.warn(
+        this.logger.warn(
           { credential },
           'A client keeps calling routes without the required scope. Further attempts will not be logged for the rest of this minute',
         ),
@@ -103,7 +104,18 @@ export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog
       // A webhook is reported if the removal of its key follows it in the log, so an earlier removal of the same ID must get there first.
       await this.keyChanges.recordNow()
     }
-    await this.recordActivity(await this.describe(request), status)
+    try {
+      await this.recordActivity(await this.describe(request), status)
+    } catch (error) {
+      if (status === undefined || status < 400) {
+        throw error
+      }
+      // A rejected write changes nothing, and its own error tells the client more than a 503 would.
+      this.logger.warn(
+        { requestId: request.id },
+        `A rejected write to a webhook may be missing from the access log: ${(error as Error).message}`,
+      )
+    }
   }
 
   private async describe(request: AuthenticatedRequest, { isDeniedWrite = false } = {}): Promise<AccessRecord> {
