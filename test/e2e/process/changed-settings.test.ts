@@ -127,9 +127,20 @@ describe('doctor beside a running service', () => {
     const output = await runDoctor(useSink(inShell))
 
     expect(output.match(/^\w+(?= +sink )/m)[0]).toBe(verdict)
-    expect(output.includes('with another AUDIT_CHECKPOINT_SINK than the service uses')).toBe(verdict === 'note')
+    expect(output.includes('the service may use another AUDIT_CHECKPOINT_SINK')).toBe(verdict === 'note')
     expect(output).toMatch(clean)
     expect(output).toMatch(/^ok +vendor/m)
+  })
+
+  it("approves neither the vendor with the shell's own proxy settings, nor a signing key that the service's environment replaces", async () => {
+    editEnvFile({ AUDIT_SIGNING_KEY_FILE: '' })
+    await start({ env: { AUDIT_SIGNING_KEY_FILE: join(directory, 'other-key.pem') } })
+
+    const output = await runDoctor({ no_proxy: '127.0.0.1' })
+
+    expect(output).toMatch(/^note +vendor +the service may use another no_proxy: /m)
+    expect(output).toMatch(/^note +audit key +the service may use another AUDIT_SIGNING_KEY_FILE: /m)
+    expect(output).toMatch(/^ok +API keys/m)
   })
 
   it('notices an edit if a supervisor reads .env for a service in another directory', async () => {

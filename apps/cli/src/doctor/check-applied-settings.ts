@@ -22,7 +22,7 @@ const pollIntervalMs = 100
 
 export interface AppliedSettings {
   readonly findings: readonly DoctorFinding[]
-  /** The settings that differ between this process and the service because only one of their environments sets them. */
+  /** The settings that may differ between this process and the service because only one of their environments sets them. */
   readonly differingNames: readonly string[]
 }
 
@@ -39,7 +39,8 @@ export const checkAppliedSettings = async (dataDir: string, env: Environment): P
     return { findings: explainMissingReport(dataDir, envFile), differingNames: [] }
   }
   const fileSettings = selectSettings(readEnvFileVariables(envFile))
-  const unusedNames = Object.keys(selectSettings(env)).filter((name) => !report.namesInUse.includes(name))
+  const ownNames = Object.keys(selectSettings(env))
+  const unusedNames = ownNames.filter((name) => !report.namesInUse.includes(name))
   const unusedLines = unusedNames.filter((name) => name in fileSettings)
   const problem = report.problem ?? findUnseenChange(report, files, unusedLines)
   const overrides = report.overridden.filter((name) => name in fileSettings)
@@ -51,10 +52,11 @@ export const checkAppliedSettings = async (dataDir: string, env: Environment): P
     ),
     ...shellOnlyNames.map((name) => createNoteFinding('service', `${name} is set in this shell, but not for the running service`)),
   ]
+  const serviceOnlyNames = report.namesInUse.filter((name) => !ownNames.includes(name))
   const shellOverrides = listOverriddenSettings(env, fileSettings)
   // If both environments override a line, they are usually the same environment, as in a container. The report has no value to compare.
   const overriddenInOne = [...overrides, ...shellOverrides].filter((name) => overrides.includes(name) !== shellOverrides.includes(name))
-  return { findings, differingNames: [...shellOnlyNames, ...overriddenInOne] }
+  return { findings, differingNames: [...shellOnlyNames, ...serviceOnlyNames, ...overriddenInOne] }
 }
 
 const explainMissingReport = (dataDir: string, envFile: string): readonly DoctorFinding[] => {

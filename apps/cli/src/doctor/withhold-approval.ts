@@ -1,21 +1,25 @@
 import type { AppliedSettings } from './check-applied-settings.js'
 import { createNoteFinding, type DoctorFinding } from './finding.js'
 
-/** The settings that a check approves when it passes, by the check's topic. */
+/**
+ * The settings that a check approves when it passes, by the check's topic. The vendor's credentials and the callbacks' secrets are left
+ * out, because `checkRunningService` compares their values.
+ */
 const settingsByTopic: Readonly<Record<string, RegExp>> = {
   'API keys': /^API_KEYS_FILE$/,
   'audit key': /^AUDIT_SIGNING_KEY_FILE$/,
   'audit log': /^EVENT_STORE_/,
-  callbacks: /^LIVE_CALLBACK_(TOKEN|UNSIGNED|PATH_SECRET)/,
-  connection: /^(PUBLIC_URL|LIVE_CALLBACK_PATH_SECRET)/,
+  certificate: /^PUBLIC_URL$/,
+  connection: /^(PUBLIC_URL|LIVE_RECORD_ON_AIR|LIVE_CALLBACK_KEEP)$/,
   projections: /^EVENT_STORE_/,
   proxy: /^(HTTPS?|NO)_PROXY/i,
   retention: /^RETENTION_/,
-  'sign-in': /^OIDC_ISSUER$/,
-  signing: /^(AUDIT_SIGNING_KEY_FILE|LEDGER_ORIGIN)$/,
-  sink: /^AUDIT_(CHECKPOINT_SINK|S3_)/,
+  'sign-in': /^(OIDC_ISSUER|(HTTPS?|NO)_PROXY)/i,
+  signing: /^(AUDIT_SIGNING_KEY_FILE|LEDGER_ORIGIN|EVENT_STORE_)/,
+  sink: /^(AUDIT_CHECKPOINT_SINK|AUDIT_S3_|LEDGER_ORIGIN|EVENT_STORE_)/,
   store: /^EVENT_STORE_/,
-  vendor: /^LIVE_(BASE_URL|SDK_APP_ID|ADMIN_ACCOUNT|SECRET_KEY)/,
+  test: /^PUBLIC_URL$/,
+  vendor: /^(HTTPS?|NO)_PROXY/i,
 }
 
 /** Turns a passed check into a note if it has used a setting that the running service does not use. */
@@ -28,5 +32,5 @@ export const withholdApproval = (finding: DoctorFinding, { findings, differingNa
     return createNoteFinding(topic, `with the new settings: ${message}`)
   }
   const names = differingNames.filter((name) => settingsByTopic[topic]?.test(name))
-  return names.length === 0 ? finding : createNoteFinding(topic, `with another ${names.join(', ')} than the service uses: ${message}`)
+  return names.length === 0 ? finding : createNoteFinding(topic, `the service may use another ${names.join(', ')}: ${message}`)
 }
