@@ -298,6 +298,17 @@ describe('a restore that is killed, and then run again', () => {
     await expectDecisionsKept()
   })
 
+  it('does not take another file for a newly restored ledger that has moved to a directory that it cannot see', async () => {
+    expect(await run([...restore.slice(0, -1), 'first'])).toMatchObject({ code: 0 })
+    // The first restore has deleted this file, whose deletion is the step after the move.
+    fs.copyFileSync(pathTo('original/ledger.json'), pathTo('data/ledger.json'))
+    expect(await killRestore(1, 'data/ledger.json')).toBe(true)
+    fs.copyFileSync(pathTo('backup/room-ledger.db'), ledgerFile)
+    fs.renameSync(pathTo('old'), pathTo('unmounted'))
+
+    await expect(startService({ ...env, LOG_LEVEL: 'fatal' }).then((service) => service.stop())).rejects.toThrow(pathTo('old'))
+  })
+
   it('starts on the old ledger once all of its files are back', async () => {
     expect(await killRestore(1, 'data/ledger.json')).toBe(true)
     for (const name of fs.readdirSync(pathTo('old')).filter((entry) => entry.startsWith('room-ledger.db'))) {

@@ -71,7 +71,8 @@ export const assertStoreNotSplit = (storePath: string): void => {
   }
   // A restore that ran as root, or in another container, can leave files that this process cannot read. The destination may already have
   // a main file, so advice to move this one there could overwrite the old ledger.
-  if (!move?.isSingleFile && !existsSync(`${storePath}-head`)) {
+  const isCompleteOriginal = move?.isSingleFile && identifyFile(storePath) === move.oldFileId
+  if (!isCompleteOriginal && !existsSync(`${storePath}-head`)) {
     const destination = move?.destination ?? `the "destination" in ${planPath}`
     throw new UnusableStoreFileError(
       'split',
