@@ -143,6 +143,16 @@ describe('doctor beside a running service', () => {
     expect(output).toMatch(/^ok +API keys/m)
   })
 
+  it("does not approve the shell's own credentials beside --inbox-only, which cannot compare them", async () => {
+    editEnvFile({ LIVE_SECRET_KEY: 'a-wrong-key-in-the-file' })
+    await start({ args: ['--inbox-only'] })
+
+    const output = await runDoctor({ LIVE_SECRET_KEY: secretKey, LIVE_CALLBACK_TOKEN: 'a-token-from-the-shell' })
+
+    expect(output).toMatch(/^note +vendor +the service may use another LIVE_SECRET_KEY: /m)
+    expect(output).toMatch(/^note +callbacks +the service may use another LIVE_CALLBACK_TOKEN: /m)
+  })
+
   it('notices an edit if a supervisor reads .env for a service in another directory', async () => {
     const cwd = join(directory, 'elsewhere')
     fs.mkdirSync(cwd)

@@ -1,16 +1,14 @@
 import type { AppliedSettings } from './check-applied-settings.js'
 import { createNoteFinding, type DoctorFinding } from './finding.js'
 
-/**
- * The settings that a check approves when it passes, by the check's topic. The vendor's credentials and the callbacks' secrets are left
- * out, because `checkRunningService` compares their values.
- */
+/** The settings that a check approves when it passes, by the check's topic. */
 const settingsByTopic: Readonly<Record<string, RegExp>> = {
   'API keys': /^API_KEYS_FILE$/,
   'audit key': /^AUDIT_SIGNING_KEY_FILE$/,
   'audit log': /^EVENT_STORE_/,
+  callbacks: /^LIVE_CALLBACK_(TOKEN|UNSIGNED|PATH_SECRET)/,
   certificate: /^PUBLIC_URL$/,
-  connection: /^(PUBLIC_URL|LIVE_RECORD_ON_AIR|LIVE_CALLBACK_KEEP)$/,
+  connection: /^(PUBLIC_URL|LIVE_RECORD_ON_AIR|LIVE_CALLBACK_(KEEP|PATH_SECRET))/,
   projections: /^EVENT_STORE_/,
   proxy: /^(HTTPS?|NO)_PROXY/i,
   retention: /^RETENTION_/,
@@ -19,7 +17,7 @@ const settingsByTopic: Readonly<Record<string, RegExp>> = {
   sink: /^(AUDIT_CHECKPOINT_SINK|AUDIT_S3_|LEDGER_ORIGIN|EVENT_STORE_)/,
   store: /^EVENT_STORE_/,
   test: /^PUBLIC_URL$/,
-  vendor: /^(HTTPS?|NO)_PROXY/i,
+  vendor: /^(LIVE_(BASE_URL|SDK_APP_ID|ADMIN_ACCOUNT|SECRET_KEY)|(HTTPS?|NO)_PROXY)/i,
 }
 
 /** Turns a passed check into a note if it has used a setting that the running service does not use. */
