@@ -8,7 +8,7 @@ const settingsByTopic: Readonly<Record<string, RegExp>> = {
   'audit log': /^EVENT_STORE_/,
   callbacks: /^LIVE_CALLBACK_(TOKEN|UNSIGNED|PATH_SECRET)/,
   certificate: /^PUBLIC_URL$/,
-  connection: /^(PUBLIC_URL|LIVE_RECORD_ON_AIR|LIVE_CALLBACK_(KEEP|PATH_SECRET))/,
+  connection: /^(PUBLIC_URL|LIVE_RECORD_ON_AIR|LIVE_CALLBACK_(KEEP|PATH_SECRET|TOKEN))/,
   projections: /^EVENT_STORE_/,
   proxy: /^(HTTPS?|NO)_PROXY/i,
   retention: /^RETENTION_/,
