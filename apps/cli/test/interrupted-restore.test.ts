@@ -283,7 +283,7 @@ describe('a restore that is killed, and then run again', () => {
     const service = serve(directory, env)
     expect(await service.ended).toMatchObject({ code: 78 })
     expect(service.output()).not.toContain('Move it to')
-    expect(service.output()).toContain('Repeat room-ledger restore with access to that directory')
+    expect(service.output()).toContain("Repeat room-ledger restore with access to the restore's destination")
 
     fs.renameSync(pathTo('unmounted'), pathTo('old'))
     expect(await run(restore)).toMatchObject({ code: 1, stderr: expect.stringContaining(`exists at ${pathTo('old/room-ledger.db')}`) })
@@ -306,7 +306,12 @@ describe('a restore that is killed, and then run again', () => {
     fs.copyFileSync(pathTo('backup/room-ledger.db'), ledgerFile)
     fs.renameSync(pathTo('old'), pathTo('unmounted'))
 
-    await expect(startService({ ...env, LOG_LEVEL: 'fatal' }).then((service) => service.stop())).rejects.toThrow(pathTo('old'))
+    await expect(startService({ ...env, LOG_LEVEL: 'fatal' }).then((service) => service.stop())).rejects.toThrow('If this file is a copy')
+
+    fs.renameSync(ledgerFile, pathTo('copy.db'))
+    fs.renameSync(pathTo('unmounted'), pathTo('old'))
+    expect(await run(restore)).toMatchObject({ code: 0 })
+    expect(await listTypes(ledgerFile)).toContain('LegalHoldPlaced')
   })
 
   it('starts on the old ledger once all of its files are back', async () => {

@@ -76,7 +76,7 @@ export const assertStoreNotSplit = (storePath: string): void => {
     const destination = move?.destination ?? `the "destination" in ${planPath}`
     throw new UnusableStoreFileError(
       'split',
-      `${storePath} may lack files that an interrupted restore has moved to ${destination}, which this process cannot read. Repeat room-ledger restore with access to that directory. It finishes the restore, or says where the file belongs`,
+      `${storePath} may lack files that an interrupted restore has moved to ${destination}, which this process cannot read. If this file is a copy, move it to another directory first. Repeat room-ledger restore with access to the restore's destination`,
     )
   }
 }
