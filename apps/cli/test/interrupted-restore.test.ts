@@ -300,7 +300,7 @@ describe('a restore that is killed, and then run again', () => {
 
   it('does not take another file for a newly restored ledger that has moved to a directory that it cannot see', async () => {
     expect(await run([...restore.slice(0, -1), 'first'])).toMatchObject({ code: 0 })
-    // The first restore has deleted this file, whose deletion is the step after the move.
+    // The second restore is killed when it deletes `ledger.json`, just after the move. The first restore deleted that file, so put it back.
     fs.copyFileSync(pathTo('original/ledger.json'), pathTo('data/ledger.json'))
     expect(await killRestore(1, 'data/ledger.json')).toBe(true)
     fs.copyFileSync(pathTo('backup/room-ledger.db'), ledgerFile)

@@ -22,7 +22,7 @@ const pollIntervalMs = 100
 
 export interface AppliedSettings {
   readonly findings: readonly DoctorFinding[]
-  /** The settings that may differ between this process and the service because only one of their environments sets them. */
+  /** The settings that are set in `doctor`'s environment or in the service's, but not in both. The two may use different values. */
   readonly differingNames: readonly string[]
 }
 
@@ -54,7 +54,7 @@ export const checkAppliedSettings = async (dataDir: string, env: Environment): P
   ]
   const serviceOnlyNames = report.namesInUse.filter((name) => !ownNames.includes(name))
   const shellOverrides = listOverriddenSettings(env, fileSettings)
-  // If both environments override a line, they are usually the same environment, as in a container. The report has no value to compare.
+  // The service reports no values. If both environments override a line of `.env`, assume that they agree, as they do in a container.
   const overriddenInOne = [...overrides, ...shellOverrides].filter((name) => overrides.includes(name) !== shellOverrides.includes(name))
   return { findings, differingNames: [...shellOnlyNames, ...serviceOnlyNames, ...overriddenInOne] }
 }

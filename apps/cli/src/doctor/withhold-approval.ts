@@ -1,7 +1,7 @@
 import type { AppliedSettings } from './check-applied-settings.js'
 import { createNoteFinding, type DoctorFinding } from './finding.js'
 
-/** The settings that a check approves when it passes, by the check's topic. */
+/** Maps the topic of a check to the names of the settings that its result depends on. */
 const settingsByTopic: Readonly<Record<string, RegExp>> = {
   'API keys': /^API_KEYS_FILE$/,
   'audit key': /^AUDIT_SIGNING_KEY_FILE$/,
@@ -20,13 +20,17 @@ const settingsByTopic: Readonly<Record<string, RegExp>> = {
   vendor: /^(LIVE_(BASE_URL|SDK_APP_ID|ADMIN_ACCOUNT|SECRET_KEY)|(HTTPS?|NO)_PROXY)/i,
 }
 
-/** Turns a passed check into a note if it has used a setting that the running service does not use. */
+/**
+ * Turns an `ok` finding into a note if it may not hold for the running service. The checks use `doctor`'s own settings, which differ from
+ * the service's until a pending restart, or if the two environments differ.
+ */
 export const withholdApproval = (finding: DoctorFinding, { findings, differingNames }: AppliedSettings): DoctorFinding => {
   const { verdict, topic, message } = finding
   if (verdict !== 'ok') {
     return finding
   }
-  if (findings.some((applied) => applied.verdict === 'fix')) {
+  const needsRestart = findings.some((applied) => applied.verdict === 'fix')
+  if (needsRestart) {
     return createNoteFinding(topic, `with the new settings: ${message}`)
   }
   const names = differingNames.filter((name) => settingsByTopic[topic]?.test(name))

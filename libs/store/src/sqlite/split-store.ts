@@ -12,7 +12,10 @@ export const backupStoreName = 'room-ledger.db'
 export interface StoreMove {
   /** The result of `identifyFile` for the store that is replaced, if there is one. */
   readonly oldFileId: string | undefined
-  /** True if that store is complete without a companion file, as an earlier restore leaves it. Older releases do not record this. */
+  /**
+   * True if the replaced store had nothing in a `-wal` or `-head` file, so that its main file alone is complete. That is the case between a
+   * restore and the service's next start. Plans of releases before 0.14.0 lack this field.
+   */
   readonly isSingleFile?: boolean | undefined
   /** The directory that receives the existing data. */
   readonly destination?: string | undefined
@@ -69,10 +72,11 @@ export const assertStoreNotSplit = (storePath: string): void => {
     }
     return
   }
-  // A restore that ran as root, or in another container, can leave files that this process cannot read. The destination may already have
-  // a main file, so advice to move this one there could overwrite the old ledger.
+  // The plan or the destination is unreadable, as after a restore by root or in another container. A missing `-head` file is then the only
+  // sign of a split.
   const isCompleteOriginal = move?.isSingleFile && identifyFile(storePath) === move.oldFileId
   if (!isCompleteOriginal && !existsSync(`${storePath}-head`)) {
+    // Do not advise moving the file to the destination, where it could overwrite the old store's main file.
     const destination = move?.destination ?? `the "destination" in ${planPath}`
     throw new UnusableStoreFileError(
       'split',
