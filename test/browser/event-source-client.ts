@@ -1,5 +1,6 @@
 import type { Page } from 'playwright-core'
 import { roomEventTypes } from '#room'
+import { eventually } from '../support/runner/eventually.js'
 
 export interface EventSourceState {
   readonly ids: readonly string[]
@@ -29,3 +30,26 @@ export const readEventSourceState = (page: Page): Promise<EventSourceState> =>
     const { recording } = globalThis as unknown as { recording: { source: EventSource; ids: string[]; errors: number } }
     return { ids: recording.ids, errors: recording.errors, state: recording.source.readyState }
   })
+
+/**
+ * Opens an EventSource, and resolves when the page has read the first bytes of the response's body. The `open` event is too early for a
+ * test that resets the connection: it fires on the headers, and Chromium discards the unread part of a body after a network error.
+ */
+export const openEventSourceAndReadFirstChunk = async (page: Page, url: string): Promise<void> => {
+  const devTools = await page.context().newCDPSession(page)
+  const streamRequestIds = new Set<string>()
+  let receivedBytes = 0
+  devTools.on('Network.requestWillBeSent', ({ requestId, request }) => {
+    if (request.url === url) {
+      streamRequestIds.add(requestId)
+    }
+  })
+  devTools.on('Network.dataReceived', ({ requestId, dataLength }) => {
+    if (streamRequestIds.has(requestId)) {
+      receivedBytes += dataLength
+    }
+  })
+  await devTools.send('Network.enable')
+  await openEventSource(page, url)
+  await eventually(() => receivedBytes > 0)
+}

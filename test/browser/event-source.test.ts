@@ -6,7 +6,7 @@ import { startTcpProxy, type TcpProxy } from '../support/faults/tcp-proxy.js'
 import { withRequiredPrograms, findProgramPath } from '../support/runner/required-programs.js'
 import { createWorld, eventually, type World } from '../support/service/world.js'
 import { startBrowser, type TestBrowser } from './browser.js'
-import { openEventSource, readEventSourceState } from './event-source-client.js'
+import { openEventSource, openEventSourceAndReadFirstChunk, readEventSourceState } from './event-source-client.js'
 
 const readExample = () => readCodeBlock('docs/how-to/consume-the-feed.md', 'new EventSource')
 
@@ -77,11 +77,8 @@ withRequiredPrograms(['chromium'], "the feed in a browser's EventSource", () => 
 
     it('misses no events when a stream that starts from "now" disconnects before its first event', async () => {
       const page = await browser.open()
-      await openEventSource(page, buildStreamUrl('now'))
-      await eventually(
-        () => readEventSourceState(page),
-        ({ state }) => state === 1,
-      )
+      await openEventSourceAndReadFirstChunk(page, buildStreamUrl('now'))
+      expect(await readEventSourceState(page)).toEqual({ ids: [], errors: 0, state: 1 })
       const before = await readStoredEventIds()
       proxy.resetConnections()
       await writeEvents(5)
