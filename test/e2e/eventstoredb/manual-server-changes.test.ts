@@ -47,8 +47,9 @@ describe('the service, after a manual change on the EventStoreDB server', () => 
     ).toBeDefined()
     await eventually(async () => (await findListedRoom('deleted')) === undefined)
     expect((await world.api('get', '/v1/broadcasts?roomId=deleted').expect(200)).body.items).toEqual([])
-    // The service's next check for a restore may read the deleted stream, and a 404 that overlaps with that read does not mention the
-    // deletion. An export waits for the check, after which the service no longer reads the stream.
+    // To detect a restored server, `LogReplacementDetector` rereads the last event that it saw, which may be in the deleted stream. A
+    // request that overlaps with that read can get a 404 that does not mention the deletion. An export waits for the detector, so the
+    // requests below cannot overlap with that read.
     await world.api('get', '/v1/audit/export?roomId=other').expect(200)
     for (const path of ['', '/history', '/owners']) {
       expect((await world.api('get', `/v1/rooms/deleted${path}`).expect(404)).body.detail).toMatch(

@@ -54,7 +54,8 @@ export const checkAppliedSettings = async (dataDir: string, env: Environment): P
   ]
   const serviceOnlyNames = report.namesInUse.filter((name) => !ownNames.includes(name))
   const shellOverrides = listOverriddenSettings(env, fileSettings)
-  // The service reports no values. If both environments override a line of `.env`, assume that they agree, as they do in a container.
+  // The service reports the names of its settings, but not their values. If its environment and `doctor`'s both override a setting of
+  // `.env`, assume that they use the same value, as they do when both run in one container.
   const overriddenInOne = [...overrides, ...shellOverrides].filter((name) => overrides.includes(name) !== shellOverrides.includes(name))
   return { findings, differingNames: [...shellOnlyNames, ...serviceOnlyNames, ...overriddenInOne] }
 }

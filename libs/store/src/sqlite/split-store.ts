@@ -76,7 +76,8 @@ export const assertStoreNotSplit = (storePath: string): void => {
   // sign of a split.
   const isCompleteOriginal = move?.isSingleFile && identifyFile(storePath) === move.oldFileId
   if (!isCompleteOriginal && !existsSync(`${storePath}-head`)) {
-    // Do not advise moving the file to the destination, where it could overwrite the old store's main file.
+    // Unlike `describeSplitStore`, this error must not tell the operator to move the store's main file to the destination. The destination
+    // may already contain the old store's main file, which the move would overwrite.
     const destination = move?.destination ?? `the "destination" in ${planPath}`
     throw new UnusableStoreFileError(
       'split',
