@@ -74,7 +74,7 @@ jobs:
       - name: Build the last release
         if: matrix.part == 'chaos'
         run: |
-          git worktree add --detach /opt/last-release 5a357710 # 0.13.0
+          git worktree add --detach /opt/last-release 7c3c873c # 0.14.0
           (cd /opt/last-release && npm ci)
           echo TEST_LAST_RELEASE=/opt/last-release >> "$GITHUB_ENV"
       - run: npm ci
