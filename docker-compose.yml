@@ -14,7 +14,7 @@ name: room-ledger
 include: [deploy/monitoring/docker-compose.yml]
 
 x-room-ledger: &room-ledger
-  image: room-ledger:0.14.0 # Apache-2.0. It contains Node (MIT) on Debian.
+  image: room-ledger:0.15.0 # Apache-2.0. It contains Node (MIT) on Debian.
   # The `image` service builds the image.
   pull_policy: never
   depends_on: { image: { condition: service_completed_successfully } }

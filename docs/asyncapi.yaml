@@ -3,7 +3,7 @@ asyncapi: 3.0.0
 id: urn:room-ledger:feed
 info:
   title: Room Ledger event feed
-  version: 0.14.0
+  version: 0.15.0
   description: >-
     Room events in recording order, as CloudEvents 1.0. You can read them in pages, stream them, or receive them at a webhook.
     Delivery is at least once, and a client that saves its last cursor does not miss any events.
