@@ -15,12 +15,13 @@ import { parseMetrics } from './parse-metrics.js'
 import { buildReleaseSettings } from './release-settings.js'
 
 /**
- * Adds a release fixture for `released.test.ts`: the release's public interface, and a data directory that the release wrote.
+ * Adds a release's archive: its public interface for `last-release.test.ts`, and a data directory for `released.test.ts`.
  *
  *   npm run add-release -- CHECKOUT
  *
  * CHECKOUT is a checkout of the release in which `npm ci` and `npm run build` have run. It defaults to `.`. PostgreSQL must be
- * installed. Afterward, add the settings and input files from the release's manual to `manual-inputs.ts`.
+ * installed. Afterward, set `lastRelease` in `releases.ts`. Of the entries in `intended-differences.ts`, move those that older data
+ * still needs to `corrections` in `released.test.ts`, and delete those about the interface.
  */
 const checkout = resolve(process.argv[2] ?? '.')
 const main = join(checkout, 'dist/apps/cli/src/main.js')
@@ -169,9 +170,7 @@ try {
   for (const [name, content] of Object.entries(files)) {
     writeFileSync(join(workingDirectory, name), content)
   }
-  const namesFile = join(import.meta.dirname, 'exported-names.json')
-  const exportedNames = new Set([...(JSON.parse(readFileSync(namesFile, 'utf8')) as string[]), ...listExportedNames(checkout)])
-  writeFileSync(namesFile, `${JSON.stringify([...exportedNames].toSorted(), null, 2)}\n`)
+  writeFileSync(join(import.meta.dirname, 'exported-names.json'), `${JSON.stringify(listExportedNames(checkout).toSorted(), null, 2)}\n`)
   execFileSync('tar', ['-czf', join(import.meta.dirname, `${commit}.tgz`), '-C', workingDirectory, '.'])
 } finally {
   program?.kill()

@@ -13,7 +13,7 @@ import { openWarehouse, readExpectedTables, readPayStatement } from '../support/
 import { buildReleaseSettings } from './release-settings.js'
 
 withRequiredPrograms(['initdb', 'postgres', 'psql'], 'the released warehouse tables', () => {
-  it.each(['1297896', 'a850c27', 'ca70b80', '9466e9a', 'fd01c04', '76d2a1a', '89de1f7', '6d89384', '07da721', '5a35771'])(
+  it.each(['1297896', 'a850c27', 'ca70b80', '9466e9a', 'fd01c04', '76d2a1a', '89de1f7', '6d89384', '07da721', '5a35771', '7c3c873'])(
     'sync continues in the tables of release %s',
     async (release) => {
       const home = mkdtempSync(join(tmpdir(), 'room-ledger-released-'))
