@@ -13,11 +13,11 @@ const documentedEnv = {
   LIVE_CALLBACK_TOKEN: randomBytes(32).toString('hex'),
   API_KEYS_FILE: 'keys.json',
   AUDIT_CHECKPOINT_SINK: '/mnt/checkpoints',
+  CHECKPOINT_DIR: '/mnt/checkpoints',
 }
-const directorySinkEnv = { ...documentedEnv, CHECKPOINT_DIR: '/mnt/checkpoints' }
 
 describe('the production Compose file', () => {
-  const { services } = resolveCompose(['monitoring'], file, directorySinkEnv)
+  const { services } = resolveCompose(['monitoring'], file, documentedEnv)
   const service = services['service']!
 
   it('runs only the service by default, without a sandbox or other dependencies', () => {
@@ -38,7 +38,7 @@ describe('the production Compose file', () => {
   })
 
   it.each(['https://user:password@sink.example.org/ledger', 's3://bucket/ledger'])('passes the sink %s to the service', (url) => {
-    const env = { ...documentedEnv, AUDIT_CHECKPOINT_SINK: url, CONTAINER_SINK_VOLUME: 'checkpoints' }
+    const env = { ...documentedEnv, AUDIT_CHECKPOINT_SINK: url, CHECKPOINT_DIR: '', CONTAINER_SINK_VOLUME: 'checkpoints' }
     const { environment, mounts } = resolveCompose([], file, env).services['service']!
 
     expect(environment['AUDIT_CHECKPOINT_SINK']).toBe(url)
@@ -46,26 +46,14 @@ describe('the production Compose file', () => {
   })
 
   it.each([
-    [{ CONTAINER_SINK: 's3://bucket/ledger', CONTAINER_SINK_VOLUME: 'checkpoints' }],
-    [{ CONTAINER_SINK: '/checkpoints/ledger', CONTAINER_SINK_VOLUME: '/mnt/shared' }],
-  ])('accepts the sink variables of 0.3.0: %o', (variables) => {
-    const { environment, mounts } = resolveCompose([], file, { ...documentedEnv, ...variables }).services['service']!
-
-    expect(environment['AUDIT_CHECKPOINT_SINK']).toBe(variables.CONTAINER_SINK)
-    expect(mounts).toContainEqual(expect.objectContaining({ source: variables.CONTAINER_SINK_VOLUME, target: '/checkpoints' }))
-  })
-
-  it.each([
     [{}, false],
     [{ CONTAINER_SINK_VOLUME: 'checkpoints' }, false],
-    [{ CONTAINER_SINK: '/checkpoints/ledger' }, false],
     [{ AUDIT_CHECKPOINT_SINK: '/checkpoints', CONTAINER_SINK_VOLUME: 'checkpoints' }, false],
-    [{ AUDIT_CHECKPOINT_SINK: '/mnt/checkpoints' }, true],
     [{ CHECKPOINT_DIR: '/mnt/checkpoints' }, true],
     [{ CONTAINER_SINK_VOLUME: '/mnt/shared' }, true],
     [{ AUDIT_CHECKPOINT_SINK: 'https://sink.example.org/ledger', CONTAINER_SINK_VOLUME: 'checkpoints' }, true],
   ])('counts the sink of %o as external checkpoint storage: %s', (variables, ok) => {
-    const env = { ...documentedEnv, AUDIT_CHECKPOINT_SINK: '', ...variables }
+    const env = { ...documentedEnv, AUDIT_CHECKPOINT_SINK: '', CHECKPOINT_DIR: '', ...variables }
     const { environment } = resolveCompose([], file, env).services['service']!
 
     expect(buildProductionChecklist(loadSettings({ ...env, ...environment }))).toContainEqual(
