@@ -65,7 +65,7 @@ jobs:
           fetch-depth: 0
       # The workspace belongs to the runner's user, and Git rejects a repository that another user owns.
       - run: chown -R root .
-      # Caddy, DuckDB, Helm, and MinIO come from conda-forge.
+      # Caddy, Helm, and MinIO come from conda-forge.
       - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba

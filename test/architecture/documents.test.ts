@@ -3,7 +3,6 @@ import { readdir, readFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { expect, it } from 'vitest'
 import { callbackCommands } from '#live-engine'
-import { getFactRank } from '#room'
 
 const documents = globSync(['*.md', '{deploy,docs,test}/**/*.md', 'libs/*/*.md'], { exclude: ['**/node_modules'] })
 
@@ -94,29 +93,6 @@ it('the documentation mentions only API routes that exist', async () => {
   const calls = texts.flatMap((text) => [...text.matchAll(/\/v1\/[\w/{}$.:-]*[\w}]/g)].map(([call]) => call))
   expect(calls.length).toBeGreaterThan(50)
   expect(calls.filter((call) => !patterns.some((pattern) => pattern.test(call)))).toEqual([])
-})
-
-it('docs/warehouse-views.sql selects each type of fact that it was released with, and ranks it as the ledger does', async () => {
-  // The views serve only the tables of old releases, and get no new types.
-  const releasedTypes = [
-    'RoomCreated',
-    'RoomUpdated',
-    'OwnerChanged',
-    'RoomDestroyed',
-    'RoomMetadataSet',
-    'RoomMetadataDeleted',
-    'RoomAdminsChanged',
-    'RoomObserved',
-  ]
-  const sql = await readFile('docs/warehouse-views.sql', 'utf8')
-  const [, typeList] = /WHERE type IN \((.+?)\)/s.exec(sql)
-  const [, cases, defaultRank] = /CASE fact (.+?) ELSE (\d+) END/s.exec(sql)
-  const ranks = Object.fromEntries([...cases.matchAll(/WHEN '(\w+)' THEN (\d+)/g)].map(([, type, rank]) => [type, rank]))
-  const types = [...typeList.matchAll(/room-ledger\.(\w+)/g)].map(([, type]) => type)
-
-  expect(new Map(types.map((type) => [type, Number(ranks[type] ?? defaultRank)]))).toEqual(
-    new Map(releasedTypes.map((type) => [type, getFactRank(type)])),
-  )
 })
 
 it('docs/how-to/go-to-production.md names every room callback that an operator must enable', async () => {

@@ -1,11 +1,6 @@
-import { execFileSync } from 'node:child_process'
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import type { Page } from 'playwright-core'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { beforeAll, expect, it } from 'vitest'
 import { createDemoCallbacks } from '../../apps/cli/src/serve/demo-broadcasts.js'
-import { readCodeBlock, startExternalProgram } from '../support/programs/documented-programs.js'
 import { withRequiredPrograms } from '../support/runner/required-programs.js'
 import { openConsoleAs, setUpBrowserAndService } from './console.js'
 
@@ -21,7 +16,6 @@ interface AnalyticsCase {
   readonly by: Grouping
   readonly key?: string
   readonly figure: Figure
-  readonly sql: string
   /** Calculates the result from the rows of the CSV export. */
   readonly csv: (lines: readonly CsvRow[]) => number
 }
@@ -60,7 +54,6 @@ const analyticsCases: readonly AnalyticsCase[] = [
     by: 'owner',
     key: 'maya',
     figure: 'seconds',
-    sql: "SELECT sum(seconds) FROM broadcast_owners WHERE account = 'maya'",
     csv: (lines) => sum(lines, secondsOwnedBy('maya')),
   },
   {
@@ -68,7 +61,6 @@ const analyticsCases: readonly AnalyticsCase[] = [
     by: 'owner',
     key: 'dora',
     figure: 'onAirSeconds',
-    sql: "SELECT sum(extract(epoch FROM until - since)) FROM on_air WHERE account = 'dora'",
     csv: (lines) => sum(lines, ({ onAir }) => /(?:^|; )dora: (\d+)/.exec(onAir!)?.[1]),
   },
   {
@@ -76,7 +68,6 @@ const analyticsCases: readonly AnalyticsCase[] = [
     by: 'owner',
     key: 'ben',
     figure: 'broadcasts',
-    sql: "SELECT count(DISTINCT (room, life)) FROM broadcast_owners WHERE account = 'ben'",
     csv: (lines) => lines.filter(secondsOwnedBy('ben')).length,
   },
   {
@@ -84,7 +75,6 @@ const analyticsCases: readonly AnalyticsCase[] = [
     by: 'owner',
     key: 'maya',
     figure: 'viewers',
-    sql: "SELECT sum(viewers) FROM broadcasts WHERE owner = 'maya'",
     csv: (lines) => sum(lines.filter(isMostlyOwnedBy('maya')), ({ viewers }) => viewers),
   },
   {
@@ -92,7 +82,6 @@ const analyticsCases: readonly AnalyticsCase[] = [
     by: 'owner',
     key: 'dora',
     figure: 'giftCoins',
-    sql: "SELECT sum(gift_coins) FROM broadcasts WHERE owner = 'dora'",
     csv: (lines) => sum(lines.filter(isMostlyOwnedBy('dora')), ({ giftCoins }) => giftCoins),
   },
   {
@@ -100,7 +89,6 @@ const analyticsCases: readonly AnalyticsCase[] = [
     by: 'room',
     key: 'open-stage',
     figure: 'seconds',
-    sql: "SELECT sum(seconds) FROM broadcasts WHERE room = 'open-stage'",
     csv: (lines) =>
       sum(
         lines.filter(({ roomId }) => roomId === 'open-stage'),
@@ -112,7 +100,6 @@ const analyticsCases: readonly AnalyticsCase[] = [
     by: 'room',
     key: 'night-radio',
     figure: 'likes',
-    sql: "SELECT sum(likes) FROM broadcasts WHERE room = 'night-radio'",
     csv: (lines) =>
       sum(
         lines.filter(({ roomId }) => roomId === 'night-radio'),
@@ -123,14 +110,12 @@ const analyticsCases: readonly AnalyticsCase[] = [
     text: 'How many gifts were sent across all rooms?',
     by: 'room',
     figure: 'giftsSent',
-    sql: 'SELECT sum(gifts_sent) FROM broadcasts',
     csv: (lines) => sum(lines, ({ giftsSent }) => giftsSent),
   },
   {
     text: 'How many broadcasts were there?',
     by: 'room',
     figure: 'broadcasts',
-    sql: 'SELECT count(*) FROM broadcasts',
     csv: (lines) => lines.length,
   },
   {
@@ -139,9 +124,6 @@ const analyticsCases: readonly AnalyticsCase[] = [
     key: fourDaysAgo,
     figure: 'seconds',
     // One of the broadcasts started the evening before.
-    sql: `SELECT sum(extract(epoch FROM least(ended, day + INTERVAL 1 DAY) - greatest(started, day)))
-      FROM broadcasts CROSS JOIN (SELECT TIMESTAMPTZ '${fourDaysAgo}T00:00:00Z' AS day) AS asked
-      WHERE started < day + INTERVAL 1 DAY AND ended > day`,
     csv: (lines) => sum(lines, ({ startedAt, endedAt, endedAfter }) => countSecondsOnDay(fourDaysAgo, startedAt!, endedAt! || endedAfter!)),
   },
   {
@@ -149,7 +131,6 @@ const analyticsCases: readonly AnalyticsCase[] = [
     by: 'day',
     key: fourDaysAgo,
     figure: 'viewers',
-    sql: `SELECT sum(viewers) FROM broadcasts WHERE CAST(ended AT TIME ZONE 'UTC' AS date) = '${fourDaysAgo}'`,
     csv: (lines) =>
       sum(
         lines.filter(({ endedAt }) => endedAt!.startsWith(fourDaysAgo)),
@@ -158,9 +139,8 @@ const analyticsCases: readonly AnalyticsCase[] = [
   },
 ]
 
-withRequiredPrograms(['chromium', 'curl', 'duckdb'], 'broadcast analytics', () => {
+withRequiredPrograms(['chromium'], 'broadcast analytics', () => {
   const setup = setUpBrowserAndService({ LIVE_RECORD_ON_AIR: 'true' })
-  let directory: string
   let csvRows: readonly CsvRow[]
   let page: Page
   /** The rows of each totals table, keyed by their first cell. */
@@ -190,11 +170,6 @@ withRequiredPrograms(['chromium', 'curl', 'duckdb'], 'broadcast analytics', () =
       .map((line) => line.split(','))
     csvRows = rows.map((cells) => Object.fromEntries(header!.map((name, index) => [name, cells[index]!])))
 
-    directory = await mkdtemp(join(tmpdir(), 'room-ledger-analyst-'))
-    await writeFile(join(directory, 'load.sh'), await readCodeBlock('test/released/copied-programs.md', 'load-duckdb.sh:'))
-    await startExternalProgram('sh', ['load.sh'], { cwd: directory, env: { LEDGER_URL: world.url, API_KEY: world.secret } }).ended
-    execFileSync('duckdb', ['warehouse.duckdb'], { cwd: directory, input: await readFile('docs/warehouse-views.sql') })
-
     page = await openConsoleAs('analyst', setup, '/broadcasts')
     await page.getByText('Show as table').click()
     // Tables render only the visible rows, so make the viewport tall enough for all of them.
@@ -204,17 +179,15 @@ withRequiredPrograms(['chromium', 'curl', 'duckdb'], 'broadcast analytics', () =
     await page.getByRole('tab', { name: 'By room' }).click()
     await readTable('room', 'By room')
   })
-  afterAll(() => rm(directory, { recursive: true, force: true }))
 
   it.each(analyticsCases)(
-    'returns the same result in the API, the CSV export, the warehouse, and the console for "$text"',
-    async ({ by, key, figure, sql, csv }) => {
+    'returns the same result in the API, the CSV export, and the console for "$text"',
+    async ({ by, key, figure, csv }) => {
       const { body } = await setup.world.api('get', `/v1/broadcasts/summary?by=${by}`).expect(200)
       const totals = (body.items as Readonly<Record<string, number | string>>[]).filter((item) => key === undefined || item['key'] === key)
       const result = totals.reduce((total, item) => total + Number(item[figure]), 0)
       expect(result).toBeGreaterThan(0)
 
-      const warehouseOutput = execFileSync('duckdb', ['-noheader', '-list', 'warehouse.duckdb', sql], { cwd: directory, encoding: 'utf8' })
       const rowLabel =
         key === undefined
           ? 'Total'
@@ -224,11 +197,7 @@ withRequiredPrograms(['chromium', 'curl', 'duckdb'], 'broadcast analytics', () =
       const cell = tables.get(by)!.get(rowLabel)![1 + figures.indexOf(figure)]!.replace('at least ', '')
       // A duration is displayed in whole minutes, so use its exact value, such as `PT5400S`.
       const consoleValue = Number(cell.replaceAll(/^PT|S$|,/g, ''))
-      expect({ csv: csv(csvRows), warehouse: Number(warehouseOutput), console: consoleValue }).toEqual({
-        csv: result,
-        warehouse: result,
-        console: result,
-      })
+      expect({ csv: csv(csvRows), console: consoleValue }).toEqual({ csv: result, console: result })
     },
   )
 })

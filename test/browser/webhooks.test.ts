@@ -234,25 +234,6 @@ withRequiredPrograms(['chromium'], 'webhooks and status pages', () => {
       await expect.poll(async () => (await world.api('get', path)).body.lag).toBe(0)
     })
 
-    it('shows and manages the webhooks of a 0.13.0 service, which lists no headers and no removed keys', async () => {
-      await world.api('put', '/v1/webhooks/older').send({ url: receiver.url, from: 'now' }).expect(201)
-      onTestFinished(async () => void (await world.api('delete', '/v1/webhooks/older').expect(204)))
-      const page = await openConsole(browser, world, '/rooms')
-      await page.route('**/v1/webhooks?*', async (route) => {
-        const response = await route.fetch()
-        const { items } = await response.json()
-        const olderItems = items.map((item) => ({ ...item, keyRemoved: true, headerNames: undefined, removedKeys: undefined }))
-        await route.fulfill({ response, json: { items: olderItems, nextCursor: null } })
-      })
-
-      await page.getByRole('link', { name: 'Webhooks', exact: true }).click()
-      const row = page.getByRole('row', { name: 'older' })
-      await row.getByRole('button', { name: 'Manage', exact: true }).click()
-
-      expect(await row.textContent()).toContain('Its API key all was removed')
-      expect(await page.getByRole('dialog').textContent()).toContain('only the standard headers')
-    })
-
     it("lists a write to a webhook in its requester's activity, without calling it denied", async () => {
       await world.api('put', '/v1/webhooks/audited').send({ url: receiver.url, from: 'now' }).expect(201)
       await world.api('delete', '/v1/webhooks/audited').expect(204)

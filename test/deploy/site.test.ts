@@ -7,7 +7,7 @@ import { expect, it } from 'vitest'
 
 const run = promisify(execFile)
 
-it('the documentation site builds and includes redirects for moved pages', async () => {
+it('the documentation site builds with a sidebar from the index page', async () => {
   const siteDirectory = await mkdtemp(join(tmpdir(), 'room-ledger-site-'))
   try {
     await run('npm', ['run', 'docs', '--', '--outDir', siteDirectory])
@@ -15,15 +15,6 @@ it('the documentation site builds and includes redirects for moved pages', async
     expect(pages).toContain('how-to/go-to-production.html')
     const guide = await readFile(join(siteDirectory, 'how-to/go-to-production.html'), 'utf8')
     expect(guide).toMatch(/>Compliance<\/h2>.*?href="\/how-to\/erase-a-person\.html".*?>Install<\/h2>/s)
-
-    const redirectTargets = await Promise.all(
-      pages.map(
-        async (page) =>
-          /http-equiv="refresh" content="0; url=\.\.\/([^"]+)"/.exec(await readFile(join(siteDirectory, page), 'utf8'))?.[1] ?? [],
-      ),
-    )
-    expect(pages).toEqual(expect.arrayContaining(redirectTargets.flat()))
-    expect(redirectTargets.flat()).toContain('how-to/go-to-production.html')
   } finally {
     await rm(siteDirectory, { recursive: true, force: true })
   }

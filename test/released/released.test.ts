@@ -38,6 +38,11 @@ const corrections = [
 const withoutCorrections = (breaks: readonly string[]): readonly string[] =>
   breaks.filter((difference) => !corrections.some((pattern) => pattern.test(difference)))
 
+/** The first releases were also asked with names and page cursors that are gone. Page cursors stay valid across only one upgrade. */
+const releasesWithOtherCursors = ['9db1f1e', '965de60']
+const usesRemovedInterface = (release: string, path: string): boolean =>
+  releasesWithOtherCursors.includes(release) && /(history|owners|anomalies)\?limit=2&cursor=|new-operator|still-unfit/.test(path)
+
 const releases = allReleases.map(unpackRelease)
 
 it.each(releases.filter(({ home }) => existsSync(join(home, 'evidence.zip'))))(
@@ -101,7 +106,8 @@ describe.each(releases)('the service, on a data directory from release $release'
       return { status, answer: { ...page, items: items.toSorted((a, b) => (a.roomId + a.occurredAt < b.roomId + b.occurredAt ? -1 : 1)) } }
     }
     const breaks: string[] = []
-    for (const { status, answer, isPassing, ...request } of read<RecordedResponse[]>('answers.json')) {
+    const recorded = read<RecordedResponse[]>('answers.json').filter(({ path }) => !usesRemovedInterface(release, path))
+    for (const { status, answer, isPassing, ...request } of recorded) {
       const toComparable = (response: Pick<RecordedResponse, 'status' | 'answer'>) =>
         (isPassing ? getShape : normalize)(sortAnomalies(response, request.path))
       const differences = findResponseBreaks(toComparable({ status, answer }), toComparable(await sendRequest(request)), request.path)

@@ -77,11 +77,7 @@ export const runReleaseScenario = async ({ url, sandbox, key, readToken, paths }
   /** Simulates an action that a client app takes directly at the vendor. */
   const act = async (account: string, action: string, overrides: object): Promise<void> => {
     const fields = { account, roomId: 'show', ...overrides }
-    // The field is named `action` or `deed`, depending on the release.
-    if (
-      (await sendControlRequest('POST', 'act', { ...fields, action })) !== 200 &&
-      (await sendControlRequest('POST', 'act', { ...fields, deed: action })) !== 200
-    ) {
+    if ((await sendControlRequest('POST', 'act', { ...fields, action })) !== 200) {
       throw new Error(`${account} cannot ${action}`)
     }
   }

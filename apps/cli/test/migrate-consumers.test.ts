@@ -71,7 +71,6 @@ it('preserves feed consumers and their read positions when migrating from SQLite
     expect(await after.consumers.find(name)).toEqual({
       ...consumer,
       registration: atAnyPosition(consumer.registration),
-      savedAtPosition: expect.any(BigInt),
     })
   }
   expect(await after.read('all', 0)).toEqual(allEventIds.slice(4))

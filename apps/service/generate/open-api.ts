@@ -8,7 +8,7 @@ import { findCompletenessRules } from '../src/completeness/route-rules.js'
 import { readResponseSchemas, type JsonSchema } from './response-schemas.js'
 import { enrichOpenApiOperation, describeProblems, type OpenApiOperation } from './complete-operation.js'
 import { expiredBeforeSchema, inboxBacklogSchema } from './completeness.js'
-import { addFormerResponseNames, buildProblemResponseAliases } from './former-names.js'
+import { addFormerResponseNames } from './former-names.js'
 import { addIntegerFormats } from './integer-formats.js'
 import { responseHeaders, tagDescriptions } from './operations.js'
 import { callbackResponseSchema, callbackRequestBody, describeVendorCallback } from './vendor-callback.js'
@@ -111,10 +111,7 @@ export const generateOpenApiDocument = async (): Promise<object> => {
     components: {
       ...components,
       schemas: named,
-      responses: {
-        ...Object.fromEntries(problemGroups.map((types) => [types.join('.'), describeProblems(types)])),
-        ...buildProblemResponseAliases(problemGroups),
-      },
+      responses: Object.fromEntries(problemGroups.map((types) => [types.join('.'), describeProblems(types)])),
       headers: responseHeaders,
       examples: Object.fromEntries(problemGroups.flat().map((type) => [type, { value: buildProblemExample(type) }])),
     },

@@ -4,7 +4,6 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import { generateClientFiles } from '../../../libs/client/generate/files.js'
 import { formatGeneratedFile } from '../../../libs/feed/generate/files.js'
 import eventSchemas from '../../../libs/feed/src/event-schemas.json' with { type: 'json' }
-import { buildProblemResponseAliases } from '../generate/former-names.js'
 import { generateOpenApiDocument } from '../generate/open-api.js'
 
 const file = 'docs/openapi.json'
@@ -71,11 +70,6 @@ describe('the OpenAPI document', () => {
     ['KnownInfo', 'maxMemberCount', undefined],
   ])('gives %s.%s the format %s', (name, field, format) => {
     expect(JSON.parse(text).components.schemas[name].properties[field].format).toBe(format)
-  })
-
-  it("keeps a response's released name when a problem type is added to it", () => {
-    const groups = Object.keys(JSON.parse(text).components.responses).map((name) => [...name.split('.'), 'new-type'])
-    expect(buildProblemResponseAliases(groups)['forbidden']).toEqual({ $ref: '#/components/responses/forbidden.new-type' })
   })
 
   it("passes Redocly's recommended lint rules", async () => {

@@ -43,9 +43,8 @@ const findForeignEvidence = ({ mediaTypes = ['application/json'] }: Route, path:
 }
 
 /** Rejects JSON that is not the operation's result. A response without a URL was built by a custom `fetch`, as in a test, and is trusted. */
-export const assertOwnJson = ({ field, earlierField }: Route, response: Response, body: unknown): void => {
-  const isRecognized = [field, earlierField].some((name) => name !== undefined && name in Object(body))
-  if (field !== undefined && response.url && !isRecognized) {
+export const assertOwnJson = ({ field }: Route, response: Response, body: unknown): void => {
+  if (field !== undefined && response.url && !(field in Object(body))) {
     throw createForeignResponseError(response, `its JSON lacks the field ${field}`)
   }
 }

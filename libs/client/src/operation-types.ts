@@ -62,20 +62,6 @@ type CsvMethod<Id extends OperationId> = (params: OperationParams<Id> & { format
 
 type JsonOrCsvResponses = { 200: { content: { 'application/json': unknown; 'text/csv': unknown } } }
 
-/** These lists were released without CSV. Programs that were written for their earlier types must still compile. */
-type FormerJsonListId = 'listOperations' | 'listRoomOperations' | 'listAnomalies'
-
-/**
- * TypeScript ignores the type parameters of overloads when it checks an assignment. With `Csv`, a test double or a wrapper that returns
- * only pages therefore still fits. All overloads declare it, or the wrapper's parameters would get no types. A filter of the type `any`
- * selects the first overload, so that one returns a page.
- */
-interface FormerJsonListMethod<Id extends OperationId> {
-  <_Csv extends string = string>(...args: OperationArguments<Id, OperationParams<Id> & { format?: 'json' }>): Promise<OperationResult<Id>>
-  <Csv extends string = string>(params: OperationParams<Id> & { format: 'csv' }, options?: RequestOptions<Id>): Promise<Csv>
-  <_Csv extends string = string>(...args: OperationArguments<Id>): Promise<OperationResult<Id>>
-}
-
 /** A dry run places no hold, so its result lacks the fields that every real hold has. */
 interface HoldDryRunMethod {
   readonly placeLegalHold: (
@@ -85,11 +71,7 @@ interface HoldDryRunMethod {
 }
 
 export type OperationMethods = HoldDryRunMethod & {
-  readonly [Id in OperationId]: Id extends FormerJsonListId
-    ? FormerJsonListMethod<Id>
-    : operations[Id]['responses'] extends JsonOrCsvResponses
-      ? CsvMethod<Id> & Method<Id>
-      : Method<Id>
+  readonly [Id in OperationId]: operations[Id]['responses'] extends JsonOrCsvResponses ? CsvMethod<Id> & Method<Id> : Method<Id>
 }
 
 /** The IDs of the paginated API operations, which return `{items, nextCursor}`. */
@@ -97,9 +79,6 @@ export type ListOperationId = {
   [Id in OperationId]: OperationResult<Id> extends { items: unknown[]; nextCursor: string | null } ? Id : never
 }[OperationId]
 
-/** A variable of the type `OperationParams` allows `csv`, and released programs pass such variables for the former JSON lists. */
-type JsonOnly<Id> = Id extends FormerJsonListId ? unknown : { format?: 'json' }
-
-export type ListArguments<Id extends ListOperationId> = OperationArguments<Id, OperationParams<Id> & JsonOnly<Id>>
+export type ListArguments<Id extends ListOperationId> = OperationArguments<Id, OperationParams<Id> & { format?: 'json' }>
 
 export type ListItem<Id extends ListOperationId> = OperationResult<Id> extends { items: (infer Item)[] } ? Item : never

@@ -9,6 +9,4 @@ export interface Route {
   readonly mediaTypes?: readonly string[]
   /** A field that every successful JSON response has. */
   readonly field?: string
-  /** A field that identifies the response of an earlier release that lacks `field`. */
-  readonly earlierField?: string
 }

@@ -44,12 +44,6 @@ describe('a client behind a gateway', () => {
     await expect(ledger.followEvents().next()).rejects.toMatchObject(foreign)
   })
 
-  it('accepts the callback report of a release that had no outage field', async () => {
-    const ledger = await connectTo(respond('application/json', '{"unreportedChanges":0,"results":{}}'))
-
-    expect(await ledger.getCallbackReport()).toMatchObject({ unreportedChanges: 0 })
-  })
-
   it('rejects an empty response to a command, also in the low-level client', async () => {
     const ledger = await connectTo((_, response) => response.writeHead(204).end())
 

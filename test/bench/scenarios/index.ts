@@ -29,7 +29,7 @@ import { measureWorkloadShapes } from './shapes.js'
 import { runFullSoak, runRoomSoak } from './soak.js'
 import { measureStartup } from './start.js'
 import { measureSteadyRate, measureSteadyRateOnEventStore } from './steady-rate.js'
-import { measureSync, measureSyncQueries } from './sync.js'
+import { measureSync } from './sync.js'
 import { measureComparison } from './verify-earlier.js'
 import { measureVerifier } from './verify.js'
 import { measureViewerCallbacks } from './viewers.js'
@@ -83,7 +83,6 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
   'erasure-long-room': measureLongRoomErasure,
   'erasure-gifts': measureGiftErasure,
   sync: measureSync,
-  'sync-queries': measureSyncQueries,
   'catch-up': measureCatchUp,
   'fan-out': measureFanOut,
   console: measureConsole,

@@ -1,7 +1,6 @@
-import { readFileSync } from 'node:fs'
 import { createLedgerClient } from '#client'
 import { onAirEventTypes, roomEventTypes } from '#room'
-import { activitySettings, importActivity } from '../../support/activity/activity.js'
+import { activitySettings } from '../../support/activity/activity.js'
 import { readCodeBlock } from '../../support/programs/documented-programs.js'
 import { startPostgres, type Postgres } from '../../support/servers/postgres.js'
 import { readPeakResidentMb } from '../../support/programs/process-stats.js'
@@ -96,50 +95,4 @@ export async function* measureSync(bench: Bench): AsyncGenerator<Measurement> {
   const updates = await measureInRounds(bench.rounds, { small: small.timeUpdate, large: large.timeUpdate })
   const baseline = { name: 'small ledger', values: updates.small }
   yield { what: 'sync after 100 new events', unit: 'ms', values: updates.large, baseline, target: { atMost: 2 } }
-}
-
-/** The guide's three questions, asked of `docs/warehouse-views.sql`. */
-const viewQueries = {
-  'Live rooms': `SELECT * FROM broadcasts WHERE status = 'live'`,
-  'Hours per host': `
-    SELECT account, sum(known_until - greatest(known_since, now() - interval '7 days'))
-    FROM broadcast_owners WHERE known_until > now() - interval '7 days' GROUP BY account`,
-  'Owner changes': `SELECT * FROM owner_changes WHERE changed_at >= now() - interval '7 days' ORDER BY changed_at DESC`,
-}
-
-/** Compares the guide's queries with the views, on about 30,000 events. */
-export async function* measureSyncQueries(bench: Bench): AsyncGenerator<Measurement> {
-  await using cleanup = new AsyncDisposableStack()
-  const postgres = cleanup.adopt(await startPostgres(), ({ close }) => close())
-  const service = await bench.service(await bench.createDirectory('sync'), { ...activitySettings, RECONCILE_RATE: '0' })
-  await importActivity(service, { hosts: bench.isQuick ? 20 : 265, days: 30 })
-  const warehouse = cleanup.use(await openWarehouse(postgres, 'room_ledger'))
-  await warehouse.sync(service, [], checkout)
-  await warehouse.query(`
-    SET search_path = public;
-    CREATE TABLE events (
-      place bigint GENERATED ALWAYS AS IDENTITY, id text PRIMARY KEY, room text, type text,
-      occurred timestamptz, recorded timestamptz, notbefore timestamptz, event jsonb
-    );
-    CREATE INDEX ON events (room)`)
-  for await (const events of readFeed(service)) {
-    await warehouse.query(
-      `INSERT INTO events (id, room, type, occurred, recorded, notbefore, event)
-       SELECT id, subject, type, time, recordedtime, notbefore, event
-       FROM jsonb_array_elements($1) AS event, jsonb_populate_record(NULL::room_ledger.events, event)`,
-      JSON.stringify(events),
-    )
-  }
-  await warehouse.query(`${readFileSync('docs/warehouse-views.sql', 'utf8')}; ANALYZE`)
-  const eventCount = await countFeed(service)
-
-  for (const [title, viewQuery] of Object.entries(viewQueries)) {
-    const tableQuery = await readGuideQuery(title, 7, Date.now())
-    const { tables, views } = await measureInRounds(bench.rounds, {
-      tables: () => time(() => warehouse.query(tableQuery)),
-      views: () => time(() => warehouse.query(viewQuery)),
-    })
-    const baseline = { name: 'views', values: views }
-    yield { what: `${title}, at ${eventCount} events`, unit: 'ms', values: tables, baseline, target: { atMost: 1 / 20 } }
-  }
 }

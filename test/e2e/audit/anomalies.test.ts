@@ -159,7 +159,6 @@ describe('the anomalies endpoint', () => {
     }
     const gaps = allItems.filter(({ kind }) => kind === 'owner-gap')
     expect(await getPage('kind=owner-gap')).toEqual({ items: gaps, nextCursor: null, total: countByKind(gaps) })
-    expect((await getPage('kind=new-operator')).items).toEqual(allItems.filter(({ kind }) => kind === 'operator-new-to-room'))
     expect(await getAllPages('roomId=odd-gap&limit=2')).toEqual(allItems.filter(({ roomId }) => roomId === 'odd-gap'))
     const medianKnownAt = allItems[Math.floor(allItems.length / 2)]!.knownAt
     const recentItems = allItems.filter(({ knownAt }) => knownAt >= medianKnownAt)
@@ -190,13 +189,6 @@ describe('the anomalies endpoint', () => {
     const before = await getPage(`limit=500&cursor=${page.nextCursor}`)
     await world.restart()
     expect(await getPage(`limit=500&cursor=${page.nextCursor}`)).toEqual(before)
-  })
-
-  it('continues from a cursor that an earlier release issued', async () => {
-    const [first, second] = (await getPage('roomId=odd-gap')).items.toReversed()
-    const cursor = Buffer.from(JSON.stringify(['odd-gap', first!.occurredAt, first!.kind, first!.eventIds.at(-1)])).toString('base64url')
-    expect((await getPage(`cursor=${cursor}&limit=1`)).items).toEqual([second])
-    expect((await getPage(`roomId=odd-gap&cursor=${cursor}&limit=1`)).items).toEqual([second])
   })
 
   it.each([

@@ -1,4 +1,4 @@
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parse } from 'csv-parse/sync'
@@ -16,7 +16,6 @@ withRequiredPrograms(['curl', 'jq'], 'the commands in the anomalies guide', () =
     beforeAll(async () => {
       world = await createWorld()
       directory = await mkdtemp(join(tmpdir(), 'room-ledger-anomalies-'))
-      await writeFile(join(directory, 'anomalies.sh'), await readCodeBlock('test/released/copied-programs.md', 'anomalies.sh'))
       const buildRenameCallback = (name: string, ms: number) => ({
         CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo',
         RoomInfo: { RoomId: 'how-to-odd', RoomName: name },
@@ -36,11 +35,6 @@ withRequiredPrograms(['curl', 'jq'], 'the commands in the anomalies guide', () =
       expect([await program.ended, program.output()]).toEqual([[0, null], expect.any(String)])
       return program.output()
     }
-    const readSavedAnomalies = async () =>
-      (await readFile(join(directory, 'anomalies.ndjson'), 'utf8'))
-        .split('\n')
-        .filter((line) => line.includes('"how-to-odd"'))
-        .map((line) => JSON.parse(line))
 
     it('has a request that saves all anomalies', async () => {
       await run(['-euc', await readCodeBlock(page, 'anomalies.csv')])
@@ -48,26 +42,9 @@ withRequiredPrograms(['curl', 'jq'], 'the commands in the anomalies guide', () =
       expect(rows.filter(({ roomId }) => roomId === 'how-to-odd')).toHaveLength(5)
     })
 
-    it('still runs the script of 0.11.0, which saves and counts all anomalies', async () => {
-      const output = await run(['anomalies.sh'])
-      expect(output).toMatch(/\d+ late-callback\n/)
-      expect((await readSavedAnomalies()).map(({ kind }) => kind).toSorted()).toEqual([
-        'late-callback',
-        'late-callback',
-        'late-callback',
-        'operator-new-to-room',
-        'operator-new-to-room',
-      ])
-    })
-
-    it('still runs the script of 0.11.0 with several filters', async () => {
-      await run(['anomalies.sh', 'kind=late-callback,operator-new-to-room', 'lateMs=3600000'])
-      expect((await readSavedAnomalies()).map(({ kind }) => kind)).toEqual(['operator-new-to-room', 'operator-new-to-room'])
-    })
-
     it('has a command that shows the event of an anomaly', async () => {
-      await run(['anomalies.sh', 'kind=operator-new-to-room'])
-      const [{ eventIds }] = await readSavedAnomalies()
+      const { body } = await world.api('get', '/v1/audit/anomalies?roomId=how-to-odd&kind=operator-new-to-room').expect(200)
+      const [{ eventIds }] = body.items
       const script = (await readCodeBlock(page, 'history?')).replace(/^room=.*$/m, `room=how-to-odd event=${eventIds[0]}`)
       expect(JSON.parse(await run(['-c', script]))).toMatchObject({ eventId: eventIds[0], actor: { id: 'carla' } })
     })

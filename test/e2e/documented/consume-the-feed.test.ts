@@ -1,5 +1,3 @@
-import { existsSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createEventIdReader, verifyDocumentedConsumer } from '../../support/clients/consumer.js'
 import { findFreePort } from '../../support/runner/free-port.js'
@@ -8,14 +6,6 @@ import { withRequiredPrograms } from '../../support/runner/required-programs.js'
 import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 const page = 'docs/how-to/consume-the-feed.md'
-const releasedPage = 'test/released/copied-programs.md'
-
-/** Reads the complete lines of an event file. The last line may still be partly written. */
-const readEventIds = (directory: string): readonly string[] => {
-  const file = join(directory, 'events.ndjson')
-  const lines = existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : []
-  return lines.map((line) => (JSON.parse(line) as { id: string }).id)
-}
 
 describe('the guide to consuming the feed', () => {
   let world: World
@@ -25,17 +15,6 @@ describe('the guide to consuming the feed', () => {
   afterAll(() => world.close())
   const getEnv = () => ({ LEDGER_URL: world.url, API_KEY: world.secret })
 
-  it('keeps the Node program of 0.3.0 working, which handles all events in order across kills and restarts, and honors erasures', () =>
-    verifyDocumentedConsumer(world, 'followed-by-node', {
-      page: releasedPage,
-      file: 'follow-feed.mjs',
-      command: process.execPath,
-      env: getEnv(),
-      readHandledIds: createEventIdReader('feed.db'),
-      keepsCopies: true,
-      reloadsErased: true,
-    }))
-
   withRequiredPrograms(['python3'], 'the Python consumer in the feed guide', () => {
     it('has a Python program that handles all events in order across kills and restarts, and honors erasures', () =>
       verifyDocumentedConsumer(world, 'followed-by-python', {
@@ -44,19 +23,6 @@ describe('the guide to consuming the feed', () => {
         command: 'python3',
         env: getEnv(),
         readHandledIds: createEventIdReader('feed.db'),
-        keepsCopies: true,
-        reloadsErased: true,
-      }))
-  })
-
-  withRequiredPrograms(['curl', 'jq'], 'the shell consumer in the feed guide', () => {
-    it('keeps the shell script of 0.3.0 working, which handles all events in order across kills and restarts, and honors erasures', () =>
-      verifyDocumentedConsumer(world, 'followed-by-shell', {
-        page: releasedPage,
-        file: 'page-feed.sh',
-        command: 'sh',
-        env: getEnv(),
-        readHandledIds: readEventIds,
         keepsCopies: true,
         reloadsErased: true,
       }))

@@ -7,8 +7,8 @@ import { withRequiredPrograms } from '../../support/runner/required-programs.js'
 import { createRoomSteps } from '../../support/steps/room-steps.js'
 import { createWorld } from '../../support/service/world.js'
 
-withRequiredPrograms(['curl', 'jq'], 'the list of rooms that staff have ended', () => {
-  it('has the person and the reason of each confirmed destroy command, marks a doubtful one, and has no other room, also with the script of 0.11.0', async () => {
+withRequiredPrograms(['curl'], 'the list of rooms that staff have ended', () => {
+  it('has the person and the reason of each confirmed destroy command, marks a doubtful one, and has no other room', async () => {
     const world = await createWorld()
     onTestFinished(() => world.close())
     const steps = createRoomSteps(world)
@@ -37,23 +37,5 @@ withRequiredPrograms(['curl', 'jq'], 'the list of rooms that staff have ended', 
       { roomId: 'by-key', owner: 'anna', requestedBy: 'all', reason: '', doubtful: 'false' },
       { roomId: 'by-staff', owner: 'anna', onBehalfOf: 'staff-17', reason: 'Spam,\n"again"', doubtful: 'false' },
     ])
-
-    const script = await readCodeBlock('test/released/copied-programs.md', 'destroy-room')
-    for (const code of [script, script.replace('limit=500', 'limit=2')]) {
-      const shell = startExternalProgram('sh', ['-euc', code], { env })
-      expect(await shell.ended).toEqual([0, null])
-      expect(
-        shell
-          .output()
-          .replaceAll(/^\S+Z\t/gm, '')
-          .split('\n'),
-      ).toEqual([
-        'unclear\tstaff-17\tGambling\tdoubtful',
-        'by-leaver\terased:1\t[erased]',
-        'by-key\tall\t-',
-        'by-staff\tstaff-17\tSpam,\\n"again"',
-        '',
-      ])
-    }
   })
 })

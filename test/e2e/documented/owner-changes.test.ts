@@ -1,16 +1,10 @@
-import { execFileSync } from 'node:child_process'
-import { readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { parse } from 'csv-parse/sync'
 import fc from 'fast-check'
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createAuditSteps } from '../../support/steps/audit-steps.js'
-import { readCodeBlock, startExternalProgram } from '../../support/programs/documented-programs.js'
-import { startPostgres } from '../../support/servers/postgres.js'
 import { scaleCaseCount } from '../../support/runner/random-cases.js'
-import { withRequiredPrograms } from '../../support/runner/required-programs.js'
 import { createRoomSteps } from '../../support/steps/room-steps.js'
-import { createWorld, eventually, type World } from '../../support/service/world.js'
+import { createWorld, type World } from '../../support/service/world.js'
 
 const step = fc.record({
   action: fc.constantFrom('transfer', 'transfer', 'transfer', 'rename', 'destroy'),
@@ -49,8 +43,6 @@ const buildCallbacks = (RoomId: string, history: (typeof histories)[number]) => 
 }
 
 const csvColumns = 'roomId life roomName from to link source imported actorId requestedBy onBehalfOf reason eventId'.split(' ')
-const sql = `SELECT CAST(round(extract(epoch FROM changed_at) * 1000) AS bigint), room, life, room_name, from_account, to_account, link, source,
-  CAST(imported AS text), actor, requested_by, on_behalf_of, reason, event FROM owner_changes ORDER BY changed_at, room, life, place`
 const formatRow = (row): string => [Date.parse(row.at), ...csvColumns.map((column) => row[column] ?? '')].join('|')
 
 describe(`the owner changes of random rooms with late and lost callbacks (seed ${seed})`, () => {
@@ -78,11 +70,6 @@ describe(`the owner changes of random rooms with late and lost callbacks (seed $
         .expect(200)
     }
   }
-  const startLoader = async (file: string, env = {}) => {
-    writeFileSync(join(world.directory, file), await readCodeBlock('test/released/copied-programs.md', `${file}:`))
-    return startExternalProgram('sh', [file], { cwd: world.directory, env: { LEDGER_URL: world.url, API_KEY: world.secret, ...env } })
-  }
-  const views = readFileSync('docs/warehouse-views.sql', 'utf8')
 
   beforeAll(async () => {
     world = await createWorld({ RECONCILE_RATE: '0' })
@@ -129,31 +116,5 @@ describe(`the owner changes of random rooms with late and lost callbacks (seed $
     const { stdout } = await run(['verify', 'export.ndjson', '--key', 'public.pem', '--all-owner-changes'])
     const listed = [...stdout.matchAll(/(\S+Z) {2,}(\S+) {2,}\S.*? {2,}(\w+)/g)].map((match) => match.slice(1).join())
     expect(listed.toSorted()).toEqual(expected.map(({ at, roomId, to }) => [at, roomId, to].join()).toSorted())
-  })
-
-  withRequiredPrograms(['curl', 'duckdb'], 'the owner changes in DuckDB', () => {
-    it('are the same in DuckDB', async () => {
-      await (
-        await startLoader('load-duckdb.sh')
-      ).ended
-      const options = { cwd: world.directory, input: `${views}${sql}`, encoding: 'utf8' } as const
-      expect(execFileSync('duckdb', ['-noheader', '-list', '-nullvalue', '', 'warehouse.duckdb'], options).trim().split('\n')).toEqual(
-        expectedRows,
-      )
-    })
-  })
-
-  withRequiredPrograms(['curl', 'psql', 'initdb', 'postgres'], 'the owner changes in PostgreSQL', () => {
-    it('are the same in PostgreSQL', async () => {
-      const postgres = await startPostgres()
-      onTestFinished(() => postgres.close())
-      const loader = await startLoader('load-postgres.sh', postgres.env)
-      onTestFinished(() => loader.kill())
-      const eventCount = (await world.store.events('room-')).length
-      await eventually(() => postgres.query("SELECT to_regclass('feed')")[0] === 'feed')
-      await eventually(() => Number(postgres.query('SELECT count(*) FROM events')[0]) === eventCount)
-      postgres.query(`ANALYZE; ${views}`)
-      expect(postgres.query(sql)).toEqual(expectedRows)
-    })
   })
 })

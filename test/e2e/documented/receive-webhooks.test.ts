@@ -5,7 +5,6 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createEventIdReader, verifyConsumerErasure } from '../../support/clients/consumer.js'
 import { findFreePort } from '../../support/runner/free-port.js'
 import { readCodeBlock, startExternalProgram, type ExternalProgram } from '../../support/programs/documented-programs.js'
-import { withRequiredPrograms } from '../../support/runner/required-programs.js'
 import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 const page = 'docs/how-to/receive-webhooks.md'
@@ -27,9 +26,9 @@ describe('the guide to receiving webhooks', () => {
   }
 
   /** Runs a receiver exactly as the page prints it, kills it, and then sends all events again. */
-  const verifyReceiver = async (file: string, command: string, source = page): Promise<void> => {
+  const verifyReceiver = async (file: string, command: string): Promise<void> => {
     const directory = await mkdtemp(join(tmpdir(), 'room-ledger-receiver-'))
-    await writeFile(join(directory, file), await readCodeBlock(source, `${file}:`))
+    await writeFile(join(directory, file), await readCodeBlock(page, `${file}:`))
     const port = await findFreePort()
     const url = `http://127.0.0.1:${port}/events`
     const roomId = `sent-to-${file}`
@@ -84,9 +83,4 @@ describe('the guide to receiving webhooks', () => {
 
   it('has a Node receiver that handles each event once and in order despite kills and redelivery, and honors erasures', () =>
     verifyReceiver('receive.mjs', process.execPath))
-
-  withRequiredPrograms(['python3'], 'the Python receiver of 0.6.0', () => {
-    it('keeps the Python receiver of 0.6.0 working, which handles each event once and in order despite kills and redelivery, and honors erasures', () =>
-      verifyReceiver('receive.py', 'python3', 'test/e2e/documented/copied-receiver.md'))
-  })
 })

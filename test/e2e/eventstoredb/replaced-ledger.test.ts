@@ -39,7 +39,7 @@ it('stops every instance and command that still has the old prefix, and names th
   )
   await second.stop()
   await world.restart({}, async () => {
-    expect((await run(restoreArgs(newPrefix))).stdout).toMatch(/delete their copy[^]*Releases up to 0.5.0 ignore that mark/)
+    expect((await run(restoreArgs(newPrefix))).stdout).toMatch(/delete their copy[^]*It is marked as replaced/)
     settings['EVENT_STORE_PREFIX'] = newPrefix
   })
   expect(await run(['backup', series, '--keep', '1'])).toMatchObject({ code: 0 })

@@ -69,16 +69,4 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'the migration of the table
     expect(columns.filter((column) => !column.of_table || !column.of_column)).toEqual([])
     expect(columns).toContainEqual({ table_name: 'rooms', column_name: 'owner', of_table: 'Ours', of_column: 'Ours' })
   })
-
-  it('respects the lock of 0.4.0, and rejects its commits after the migration, because a pooler defeats that lock', async () => {
-    await using warehouse = await openReleasedWarehouse('locked')
-    const [{ position }] = await warehouse.query('SELECT position FROM sync_state')
-    await warehouse.query(`SELECT pg_advisory_lock(hashtextextended('room-ledger sync locked', 0))`)
-    expect(await warehouse.run(world)).toMatchObject({ code: 1, output: expect.stringContaining('already running') })
-
-    await warehouse.query('SELECT pg_advisory_unlock_all()')
-    await warehouse.sync(world)
-
-    await expect(warehouse.query('UPDATE sync_state SET position = $1', position)).rejects.toThrow('needs_a_newer_room_ledger')
-  })
 })

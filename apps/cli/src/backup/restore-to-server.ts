@@ -97,7 +97,7 @@ export const restoreToServer = async (
     print(`The replaced ledger stays at ${describeEventStore(settings.eventStore)}. Future erasures will not remove data from it.\n`)
   }
   if (isMarked) {
-    print('It is marked as replaced, so the service and its commands refuse to use it. Releases up to 0.5.0 ignore that mark.\n')
+    print('It is marked as replaced, so the service and its commands refuse to use it.\n')
   } else if (newSettings.length > 0) {
     print('The configured ledger is not marked as replaced. If it comes back, an instance with the old settings would continue it.\n')
   }

@@ -76,16 +76,12 @@ export const connectToPostgres = async (url: string, timeoutMs?: number): Promis
   }
 
   const sslMode = parameters.get('sslmode') ?? (parameters.get('ssl') === 'true' ? 'require' : 'prefer')
+  if (!sslModes.includes(sslMode)) {
+    throw new Error(`sslmode must be one of ${sslModes.join(', ')}`)
+  }
   if (usesSystemRoots && sslMode !== 'disable') {
     // Anyone can get a certificate from a public authority, so only the host name proves anything.
     return connect('verify-full')
-  }
-  if (!sslModes.includes(sslMode)) {
-    // 0.4.0 verifies the server in any unknown mode, so such a URL may be in use.
-    return connect('verify-full').catch((error: Error) => {
-      error.message += ` (sslmode must be one of ${sslModes.join(', ')})`
-      throw error
-    })
   }
   if (sslMode !== 'prefer' && sslMode !== 'allow') {
     return connect(sslMode)

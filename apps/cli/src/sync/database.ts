@@ -93,8 +93,8 @@ export class Database implements AsyncDisposable {
   }
 
   /**
-   * Locks the schema with the key that 0.4.0 holds for its whole session. The idle timeout frees the lock if this machine disappears, and
-   * `pg_temp` comes last, so that another client's temporary table cannot hide one of ours.
+   * Locks the schema. The idle timeout frees the lock if this machine disappears, and `pg_temp` comes last, so that another client's
+   * temporary table cannot hide one of ours.
    */
   async #begin(): Promise<void> {
     const [transaction] = await this.query<ServerTransaction>(`
@@ -113,7 +113,7 @@ export class Database implements AsyncDisposable {
       if (getErrorCode(error) !== lockNotAvailable) {
         throw error
       }
-      throw createAlreadyRunningError(this.schema, 'If version 0.4.0 ran through a pooler, make the pooler reconnect to free its lock.')
+      throw createAlreadyRunningError(this.schema)
     }
   }
 }

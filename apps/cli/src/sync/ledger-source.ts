@@ -132,7 +132,7 @@ export class LedgerSource {
 
   #explain({ status, problem, message }: LedgerError, scope: Scope): string {
     if (status === 404 || (!problem && !isRetryableStatus(status))) {
-      return `--service: ${this.#url} is not a Room Ledger service of version 0.4.0 or later (HTTP ${status})`
+      return `--service: ${this.#url} is not a Room Ledger service (HTTP ${status})`
     }
     if (status === 401) {
       return `--key-file: the service rejected the key in ${this.#keyFile}`

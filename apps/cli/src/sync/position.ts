@@ -18,7 +18,7 @@ export interface SyncPosition {
   /** The `recordedSince` of the next poll. */
   readonly changedSince: string
   readonly unfinishedPoll: Poll | null
-  /** A constraint requires this field. That stops a `sync` of 0.4.0 that is still running, and that knows nothing of the lease. */
+  /** A constraint of the stored tables requires this field. */
   readonly usesLease: true
 }
 

@@ -16,5 +16,5 @@ export class SyncError extends Error {
 export const getProblemType = (failure: unknown): LedgerError['type'] | undefined =>
   failure instanceof SyncError && failure.cause instanceof LedgerError ? failure.cause.type : undefined
 
-export const createAlreadyRunningError = (schema: string, advice = ''): SyncError =>
-  new SyncError(`--schema: another room-ledger sync is already running for the schema ${schema}. ${advice}`.trim(), { isTemporary: true })
+export const createAlreadyRunningError = (schema: string): SyncError =>
+  new SyncError(`--schema: another room-ledger sync is already running for the schema ${schema}.`, { isTemporary: true })

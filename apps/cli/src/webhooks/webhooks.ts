@@ -10,8 +10,7 @@ interface Webhook {
   readonly types: readonly string[] | null
   readonly roomId: string | null
   readonly batch: number | null
-  /** Absent if the service is older than 0.14.0. */
-  readonly headerNames?: readonly string[]
+  readonly headerNames: readonly string[]
   readonly state: string
   readonly why: string | null
   readonly position: string
@@ -42,7 +41,7 @@ const formatAttempts = (attempts: readonly DeliveryAttempt[]): string =>
   )
 
 const formatWebhook = (webhook: Webhook): string => {
-  const { name, url, types, roomId, batch, headerNames = [], state, why, position, waitingRooms, lastAnswers } = webhook
+  const { name, url, types, roomId, batch, headerNames, state, why, position, waitingRooms, lastAnswers } = webhook
   const batching = batch === null ? 'one at a time' : `up to ${batch} at a time`
   const lines = [
     ['name', name],
@@ -129,7 +128,7 @@ export const moveWebhook = async (name: string, options: MoveOptions): Promise<v
 
 export const replaceWebhookHeaders = async (name: string, options: HeadersOptions): Promise<void> => {
   const webhook = await callService<Webhook>(options, 'POST', webhookPath(name, '/headers'), { headers: readHeaders(options) })
-  printChangedTarget(options, webhook, `${webhook.headerNames?.length ? 'Replaced' : 'Removed'} the headers of ${name}`)
+  printChangedTarget(options, webhook, `${webhook.headerNames.length > 0 ? 'Replaced' : 'Removed'} the headers of ${name}`)
 }
 
 export const setWebhook = async (name: string, options: SetOptions): Promise<void> => {

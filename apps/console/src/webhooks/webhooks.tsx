@@ -16,25 +16,12 @@ import {
 } from './manage-webhook.js'
 import { HeadersField, toHeaders } from './webhook-headers.js'
 
-/** During a rolling upgrade or after a rollback, this page can get its list from 0.13.0, which lacks two fields. */
-const addMissingFields = ({ items }: { readonly items: readonly Webhook[] }): { readonly items: readonly Webhook[] } => ({
-  items: items.map((webhook) => {
-    const { headerNames = [], removedKeys = webhook.keyRemoved ? [webhook.createdBy.id] : [] }: Partial<Webhook> = webhook
-    return { ...webhook, headerNames, removedKeys }
-  }),
-})
-
 /** Lists the webhooks and the delivery status of each. */
 export const WebhooksPage = () => {
   const { layout, webhooks: texts, feed, fields } = useUiStrings()
   const [isCreating, setCreating] = useState(false)
   const [managedName, setManagedName] = useState<string>()
-  const webhooks = api.useQuery(
-    'get',
-    '/v1/webhooks',
-    { params: { query: { limit: 500 } } },
-    { refetchInterval: 5_000, select: addMissingFields },
-  )
+  const webhooks = api.useQuery('get', '/v1/webhooks', { params: { query: { limit: 500 } } }, { refetchInterval: 5_000 })
   const managedWebhook = webhooks.data?.items.find(({ name }) => name === managedName)
   const columns: readonly TableColumn<Webhook>[] = [
     {

@@ -41,13 +41,12 @@ const actions = new Map<unknown, readonly [CommandHandler, ((body: Fields) => Fi
 /**
  * Simulates an action in the vendor's client app. The body is `{roomId, account, action, platform?, clientIp?, …}`. The resulting
  * callbacks report `account` as the acting user and `platform` (default: Android) as OptPlatform. For bot actions, `bot` defaults to
- * `account`. The field `deed` is an alias of `action`.
+ * `account`.
  * @returns the vendor's response, or the validation errors of the request
  * @throws VendorApiError if the vendor would reject the action
  */
 export function runClientAction(context: SandboxContext, body: Fields): { response: object | void } | { errors: Record<string, string> } {
-  const { account, platform = 'Android', clientIp = '127.0.0.1' } = body
-  const name = body['action'] ?? body['deed']
+  const { action: name, account, platform = 'Android', clientIp = '127.0.0.1' } = body
   const definition = actions.get(name)
   const errors: Record<string, string> = {}
   if (!definition) {

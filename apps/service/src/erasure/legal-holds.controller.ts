@@ -32,8 +32,7 @@ export class LegalHoldsController {
   @RequireAnyScope('admin', 'audit:hold')
   @ApiOperation({
     summary: 'Place a legal hold on a room or an account',
-    description:
-      'Once the response is sent, no instance erases or empties what the hold covers, including events that are recorded later. After the first hold, releases before 0.3.0 must not use the ledger.',
+    description: 'Once the response is sent, no instance erases or empties what the hold covers, including events that are recorded later.',
   })
   async placeLegalHold(
     @Body() { roomId, account, scope, reason }: PlaceLegalHoldDto,

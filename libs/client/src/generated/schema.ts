@@ -1027,7 +1027,7 @@ export interface paths {
     put?: never
     /**
      * Place a legal hold on a room or an account
-     * @description Once the response is sent, no instance erases or empties what the hold covers, including events that are recorded later. After the first hold, releases before 0.3.0 must not use the ledger.
+     * @description Once the response is sent, no instance erases or empties what the hold covers, including events that are recorded later.
      */
     post: operations['placeLegalHold']
     delete?: never
@@ -5433,66 +5433,6 @@ export interface components {
       content: {
         'application/problem+json': components['schemas']['Problem']
       }
-    }
-    'account-in-use': {
-      headers: {
-        [name: string]: unknown
-      }
-      content?: never
-    }
-    'issuer-unavailable.store-unavailable.not-caught-up.not-ready.overloaded': {
-      headers: {
-        [name: string]: unknown
-      }
-      content?: never
-    }
-    'issuer-unavailable.store-unavailable.not-ready.overloaded': {
-      headers: {
-        [name: string]: unknown
-      }
-      content?: never
-    }
-    'issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded': {
-      headers: {
-        [name: string]: unknown
-      }
-      content?: never
-    }
-    'not-caught-up.issuer-unavailable.store-unavailable.not-ready.overloaded': {
-      headers: {
-        [name: string]: unknown
-      }
-      content?: never
-    }
-    'room-id-taken.room-record-deleted.vendor-not-permitted.vendor-refused.not-as-requested': {
-      headers: {
-        [name: string]: unknown
-      }
-      content?: never
-    }
-    'room-id-taken.room-record-deleted.vendor-not-permitted.vendor-refused.not-as-requested.operation-removed': {
-      headers: {
-        [name: string]: unknown
-      }
-      content?: never
-    }
-    'room-id-taken.vendor-not-permitted.vendor-refused.not-as-requested': {
-      headers: {
-        [name: string]: unknown
-      }
-      content?: never
-    }
-    'vendor-away.issuer-unavailable.store-unavailable.not-ready.overloaded': {
-      headers: {
-        [name: string]: unknown
-      }
-      content?: never
-    }
-    'vendor-away.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded': {
-      headers: {
-        [name: string]: unknown
-      }
-      content?: never
     }
   }
   parameters: never

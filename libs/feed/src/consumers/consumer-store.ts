@@ -61,8 +61,6 @@ export interface ConsumerRecord {
   readonly revision: number
   /** When the progress was last saved, if ever. */
   readonly savedAt?: string | undefined
-  /** The log position of that write. */
-  readonly savedAtPosition?: bigint | undefined
 }
 
 interface RegistryChanges {
@@ -110,7 +108,7 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
     }
     const record = { registration, progress: toProgress(registration, last?.data), revision: last?.revision ?? -1 }
     const hasSaved = last?.data['registration'] === registration.id
-    return hasSaved ? { ...record, savedAt: String(last.metadata['recordedAt']), savedAtPosition: last.position } : record
+    return hasSaved ? { ...record, savedAt: String(last.metadata['recordedAt']) } : record
   }
 
   /**

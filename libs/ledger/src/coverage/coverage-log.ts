@@ -16,10 +16,10 @@ export type ReportedRun = InstanceRun & {
 
 type Heartbeat = Pick<ReportedRun, 'id' | 'seen' | 'waitingSince' | 'signedRange' | 'evidence'>
 
-/** Release 0.4.0 drops a gap whose `cause` it does not know, so newer causes are stored as `rejecting`, with an `actualCause`. */
+/** Some causes are stored as `rejecting` with an `actualCause`, which marks the records that a restore carries over. */
 type StoredGap = GapSpan & { readonly actualCause?: CoverageCause; readonly outage?: Omit<Outage, 'from' | 'to'> }
 
-/** Older releases ignore a gap with this cause, and a restore by release 0.5.0 carries it over. They would warn of a new event type. */
+/** A resolution is stored as a `GapObserved` event with this cause. */
 export type StoredResolution = TimeSpan & {
   readonly cause: 'resolved'
   readonly actualCause: 'resolved'

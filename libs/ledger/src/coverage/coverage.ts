@@ -4,7 +4,6 @@ import {
   deriveCoverageGaps,
   isInstanceGone,
   isInstanceSilent,
-  isReporting,
   reportIntervalMs,
   reportRequestTimeoutMs,
   toCoverageGap,
@@ -200,12 +199,6 @@ export class Coverage {
 
   get proofs(): readonly string[] {
     return [...this.log.proofs, ...this.deps.tracker.arrival.state.proofs]
-  }
-
-  /** True while an instance of release 0.4.0 shares the store. */
-  get hasOlderInstance(): boolean {
-    const now = this.deps.now()
-    return this.isShared && this.log.runs.some((run) => run.signedRange === undefined && isReporting(run, now))
   }
 
   /** The instances whose `instance-silent` gap continues. */

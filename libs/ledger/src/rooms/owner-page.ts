@@ -119,7 +119,7 @@ const startOfTrail: PageStart = { segment: 0, skipCount: 0 }
 const findStart = async (timeline: RoomTimeline, cursor: string, options: OwnerTrailOptions): Promise<PageStart | undefined> => {
   const cursorKey = decodeListCursor(cursor, ['count', 'text'])
   if (!cursorKey) {
-    return findStartOfLegacyCursor(timeline, cursor, options)
+    return undefined
   }
   const [revision, link] = cursorKey
   const segment = findSegmentOfRevision(timeline, revision)
@@ -143,36 +143,3 @@ const findStart = async (timeline: RoomTimeline, cursor: string, options: OwnerT
 
 const findSegmentOfRevision = ({ segments }: RoomTimeline, revision: number): number =>
   segments.findIndex(({ revisions }) => revisions[0]! <= revision && revision <= revisions.at(-1)! && revisions.includes(revision))
-
-/**
- * Finds the start of a page for a cursor from an earlier release. Cursors from release 965de60 contain the event ID and the `link` field.
- * Cursors from release 9db1f1e contain only the event ID.
- */
-const findStartOfLegacyCursor = async (
-  timeline: RoomTimeline,
-  cursor: string,
-  options: OwnerTrailOptions,
-): Promise<PageStart | undefined> => {
-  const [eventId, link]: readonly (string | undefined)[] =
-    decodeListCursor(cursor, ['text', 'text']) ?? decodeListCursor(cursor, ['text']) ?? []
-  if (eventId === undefined) {
-    return undefined
-  }
-  for await (const ownerships of readOwnerships(timeline, options)) {
-    const index = ownerships.findIndex((item) => item.eventId === eventId && (link === undefined || item.link === link))
-    if (index >= 0) {
-      return { segment: findSegmentOfRevision(timeline, ownerships[index]!.revision), skipCount: index + 1 }
-    }
-  }
-  // An erasure changes event IDs, so the cursor may once have been valid. In that case, return the first page instead of an error.
-  return (await hasErasedFacts(timeline)) ? startOfTrail : undefined
-}
-
-const hasErasedFacts = async ({ roomId, reader, revision }: RoomTimeline): Promise<boolean> => {
-  for await (const events of reader.readRange(roomId, 0, revision)) {
-    if (events.some(({ metadata }) => metadata.erasure)) {
-      return true
-    }
-  }
-  return false
-}

@@ -38,8 +38,7 @@ export const readHistoryPage = async (current: RoomTimeline, query: HistoryQuery
   if (!hasFactsAsOf(timeline, query)) {
     return { refused: 'room-not-known-at', roomId, standpoint: { at, knownAt } } satisfies Refusal
   }
-  // Also accept cursors from release 9db1f1e, which contain a second number after the revision.
-  const cursorKey = cursor === undefined ? undefined : (decodeListCursor(cursor, ['count']) ?? decodeListCursor(cursor, ['count', 'count']))
+  const cursorKey = cursor === undefined ? undefined : decodeListCursor(cursor, ['count'])
   if (cursor !== undefined && !cursorKey) {
     return { refused: 'bad-cursor' } satisfies Refusal
   }

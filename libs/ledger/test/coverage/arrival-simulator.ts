@@ -35,7 +35,7 @@ export const simulate = ({ config = correctConfig, isShared = false } = {}) => {
     await travel(outside.responseMs)
     return isProxyUp ? undefined : 'ECONNREFUSED'
   }
-  const losses = { findOutages: async () => [], hasLossIn: async () => outside.hasLoss, findLastRecordedAt: () => -Infinity }
+  const losses = { findOutages: async () => [], hasLossIn: async () => outside.hasLoss }
 
   const start = async () => {
     const tracker = new RunTracker({ dataDir, inbox: { backlog: { waiting: 0, oldestReceivedAt: null } }, now, steadyNow: now, logger })

@@ -30,7 +30,7 @@ it('records no gap in a healthy week with quiet nights and single failed probes'
 })
 
 describe('the probe', () => {
-  it.each([0, 20, 40])('finds an outage that begins %i s into a quiet minute, and stores it for release 0.4.0', async (offset) => {
+  it.each([0, 20, 40])('finds an outage that begins %i s into a quiet minute, and stores it', async (offset) => {
     const { start, outside, store } = simulate()
     const instance = await start()
     await pass(120 + offset)
@@ -374,7 +374,7 @@ describe('after an upgrade', () => {
   })
 })
 
-it('stores the growing end of an open outage, which is all that release 0.4.0 reads', async () => {
+it('stores the growing end of an open outage', async () => {
   const { start, store } = simulate({ config: mirrorConfig })
   await start()
   await pass(300)

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest'
 import type { RoomEvent } from '#room'
-import { encodeListCursor } from '#store'
 import { created, destroyed, ownerChanged } from '../../../room/test/support/fixtures.js'
 import { readOwnerPage, type OwnersPage } from '../../src/rooms/owner-page.js'
 import { createTimelineFixture, projections, roomId } from './timeline-fixture.js'
@@ -34,17 +33,6 @@ describe.each([1, 80])('a cursor of the owner trail, with %i facts per segment',
     stream.events = [...events, lateFact]
 
     expect(await readPage({ cursor: nextCursor! })).toMatchObject({ items: remainingOwners.map((to) => ({ to })) })
-  })
-
-  it('continues after the event that it names, if an earlier release issued it', async () => {
-    const { stream, timelines } = createTimelineFixture(factsPerSegment)
-    stream.events = events
-    const readAfter = (...key: string[]) =>
-      timelines.query(roomId, (timeline) => readOwnerPage(timeline, { cursor: encodeListCursor(...key) }))
-
-    expect(await readAfter(events[1].id, 'inferred')).toMatchObject({ items: [{ to: 'carla' }, { to: 'dora' }] })
-    expect(await readAfter(events[2].id)).toMatchObject({ items: [] })
-    expect(await readAfter('unknown')).toMatchObject({ refused: 'bad-cursor' })
   })
 
   it('stays valid if the create callback arrives after the first owner change', async () => {

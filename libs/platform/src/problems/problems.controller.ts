@@ -19,11 +19,10 @@ export class ProblemsController {
   @Get(':slug')
   @ApiOperation({ summary: 'Get the explanation of a problem type, as JSON or HTML' })
   getProblemType(
-    @Param('slug') requestedSlug: string,
+    @Param('slug') slug: string,
     @Headers('accept') accept: string | undefined,
     @Res({ passthrough: true }) reply: FastifyReply,
   ) {
-    const slug = legacySlugs[requestedSlug] ?? requestedSlug
     if (!isProblemType(slug)) {
       throw new Problem({ type: 'not-found', detail: 'Unknown problem type. GET /problems lists all types.' })
     }
@@ -37,8 +36,6 @@ export class ProblemsController {
   }
 }
 
-/** Problem type slugs from an earlier release. Their URLs must keep working. */
-const legacySlugs: Readonly<Record<string, ProblemType>> = { 'still-unfit': 'still-not-recognised' }
 const isProblemType = (slug: string): slug is ProblemType => Object.hasOwn(problemTypes, slug)
 const describeProblemType = (slug: string) => ({ type: `/problems/${slug}`, ...problemTypes[slug as ProblemType] })
 

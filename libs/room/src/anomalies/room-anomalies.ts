@@ -9,9 +9,6 @@ export type { AnomalyOptions }
 export type AnomalyKind = keyof typeof anomalyFinders
 export const anomalyKinds = Object.keys(anomalyFinders) as AnomalyKind[]
 
-/** Maps the anomaly kind names of an earlier release (9db1f1e) to their current names. */
-export const legacyAnomalyKinds: Readonly<Record<string, AnomalyKind>> = { 'new-operator': 'operator-new-to-room' }
-
 /** By default, a callback is late if it arrives more than this long after the event that it reports. */
 export const defaultLateCallbackMs = 60_000
 

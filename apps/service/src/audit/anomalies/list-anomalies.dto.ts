@@ -1,5 +1,5 @@
 import { IntersectionType } from '@nestjs/swagger'
-import { anomalyKinds, legacyAnomalyKinds } from '#room'
+import { anomalyKinds } from '#room'
 import { CsvFormatDto } from '../../common/dto/csv.dto.js'
 import { OptionalTime, QueryBoolean, QueryEnumList, QueryInteger } from '../../common/dto/query-fields.js'
 import { PageDto } from '../../common/dto/read.dto.js'
@@ -15,7 +15,7 @@ export class RoutineAnomalyFilterDto {
 }
 
 class AnomalyFilterDto {
-  @QueryEnumList(anomalyKinds, 'The kinds of anomaly to return. Default: all', legacyAnomalyKinds)
+  @QueryEnumList(anomalyKinds, 'The kinds of anomaly to return. Default: all')
   kind?: string[]
 
   @OptionalRoomId('Return only anomalies for this room. Returns 404 if the room is not in the ledger.')

@@ -39,10 +39,6 @@ export class UnreportedChangeFinder implements LossSource {
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
 
-  findLastRecordedAt(): number {
-    return toMs(this.roomIndex.summarizeUnreported(new Date().toISOString()).callbackAt)
-  }
-
   /** Examines every change, because any number of attributes may have differed since a loss. It runs once for an outage. */
   async hasLossIn({ from, to }: TimeSpan): Promise<boolean> {
     // A withdrawn gap never returns, so a loss must not hide in the index's next batch.

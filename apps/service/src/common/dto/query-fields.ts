@@ -118,17 +118,10 @@ export const QueryTimeZone = (description: string): PropertyDecorator =>
     ParseWith(restorePlusSign),
   )
 
-/**
- * A comma-separated list of strings from a fixed set.
- * @param aliases Maps names from earlier releases to their current names.
- */
-export const QueryEnumList = (
-  values: readonly string[],
-  description: string,
-  aliases: Readonly<Record<string, string>> = {},
-): PropertyDecorator =>
+/** A comma-separated list of strings from a fixed set. */
+export const QueryEnumList = (values: readonly string[], description: string): PropertyDecorator =>
   OptionalField(
     { type: String, description: `${description}. Comma-separated: ${values.join(', ')}.` },
-    ParseWith((text) => text.split(',').map((name) => aliases[name] ?? name)),
+    ParseWith((text) => text.split(',')),
     IsIn([...values], { each: true }),
   )

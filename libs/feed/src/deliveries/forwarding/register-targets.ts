@@ -13,7 +13,7 @@ import { getDeliveryState } from '../engine/delivery-loop.js'
 import { getStreamsWithBacklog } from '../engine/delivery-state.js'
 import type { Predecessor } from './forward-target.js'
 
-/** Stored as the push settings of a target's registration, which older releases ignore. */
+/** Stored as the push settings of a target's registration. */
 type TargetSettings = {
   /** Whether the latest start had the target's URL. Releases up to 0.7.0 did not record this. */
   readonly state?: 'active' | 'removed' | 'replaced'
@@ -123,14 +123,10 @@ const chooseStartingPoint = async (
   replaced: ConsumerRecord,
 ): Promise<StartingPoint | undefined> => {
   if (returning && getState(returning) === 'replaced') {
-    return wasServedAfterRollback(returning, replaced) ? undefined : inheritProgress(replaced)
+    return inheritProgress(replaced)
   }
   return returning && (await leftWithBacklog(deps, returning)) ? mergeProgress(deps, returning, replaced) : inheritProgress(replaced)
 }
-
-/** Releases up to 0.7.0 serve a replaced target without recording the change. */
-const wasServedAfterRollback = (returning: ConsumerRecord, replaced: ConsumerRecord): boolean =>
-  (returning.savedAtPosition ?? -1n) > returning.registration.changedAtPosition && getLastActivity(returning) > getLastActivity(replaced)
 
 /** The removal is a target's latest event in the registry. The callbacks that were recorded after it are not the target's backlog. */
 const leftWithBacklog = async (deps: CallbackSourceDeps, target: ConsumerRecord): Promise<boolean> =>

@@ -165,18 +165,6 @@ it.each([
   expect(await readPending('c')).toBe(pending)
 })
 
-it('keeps the progress that the old URL made after a rollback', async () => {
-  const { start, record, readPending, consumers } = setUp()
-  await start('a')
-  await start('b')
-  await record('0')
-  await updateDeliveryState(consumers, 'a', (state) => ({ ...state, place: '0@room-a' }))
-
-  await start('a')
-
-  expect(await readPending('a')).toBe('')
-})
-
 it('hands a backlog to a replaced URL that returns, although that URL saved its progress last', async () => {
   const { start, record, readPending, consumers } = setUp()
   await start('ab')

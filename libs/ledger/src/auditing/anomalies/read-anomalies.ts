@@ -4,7 +4,6 @@ import {
   type AnomalyOptions,
   getAnomalyKey,
   compareAnomalyKeys,
-  legacyAnomalyKinds,
   isFact,
   toRoomStreamName,
   defaultLateCallbackMs,
@@ -31,17 +30,14 @@ type ScanKey = readonly [occurredAt: string, kind: string, eventId: string]
 
 const keyOf = ({ occurredAt, kind, eventIds }: Anomaly): ScanKey => [occurredAt, kind, eventIds.at(-1)!]
 
-/**
- * Decodes the cursor of a room-by-room scan, or returns undefined for any other cursor. Earlier releases used this cursor format for all
- * anomaly lists.
- */
+/** Decodes the cursor of a room-by-room scan, or returns undefined for any other cursor. */
 const decodeScanCursor = (cursor: string): ScanPosition | undefined => {
   const [roomId, occurredAt, kind, eventId]: readonly string[] =
     decodeListCursor(cursor, ['text', 'text', 'text', 'text']) ?? decodeListCursor(cursor, ['text']) ?? []
   if (roomId === undefined) {
     return undefined
   }
-  return occurredAt === undefined ? { roomId } : { roomId, key: [occurredAt, legacyAnomalyKinds[kind!] ?? kind!, eventId!] }
+  return occurredAt === undefined ? { roomId } : { roomId, key: [occurredAt, kind!, eventId!] }
 }
 
 const matchesFilter = (anomaly: Anomaly, { kinds, reviewed, routine, since = '', until }: AnomalyFilter): boolean =>
@@ -162,14 +158,10 @@ export const createAnomalyListReader = (
 
   return async (query: AnomaliesQuery): Promise<AnomalyListPage | Refusal> => {
     const { roomId, lateMs, cursor } = query
-    const from = cursor === undefined ? undefined : decodeScanCursor(cursor)
     const isIndexed = lateMs === defaultLateCallbackMs
-    if (from || (!isIndexed && roomId === undefined)) {
-      const isValidCursor = from ? roomId === undefined || (from.roomId === roomId && from.key !== undefined) : cursor === undefined
-      if (!isValidCursor) {
-        return { refused: 'bad-cursor' }
-      }
-      return scanRooms(sources, roomId === undefined ? iterateRoomIds(roomIndex, from) : [roomId], query, from)
+    if (!isIndexed && roomId === undefined) {
+      const from = cursor === undefined ? undefined : decodeScanCursor(cursor)
+      return cursor !== undefined && !from ? { refused: 'bad-cursor' } : scanRooms(sources, iterateRoomIds(roomIndex, from), query, from)
     }
     if (!isIndexed) {
       return listFromRoomStream(roomId!, query)

@@ -25,8 +25,6 @@ import { judgeRefusals, type RefusalJudgeDeps } from './refusal-judge.js'
 export interface LossSource {
   findOutages(): Promise<readonly OutageFinding[]>
   hasLossIn(span: TimeSpan): Promise<boolean>
-  /** Returns when any instance last recorded a callback. */
-  findLastRecordedAt(): number
 }
 
 export interface CallbackArrivalDeps extends Pick<ConfigWatchDeps, 'requirements' | 'readConfig'>, RefusalJudgeDeps {
@@ -44,7 +42,7 @@ export interface ArrivalVerdict extends Pick<ConfigSummary, 'missingCommands'> {
 }
 
 const checkIntervalMs = 1_000
-/** Release 0.4.0 sees an open outage only up to its latest record. A new one is due when the outage has grown by this share. */
+/** An open outage is recorded again when it has grown by this share, so that the stored record says how long it has lasted at least. */
 const recordAgainRatio = 0.05
 /** Refusals are judged at most this often on a shared store, because each judgment makes every instance write a report. */
 const refusalIntervalMs = 10_000
@@ -117,12 +115,7 @@ export class CallbackArrival {
   }
 
   private async decide(): Promise<void> {
-    const { coverage, tracker, losses, now } = this.deps
-    // An instance of release 0.4.0 reports no evidence, so use the time of the last callback in the store.
-    const lastRecordedAt = coverage.hasOlderInstance ? losses.findLastRecordedAt() : -Infinity
-    if (lastRecordedAt > findLastEvidence(coverage.evidence, 'delivery')) {
-      tracker.arrival.noteEvidence('delivery', lastRecordedAt)
-    }
+    const { coverage, tracker, now } = this.deps
     this.config.noteWorkingSettings()
     this.endOutages()
     for (const outage of coverage.openOutages) {

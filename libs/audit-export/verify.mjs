@@ -1,1 +1,0 @@
-../audit/verify.mjs
