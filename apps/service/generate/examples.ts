@@ -48,7 +48,7 @@ const values: Readonly<Record<string, readonly unknown[]>> = {
   'Webhook.why': [null],
   'WebhookBody.from': ['start'],
   'WebhookHeadersBody.headers': [{ Authorization: 'Bearer TOKEN' }],
-  'ServiceStatus.version': ['0.15.0'],
+  'ServiceStatus.version': ['1.0.0'],
   'ServiceStatus.nodeVersion': ['v24.11.0'],
   'ServiceStatus.checklist': [[{ id: 'reason-required', ok: true }]],
   'ProblemTypesItem.status': [404],

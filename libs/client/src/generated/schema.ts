@@ -11842,7 +11842,7 @@ export interface operations {
         content: {
           /**
            * @example {
-           *       "version": "0.15.0",
+           *       "version": "1.0.0",
            *       "nodeVersion": "v24.11.0",
            *       "startedAt": "2026-03-26T17:29:16.000Z",
            *       "store": {
