@@ -1,5 +1,6 @@
 import { stringify } from 'node:querystring'
 import aws4 from 'aws4'
+import { readErrorCode, readListing } from './s3-responses.js'
 import { sendSinkRequest, type SinkResponse } from './sink-request.js'
 
 export interface S3Settings {
@@ -47,20 +48,6 @@ export const getBucketUrl = (endpoint: string, bucket: string): URL => {
   url.pathname = `${url.pathname.replace(/\/+$/, '')}/${bucket}/`
   return url
 }
-
-/** Returns the content of every XML element with this name, without decoding it. */
-export const readElements = (xml: string, element: string): string[] =>
-  Array.from(xml.matchAll(new RegExp(`<${element}>(.*?)</${element}>`, 'gs')), ([, content]) => content!)
-
-const namedEntities: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'" }
-
-/** Returns the decoded text of the last XML element with this name, or an empty string if there is none. */
-export const readText = (xml: string, element: string): string =>
-  (readElements(xml, element).at(-1) ?? '').replaceAll(/&(#?)(\w+);/g, (entity, numberSign: string, name: string) =>
-    numberSign ? String.fromCodePoint(Number(`0${name}`)) : (namedEntities[name] ?? entity),
-  )
-
-export const readErrorCode = ({ body }: SinkResponse): string => /^\w{1,64}$/.exec(readText(body, 'Code'))?.[0] ?? 'no S3 error code'
 
 export interface S3Request {
   /** The name of a file under the sink's prefix. Without it, the request is for the bucket. */
@@ -115,7 +102,7 @@ export class S3Client {
     const failures: SinkResponse[] = []
     for (const url of [this.bucketUrl, toVirtualHostUrl(this.settings.endpoint, this.bucket)]) {
       const response = await this.sendTo(url, 'GET', { query: { prefix: `${this.prefix}checkpoint-`, 'max-keys': '1' } })
-      if (response.body.includes('<ListBucketResult')) {
+      if (readListing(response)) {
         return url
       }
       failures.push(response)

@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto'
-import { readErrorCode, readText, type S3Client } from './s3-client.js'
+import type { S3Client } from './s3-client.js'
+import { readDocument, readErrorCode } from './s3-responses.js'
 
 /** Implements `CheckpointSink.inspect` for a bucket. */
 export const inspectBucket = async (client: S3Client): Promise<readonly string[]> => {
@@ -17,14 +18,17 @@ const assertWritable = async (client: S3Client): Promise<void> => {
 }
 
 const findLockWeakness = async (client: S3Client): Promise<string | undefined> => {
-  const { ok, status, body } = await client.send('GET', { query: { 'object-lock': '' } })
+  const response = await client.send('GET', { query: { 'object-lock': '' } })
+  const { ok, status } = response
   if (!ok && status !== 404) {
     return `did not reveal whether it has Object Lock (status ${status}). Allow s3:GetBucketObjectLockConfiguration, or check the lock with your provider`
   }
-  if (readText(body, 'ObjectLockEnabled') !== 'Enabled' || !body.includes('<DefaultRetention>')) {
+  const lock = readDocument(response).ObjectLockConfiguration
+  const retention = lock?.Rule?.DefaultRetention
+  if (lock?.ObjectLockEnabled !== 'Enabled' || retention === undefined) {
     return 'does not lock its checkpoints, so removing them would hide a rollback. Turn on Object Lock with a default retention period'
   }
-  if (readText(body, 'Mode') === 'GOVERNANCE') {
+  if (retention.Mode === 'GOVERNANCE') {
     return 'has Object Lock in governance mode, which privileged users can bypass. Use compliance mode'
   }
   return undefined

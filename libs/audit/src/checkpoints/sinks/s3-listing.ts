@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
-import { readElements, readText, type S3Client } from './s3-client.js'
+import type { S3Client } from './s3-client.js'
+import { readListing, type Listing } from './s3-responses.js'
 import type { SinkResponse } from './sink-request.js'
 
 type Query = Readonly<Record<string, string>>
@@ -13,16 +14,14 @@ export interface ListedObject {
 /** The statuses with which a store rejects a kind of listing that it lacks, or that the access key may not use. */
 const unsupportedStatuses = [400, 403, 404, 405, 501]
 
-const isListing = ({ ok, body }: SinkResponse): boolean => ok && /<List(Bucket|Versions)Result/.test(body)
-
 /** Follows the dialect of the response, because a store may ignore the parameters that it does not know. */
-const getNextPageQuery = (page: string): Query => {
-  if (page.includes('<ListVersionsResult')) {
-    const versionMarker = readText(page, 'NextVersionIdMarker')
-    return { versions: '', 'key-marker': readText(page, 'NextKeyMarker'), ...(versionMarker && { 'version-id-marker': versionMarker }) }
+const getNextPageQuery = (page: Listing): Query => {
+  if (page.hasVersions) {
+    const versionMarker = page.NextVersionIdMarker
+    return { versions: '', 'key-marker': page.NextKeyMarker ?? '', ...(versionMarker && { 'version-id-marker': versionMarker }) }
   }
-  const token = readText(page, 'NextContinuationToken')
-  return token ? { 'list-type': '2', 'continuation-token': token } : { marker: readText(page, 'NextMarker') || readText(page, 'Key') }
+  const token = page.NextContinuationToken
+  return token ? { 'list-type': '2', 'continuation-token': token } : { marker: page.NextMarker || (page.Contents?.at(-1)?.Key ?? '') }
 }
 
 /**
@@ -40,17 +39,12 @@ export async function* listObjects(client: S3Client, namePrefix: string): AsyncG
     }
   }
   let previousQuery: Query | undefined
-  while (isListing(response)) {
-    const page = response.body
-    for (const entry of [...readElements(page, 'Version'), ...readElements(page, 'Contents')]) {
-      const isHidden = readText(entry, 'IsLatest') === 'false'
+  for (let page = readListing(response); page; page = readListing(response)) {
+    for (const { Key = '', VersionId, IsLatest } of [...(page.Version ?? []), ...(page.Contents ?? [])]) {
       // An object from before versioning was turned on has the version ID `null`.
-      yield {
-        file: readText(entry, 'Key').split('/').at(-1)!,
-        hiddenVersionId: isHidden ? readText(entry, 'VersionId') || 'null' : undefined,
-      }
+      yield { file: Key.split('/').at(-1)!, hiddenVersionId: IsLatest === 'false' ? VersionId || 'null' : undefined }
     }
-    if (readText(page, 'IsTruncated') !== 'true') {
+    if (page.IsTruncated !== 'true') {
       return
     }
     const query = getNextPageQuery(page)

@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto'
 import type { SinkStorage } from './listing-sink.js'
-import { readErrorCode, S3Client, type S3Request, type S3Settings } from './s3-client.js'
+import { S3Client, type S3Request, type S3Settings } from './s3-client.js'
+import { readErrorCode } from './s3-responses.js'
 import { inspectBucket } from './s3-inspection.js'
 import { listObjects } from './s3-listing.js'
 import type { SinkResponse } from './sink-request.js'
