@@ -95,11 +95,11 @@ module.exports = {
       to: { pathNot: lib('room') },
     },
     {
-      name: 'async-has-no-dependencies',
+      name: 'async-imports-only-p-timeout',
       comment: 'Every other library, including the SDK, may import it.',
       severity: 'error',
       from: { path: lib('async') },
-      to: { pathNot: lib('async') },
+      to: { pathNot: [lib('async'), 'node_modules/p-timeout/'] },
     },
     {
       name: 'client-imports-only-openapi-fetch',

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs'
+import { resolve } from 'node:path'
 import { defineConfig } from 'vite'
 import { conditions } from '../../vitest.config.js'
 
@@ -10,12 +11,17 @@ const banner = `// Verifies that a Room Ledger export is authentic and unmodifie
 const hashPolyfill = `var hash = (algorithm, data, encoding) =>
 	createHash(algorithm).update(data).digest(encoding === "buffer" ? undefined : encoding);`
 
-const license = readFileSync('node_modules/safe-stable-stringify/LICENSE', 'utf8')
+const licenses = ['@exodus/bytes', 'safe-stable-stringify']
+  .map((name) => `Includes ${name}.\n\n${readFileSync(`node_modules/${name}/LICENSE`, 'utf8')}`)
+  .join('\n')
+
+/** The package's build for browsers uses the built-in decoders. Its build for Node would add code pages that an auditor has to read. */
+const alias = { '@exodus/bytes/encoding-browser.js': resolve('node_modules/@exodus/bytes/encoding-browser.browser.js') }
 
 /** The build for `npm run verifier`, which bundles `room-ledger verify` into one file that needs only Node. */
 export default defineConfig({
   logLevel: 'warn',
-  resolve: { conditions },
+  resolve: { conditions, alias },
   ssr: { noExternal: true, resolve: { conditions } },
   plugins: [{ name: 'own-hash', renderChunk: (code) => code.replace(' hash,', '') }],
   build: {
@@ -29,7 +35,7 @@ export default defineConfig({
         entryFileNames: 'verify.mjs',
         banner,
         intro: hashPolyfill,
-        footer: `/*\nIncludes safe-stable-stringify.\n\n${license}*/\n`,
+        footer: `/*\n${licenses}*/\n`,
       },
     },
   },

@@ -5,7 +5,7 @@ import { defineConfig, type Plugin } from 'vite'
 
 const source = join(import.meta.dirname, 'src/verifying')
 const read = (name: string): string => readFileSync(join(source, name), 'utf8')
-const licenses = ['@noble/ed25519', '@noble/hashes', 'safe-stable-stringify']
+const licenses = ['@exodus/bytes', '@noble/ed25519', '@noble/hashes', 'safe-stable-stringify']
   .map((name) => `${name}:\n${readFileSync(`node_modules/${name}/LICENSE`, 'utf8')}`)
   .join('\n')
 
@@ -42,6 +42,7 @@ export default defineConfig({
     emptyOutDir: false,
     copyPublicDir: false,
     rolldownOptions: {
+      treeshake: { moduleSideEffects: false },
       input: join(source, 'page.ts'),
       output: { format: 'iife', entryFileNames: 'verify.js', footer: `/*\nThis file bundles the following packages.\n\n${licenses}*/\n` },
     },

@@ -118,22 +118,74 @@ var formatCell = (cell, ids) => {
 	if (cell instanceof CsvDate) return cell.date;
 	return typeof cell === "object" ? escapeForSpreadsheet(JSON.stringify(cell)) : String(cell);
 };
+// node_modules/@exodus/bytes/fallback/encoding.api.js
+function isAnyArrayBuffer(x) {
+	if (x instanceof ArrayBuffer) return true;
+	if (globalThis.SharedArrayBuffer && x instanceof SharedArrayBuffer) return true;
+	if (!x || typeof x.byteLength !== "number") return false;
+	const s = Object.prototype.toString.call(x);
+	return s === "[object ArrayBuffer]" || s === "[object SharedArrayBuffer]";
+}
+function fromSource(x) {
+	if (x instanceof Uint8Array) return x;
+	if (ArrayBuffer.isView(x)) return new Uint8Array(x.buffer, x.byteOffset, x.byteLength);
+	if (isAnyArrayBuffer(x)) {
+		if ("detached" in x) return x.detached === true ? /* @__PURE__ */ new Uint8Array() : new Uint8Array(x);
+		try {
+			return new Uint8Array(x);
+		} catch {
+			return /* @__PURE__ */ new Uint8Array();
+		}
+	}
+	throw new TypeError("Argument must be a SharedArrayBuffer, ArrayBuffer or ArrayBufferView");
+}
+function getBOMEncoding(input) {
+	const u8 = fromSource(input);
+	if (u8.length >= 3 && u8[0] === 239 && u8[1] === 187 && u8[2] === 191) return "utf-8";
+	if (u8.length < 2) return null;
+	if (u8[0] === 255 && u8[1] === 254) return "utf-16le";
+	if (u8[0] === 254 && u8[1] === 255) return "utf-16be";
+	return null;
+}
+// node_modules/@exodus/bytes/encoding-browser.browser.js
+var { TextDecoder: TextDecoder$1, TextEncoder, TextDecoderStream, TextEncoderStream } = globalThis;
+function normalizeEncoding(label) {
+	if (label === "utf-8" || label === "utf8" || label === "UTF-8" || label === "UTF8") return "utf-8";
+	if (label === "windows-1252" || label === "ascii" || label === "latin1") return "windows-1252";
+	if (/[^\w\t\n\f\r .:-]/i.test(label)) return null;
+	const l = `${label}`.trim().toLowerCase();
+	try {
+		return new TextDecoder$1(l).encoding;
+	} catch {}
+	if (l === "x-user-defined") return l;
+	if (l === "replacement" || l === "csiso2022kr" || l === "hz-gb-2312" || l === "iso-2022-cn" || l === "iso-2022-cn-ext" || l === "iso-2022-kr") return "replacement";
+	return null;
+}
+function legacyHookDecode(input, fallbackEncoding = "utf-8") {
+	const enc = getBOMEncoding(input) ?? normalizeEncoding(fallbackEncoding);
+	if (enc === "replacement") return input.byteLength > 0 ? "�" : "";
+	return new TextDecoder$1(enc).decode(input);
+}
 // libs/formats/src/decode-text.ts
 /**
-* Decodes a UTF-8 or UTF-16 text file and removes its byte order mark. Without a byte order mark, the encoding is detected from the first
-* character, which must be ASCII. In UTF-16, an ASCII character contains a zero byte, and the position of that byte reveals the byte order.
+* Decodes a text file by the Encoding Standard: as UTF-8, unless a byte order mark says UTF-16. The mark is removed. Other encodings leave
+* traces that `findEncodingProblem` reports.
 */
-var decodeText = (bytes) => {
-	const [first, second] = bytes;
-	if (first === 255 && second === 254 || first !== 0 && second === 0) return new TextDecoder("utf-16le").decode(bytes);
-	if (first === 254 && second === 255 || first === 0 && second !== 0) return new TextDecoder("utf-16be").decode(bytes);
-	return new TextDecoder("utf-8").decode(bytes);
+var decodeText = (bytes) => legacyHookDecode(bytes, "utf-8");
+/**
+* Says why decoded text is not what its author wrote, as the rest of a sentence about the file. Pass only the part that is used, because a
+* comment in a Windows code page does no harm.
+*/
+var findEncodingProblem = (text) => {
+	if (text.includes("\0")) return "has zero bytes, like UTF-16 without a byte order mark. Save the file as UTF-8";
+	return text.includes("�") ? "is not valid UTF-8. Save the file as UTF-8" : void 0;
 };
 // libs/formats/src/time-zone.ts
 /** The most recently used formatter. Creating one is slow, and callers usually convert many times in the same zone. */
 var cachedFormat;
 /**
-* Returns how far a time zone is ahead of UTC at the given time, in milliseconds.
+* Returns how far a time zone is ahead of UTC at the given time, in milliseconds. It asks `Intl` instead of `Temporal`, whose
+* polyfill would otherwise be part of the verifier.
 *
 * @param timeZone An IANA name or an offset such as `+08:00`. The default is the computer's time zone.
 */
@@ -4682,7 +4734,7 @@ var [tab, lineFeed, carriageReturn, space] = [
 * inside the file already fails verification.
 */
 var maxBlankLines = 1e3;
-/** Removes a byte order mark, and converts the content to UTF-8 if the mark indicates UTF-16. */
+/** Removes a byte order mark, and converts the content to UTF-8 if the mark indicates UTF-16. UTF-8 is passed on byte for byte. */
 async function* transcodeToUtf8(chunks) {
 	let decoder;
 	let prefix = asBytes(/* @__PURE__ */ new Uint8Array());
@@ -4692,10 +4744,9 @@ async function* transcodeToUtf8(chunks) {
 			bytes = joinBytes([prefix, bytes]);
 			prefix = bytes.length < 3 ? bytes : void 0;
 			if (prefix) continue;
-			const [first, second, third] = bytes;
-			if (first === 255 && second === 254) decoder = new TextDecoder("utf-16le");
-			else if (first === 254 && second === 255) decoder = new TextDecoder("utf-16be");
-			else if (first === 239 && second === 187 && third === 191) bytes = bytes.subarray(3);
+			const encoding = getBOMEncoding(bytes);
+			if (encoding === "utf-8") bytes = bytes.subarray(3);
+			else if (encoding) decoder = new TextDecoder(encoding);
 		}
 		yield decoder ? encodeUtf8(decoder.decode(bytes, { stream: true })) : bytes;
 	}
@@ -5634,11 +5685,14 @@ var writeFileDurably = (path, content, flag) => {
 * @throws UserError that names the option if the file cannot be read
 */
 var readFileOption = ([option, file]) => {
+	let text;
 	try {
-		return decodeText(readFileSync(file));
+		text = decodeText(readFileSync(file));
 	} catch (error) {
 		throw new UserError(`${option}: ${file} cannot be read (${getErrorCode(error)})`, { cause: error });
 	}
+	if (text.includes("\0")) throw new UserError(`${option}: ${file} ${findEncodingProblem(text)}`);
+	return text;
 };
 // apps/cli/src/verify.ts
 /** More rows than this would scroll the verdict off a terminal. */
@@ -5782,6 +5836,30 @@ await runCommand(() => {
 }, 2);
 export {};
 /*
+Includes @exodus/bytes.
+
+MIT License
+
+Copyright (c) 2024-2025 Exodus Movement
+
+Permission is hereby granted, free of charge, to any person obtaining a copy
+of this software and associated documentation files (the "Software"), to deal
+in the Software without restriction, including without limitation the rights
+to use, copy, modify, merge, publish, distribute, sublicense, and/or sell
+copies of the Software, and to permit persons to whom the Software is
+furnished to do so, subject to the following conditions:
+
+The above copyright notice and this permission notice shall be included in all
+copies or substantial portions of the Software.
+
+THE SOFTWARE IS PROVIDED "AS IS", WITHOUT WARRANTY OF ANY KIND, EXPRESS OR
+IMPLIED, INCLUDING BUT NOT LIMITED TO THE WARRANTIES OF MERCHANTABILITY,
+FITNESS FOR A PARTICULAR PURPOSE AND NONINFRINGEMENT. IN NO EVENT SHALL THE
+AUTHORS OR COPYRIGHT HOLDERS BE LIABLE FOR ANY CLAIM, DAMAGES OR OTHER
+LIABILITY, WHETHER IN AN ACTION OF CONTRACT, TORT OR OTHERWISE, ARISING FROM,
+OUT OF OR IN CONNECTION WITH THE SOFTWARE OR THE USE OR OTHER DEALINGS IN THE
+SOFTWARE.
+
 Includes safe-stable-stringify.
 
 The MIT License (MIT)

@@ -8,7 +8,7 @@ import { findDirectoryCycles } from './directory-cycles.js'
 /** Each entry has a rule, a file that violates it, and the module that the file imports. */
 const plantedViolations = [
   ['room-is-pure', 'libs/room/src/planted.ts', 'node:fs'],
-  ['async-has-no-dependencies', 'libs/async/src/planted.ts', '#store'],
+  ['async-imports-only-p-timeout', 'libs/async/src/planted.ts', '#store'],
   ['store-imports-only-formats', 'libs/store/src/planted.ts', '#room'],
   ['index-imports-only-room-store-formats', 'libs/index/src/planted.ts', '#audit'],
   ['rewrite-imports-no-higher-layer', 'libs/ledger/src/rewrite/planted.ts', '../erasure/eraser.js'],

@@ -24,7 +24,7 @@ export const adoptFiles = [
   'sep=;\nname;room id\nMorning;show-1\n# Closed;show-3\nEvening;show-2\n',
 ]
 
-const writeList = (content: string): string => {
+const writeList = (content: string | Buffer): string => {
   const directory = mkdtempSync(join(tmpdir(), 'room-ledger-list-'))
   onTestFinished(() => rmSync(directory, { recursive: true }))
   writeFileSync(join(directory, 'list'), content)
@@ -37,4 +37,40 @@ it.each(eraseFiles)('erase reads %j', async (content) => {
 
 it.each(adoptFiles)('adopt reads %j', async (content) => {
   expect(await readRoomIds(writeList(content))).toEqual(['show-1', 'show-2'])
+})
+
+/** The GBK bytes of the Chinese words for room number, data subject, note, and morning. */
+const gbk = { roomNumber: '\xB7\xBF\xBC\xE4\xBA\xC5', subject: '\xD6\xF7\xCC\xE5', note: '\xB1\xB8\xD7\xA2', morning: '\xD4\xE7\xBC\xE4' }
+const writeBytes = (bytes: string): string => writeList(Buffer.from(bytes, 'latin1'))
+
+it.each([
+  `room id,${gbk.note}\nshow-1,ok\nshow-2,ok\n`,
+  `room,${gbk.note}\nshow-1,${gbk.morning}\nshow-2,\n`,
+  `show-1,${gbk.morning}\nshow-2,${gbk.morning}\n`,
+])('adopt reads the ASCII IDs of a table in a Windows code page (case %#)', async (bytes) => {
+  expect(await readRoomIds(writeBytes(bytes))).toEqual(['show-1', 'show-2'])
+})
+
+it.each([`${gbk.roomNumber}\nshow-1\n`, `id,${gbk.roomNumber}\n1,show-1\n`, `No,${gbk.roomNumber}\n1,show-1\n`])(
+  'adopt rejects a table whose IDs may be under an unreadable name (case %#)',
+  (bytes) => expect(readRoomIds(writeBytes(bytes))).rejects.toThrow(/of line 1 cannot be read.*"CSV UTF-8"/),
+)
+
+it.each([
+  'account;Begr\xFCndung\nanna;Art. 17\nben;Art. 17\n',
+  `account,${gbk.note}\nanna,${gbk.morning}\nben,\n`,
+  `account,${gbk.note}\nanna,2026-03-01\nben,2026-03-02 10:00\n`,
+])('erase reads the ASCII accounts of a table in a Windows code page (case %#)', async (bytes) => {
+  expect(await readAccounts(writeBytes(bytes))).toMatchObject([{ account: 'anna' }, { account: 'ben' }])
+})
+
+it('erase needs --column if a column with an unreadable name could have the data subjects', async () => {
+  const file = writeBytes(`account,${gbk.subject}\nmia,anna\n`)
+
+  await expect(readAccounts(file)).rejects.toThrow(/Column 2 of line 1 cannot be read.*--column.*"CSV UTF-8"/)
+  expect(await readAccounts(file, 'account')).toMatchObject([{ account: 'mia' }])
+})
+
+it('names the cause if a list is UTF-16 without a byte order mark', async () => {
+  await expect(readRoomIds(writeList(Buffer.from('show-1\n', 'utf16le')))).rejects.toThrow('UTF-16 without a byte order mark')
 })

@@ -64,6 +64,11 @@ describe('reading a file line by line', () => {
     ])
   })
 
+  it('names the cause if a line is UTF-16 without a byte order mark', async () => {
+    const [line] = await writeAndReadLines(Buffer.from('{"body":{}}\r\n', 'utf16le'))
+    expect(line.why).toContain('UTF-16 without a byte order mark')
+  })
+
   it('flags a line with invalid UTF-8 and continues with the next', async () => {
     const lines = await writeAndReadLines(Buffer.concat([Buffer.from('one\n'), Buffer.from([0xff, 0xfe, 0x41, 0x0a]), Buffer.from('two')]))
     expect(lines.map(({ text, why }) => [text, why])).toEqual([

@@ -91,7 +91,7 @@ describe('room-ledger webhooks', () => {
     expect(stdout).not.toMatch(/ 500$/m)
   })
 
-  it('takes headers from a file in any usual encoding, and prints only their names', async () => {
+  it('takes headers from a file as Windows saves it, and prints only their names', async () => {
     const runWithFile = (content: string | Buffer, ...args: string[]) => {
       writeFileSync(join(directory, 'headers.txt'), content)
       return runWebhooks(...args, '--headers-file', 'headers.txt')
@@ -101,7 +101,7 @@ describe('room-ledger webhooks', () => {
     const created = await runWithFile(Buffer.from('\uFEFFX-Key: first-token\r\n', 'utf16le'), 'set', 'gated', '--url', first.url)
     await runWebhooks('test', 'gated')
     const refused = await runWebhooks('move', 'gated', '--url', second.url)
-    await runWithFile('\uFEFFAuthorization: Bearer second-token\n', 'move', 'gated', '--url', second.url)
+    await runWithFile(Buffer.from('# Büro\nAuthorization: Bearer second-token\n', 'latin1'), 'move', 'gated', '--url', second.url)
     await runWebhooks('test', 'gated')
 
     expect(created.stdout).toMatch(/^headers +x-key$/m)
@@ -112,6 +112,8 @@ describe('room-ledger webhooks', () => {
       ['X-Key: a\nthird-token', 'line 2 of headers.txt'],
       ['X-Key: third-token\nx-key: third-token', 'repeats the header x-key'],
       ['Host: third-token', '"Host"'],
+      [Buffer.from('# Gateway\nX-Key: third-token', 'utf16le'), 'UTF-16 without a byte order mark'],
+      [Buffer.from('X-Key: third-tokené', 'latin1'), 'is not valid UTF-8'],
     ] as const) {
       const { code, stderr } = await runWithFile(content, 'headers', 'gated')
       expect([code, stderr]).toEqual([1, expect.stringContaining(message)])

@@ -1,5 +1,5 @@
 /**
- * Small, dependency-free building blocks for asynchronous code: retry backoff, concurrency limits, per-key locking and batching,
+ * Small building blocks for asynchronous code: retry backoff, concurrency limits, per-key locking and batching,
  * timeouts, and periodic background tasks. Each file can be read on its own; `keyed-mutex.ts` is a good place to start.
  */
 export { Backoff, backoffDelay, type BackoffPolicy } from './backoff.js'

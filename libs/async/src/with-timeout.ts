@@ -1,3 +1,10 @@
+import pTimeout from 'p-timeout'
+
+const customTimers = {
+  setTimeout: ((callback: () => void, delayMs: number) => setTimeout(callback, delayMs).unref()) as typeof setTimeout,
+  clearTimeout: ((timer: NodeJS.Timeout) => clearTimeout(timer)) as typeof clearTimeout,
+}
+
 /**
  * Runs a task and stops waiting for it after `timeoutMs`. The task itself is not canceled, and the timer does not keep the process alive.
  *
@@ -9,13 +16,12 @@ export const withTimeout = async <Result, const Fallback = never>(
   task: () => Result | Promise<Result>,
   options?: { readonly fallback: Fallback },
 ): Promise<Result | NoInfer<Fallback>> => {
-  const result = task()
-  const timeout = Promise.withResolvers<Fallback>()
-  const expire = (): void => (options ? timeout.resolve(options.fallback) : timeout.reject(new Error(`Timed out after ${timeoutMs} ms.`)))
-  const timer = setTimeout(expire, timeoutMs).unref()
-  try {
-    return await Promise.race([result, timeout.promise])
-  } finally {
-    clearTimeout(timer)
+  const expire = (): Fallback => {
+    if (!options) {
+      throw new Error(`Timed out after ${timeoutMs} ms.`)
+    }
+    return options.fallback
   }
+  // A deadline that has passed still lets a finished task return its result.
+  return pTimeout(Promise.resolve(task()), { milliseconds: Math.max(1, timeoutMs), fallback: expire, customTimers })
 }

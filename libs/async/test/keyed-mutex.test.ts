@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from 'node:async_hooks'
 import { setTimeout as pause } from 'node:timers/promises'
 import { expect, it } from 'vitest'
 import { KeyedMutex } from '../src/index.js'
@@ -49,4 +50,12 @@ it('removes a key once all of its tasks have finished', async () => {
   await Promise.all(tasks)
   await pause(0)
   expect(mutex.lockedKeys).toBe(0)
+})
+
+it("runs a waiting task in its caller's async context, so that a trace gets its own vendor calls", async () => {
+  const mutex = new KeyedMutex()
+  const request = new AsyncLocalStorage<string>()
+  const run = (name: string) => request.run(name, () => mutex.runExclusive('room', async () => request.getStore()))
+
+  expect(await Promise.all([run('first'), run('second')])).toEqual(['first', 'second'])
 })

@@ -34,3 +34,9 @@ it.each(['utf8', 'utf16le'] as const)('reads a key that was saved as %s with a b
   writeFileSync(file, `\uFEFF${readFileSync(file, 'utf8').replaceAll('\n', '\r\n')}`, encoding)
   expect(readKeyFile(file).ok).toBe(true)
 })
+
+it('names the cause if a key is UTF-16 without a byte order mark', () => {
+  createKeyFile(file)
+  writeFileSync(file, readFileSync(file, 'utf8'), 'utf16le')
+  expect(readKeyFile(file).why).toContain('UTF-16 without a byte order mark')
+})

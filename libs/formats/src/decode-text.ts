@@ -1,14 +1,18 @@
+import { legacyHookDecode } from '@exodus/bytes/encoding-browser.js'
+
 /**
- * Decodes a UTF-8 or UTF-16 text file and removes its byte order mark. Without a byte order mark, the encoding is detected from the first
- * character, which must be ASCII. In UTF-16, an ASCII character contains a zero byte, and the position of that byte reveals the byte order.
+ * Decodes a text file by the Encoding Standard: as UTF-8, unless a byte order mark says UTF-16. The mark is removed. Other encodings leave
+ * traces that `findEncodingProblem` reports.
  */
-export const decodeText = (bytes: Uint8Array): string => {
-  const [first, second] = bytes
-  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) {
-    return new TextDecoder('utf-16le').decode(bytes)
+export const decodeText = (bytes: Uint8Array): string => legacyHookDecode(bytes, 'utf-8')
+
+/**
+ * Says why decoded text is not what its author wrote, as the rest of a sentence about the file. Pass only the part that is used, because a
+ * comment in a Windows code page does no harm.
+ */
+export const findEncodingProblem = (text: string): string | undefined => {
+  if (text.includes('\0')) {
+    return 'has zero bytes, like UTF-16 without a byte order mark. Save the file as UTF-8'
   }
-  if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) {
-    return new TextDecoder('utf-16be').decode(bytes)
-  }
-  return new TextDecoder('utf-8').decode(bytes)
+  return text.includes('\uFFFD') ? 'is not valid UTF-8. Save the file as UTF-8' : undefined
 }

@@ -1,8 +1,9 @@
 /**
  * Text format helpers that work in both Node and browsers. `csv.ts` writes CSV that is safe to open in a spreadsheet, and
- * `time-zone.ts` converts times between zones. The other files handle JSON in ways that `JSON.parse` cannot, such as reading a long number
+ * `calendar.ts` converts dates and times between zones. The other files handle JSON in ways that `JSON.parse` cannot, such as reading a long number
  * without losing digits; start with `scan-json.ts`.
  */
+export { findInstants, getStartOfDay, isCalendarDate } from './calendar.js'
 export { isAccountValue, jsonTokenPattern, readBodyValues, type BodyValue } from './body-values.js'
 export {
   CsvDate,
@@ -14,11 +15,11 @@ export {
   type CsvIdStyle,
   type CsvOptions,
 } from './csv.js'
-export { decodeText } from './decode-text.js'
+export { decodeText, findEncodingProblem } from './decode-text.js'
 export { parseHeaderLines } from './header-lines.js'
 export { readRawJsonMembers } from './raw-json-members.js'
 export { scanJson } from './scan-json.js'
 export { SerializedJson } from './serialized-json.js'
-export { getStartOfDay, getUtcOffsetMs } from './time-zone.js'
+export { getUtcOffsetMs } from './time-zone.js'
 export { tryParseJson } from './try-parse-json.js'
 export { sqliteContentSuffixes, sqliteFileSuffixes } from './sqlite-files.js'

@@ -1,10 +1,9 @@
-const dayMs = 24 * 3_600_000
-
 /** The most recently used formatter. Creating one is slow, and callers usually convert many times in the same zone. */
 let cachedFormat: { readonly timeZone: string; readonly format: Intl.DateTimeFormat } | undefined
 
 /**
- * Returns how far a time zone is ahead of UTC at the given time, in milliseconds.
+ * Returns how far a time zone is ahead of UTC at the given time, in milliseconds. It asks `Intl` instead of `Temporal`, whose
+ * polyfill would otherwise be part of the verifier.
  *
  * @param timeZone An IANA name or an offset such as `+08:00`. The default is the computer's time zone.
  */
@@ -18,13 +17,4 @@ export const getUtcOffsetMs = (unixMs: number, timeZone?: string): number => {
   const [, sign, hours = 0, minutes = 0, seconds = 0] = /GMT([+-])(\d\d):(\d\d)(?::(\d\d))?/.exec(cachedFormat.format.format(unixMs)) ?? []
   const offsetSeconds = Number(hours) * 3600 + Number(minutes) * 60 + Number(seconds)
   return (sign === '-' ? -offsetSeconds : offsetSeconds) * 1000
-}
-
-/** Returns when a date such as `2026-03-29` starts in a time zone, in Unix milliseconds. */
-export const getStartOfDay = (date: string, timeZone?: string): number => {
-  const utcMidnight = Date.parse(date)
-  // Daylight saving time may begin or end near midnight, so try the UTC offsets from both before and after the change.
-  const candidates = [utcMidnight - dayMs, utcMidnight + dayMs].map((time) => utcMidnight - getUtcOffsetMs(time, timeZone))
-  const timesInDay = candidates.filter((time) => time + getUtcOffsetMs(time, timeZone) >= utcMidnight)
-  return Math.min(...timesInDay)
 }

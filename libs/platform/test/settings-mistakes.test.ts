@@ -152,11 +152,13 @@ describe('.env file formats', () => {
       ['UTF-8', Buffer.from(content)],
       ['UTF-8 with a byte order mark', Buffer.from(`\uFEFF${content}`)],
       ['UTF-16 LE with a byte order mark', Buffer.from(`\uFEFF${content}`, 'utf16le')],
-      ['UTF-16 LE', Buffer.from(content, 'utf16le')],
       ['UTF-16 BE with a byte order mark', encodeUtf16Be(`\uFEFF${content}`)],
-      ['UTF-16 BE', encodeUtf16Be(content)],
     ])('reads every variable from a file encoded as %s', (_encoding, bytes) => {
       expect(loadEnvFile(bytes)).toEqual(variables)
+    })
+
+    it.each([Buffer.from(content, 'utf16le'), encodeUtf16Be(content)])('rejects UTF-16 without a byte order mark (case %#)', (bytes) => {
+      expect(() => loadEnvFile(bytes)).toThrow(/LIVE_BASE_URL on line \d+ .* byte order mark/)
     })
   })
 

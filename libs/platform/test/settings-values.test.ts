@@ -45,10 +45,19 @@ describe('loading secrets from files', () => {
   it.each([
     ['a byte order mark', Buffer.from(`\uFEFF${token}\r\n`)],
     ['UTF-16', Buffer.from(`\uFEFF${token}\r\n`, 'utf16le')],
-    ['big-endian UTF-16 without a mark', Buffer.from(token, 'utf16le').swap16()],
+    ['big-endian UTF-16', Buffer.from(`\uFEFF${token}`, 'utf16le').swap16()],
   ])('reads a secret from a file that uses %s', (_, content) => {
     const { live } = loadSettings({ ...env, LIVE_CALLBACK_TOKEN: '', LIVE_CALLBACK_TOKEN_FILE: writeSecret(content) })
     expect(live.callbackTokens).toEqual([token])
+  })
+
+  it.each([
+    [Buffer.from(token, 'utf16le'), 'UTF-16 without a byte order mark'],
+    [Buffer.from(`${token}é`, 'latin1'), 'is not valid UTF-8'],
+  ])('rejects a secret whose file would be misread (case %#)', (content, cause) => {
+    expect(listProblems({ LIVE_CALLBACK_TOKEN: '', LIVE_CALLBACK_TOKEN_FILE: writeSecret(content) })).toEqual([
+      expect.stringContaining(cause),
+    ])
   })
 
   it('rejects a secret that is set both directly and through its _FILE variable', () => {

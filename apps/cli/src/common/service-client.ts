@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { decodeText } from '#formats'
+import { decodeText, findEncodingProblem } from '#formats'
 import { isProxyVariable, SettingsError } from '#platform/settings'
 import { getErrorCode, UserError } from './run-command.js'
 import { loadProxySettings } from './settings.js'
@@ -186,9 +186,14 @@ export const readSecret = ([option, source]: NamedOptionValue<string>): string =
  * @throws UserError that names the option if the file cannot be read
  */
 export const readFileOption = ([option, file]: NamedOptionValue<string>): string => {
+  let text: string
   try {
-    return decodeText(readFileSync(file))
+    text = decodeText(readFileSync(file))
   } catch (error) {
     throw new UserError(`${option}: ${file} cannot be read (${getErrorCode(error)})`, { cause: error })
   }
+  if (text.includes('\0')) {
+    throw new UserError(`${option}: ${file} ${findEncodingProblem(text)}`)
+  }
+  return text
 }

@@ -49,6 +49,8 @@ const createRecordBuffer = (noun: 'line' | 'object') => {
         why = `the ${noun} is longer than ${maxRecordBytes} bytes`
       } else if (!isUtf8(bytes)) {
         why = `the ${noun} is not valid UTF-8`
+      } else if (bytes.subarray(-2).includes(0)) {
+        why = `the ${noun} has zero bytes, like UTF-16 without a byte order mark. Save the file as UTF-8`
       }
       clear()
       return { text: bytes.toString('utf8', 0, isTooLong ? previewBytes : undefined), why }

@@ -3,6 +3,7 @@ import { createReadStream } from 'node:fs'
 import { pipeline } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { createGunzip } from 'node:zlib'
+import { getBOMEncoding } from '@exodus/bytes/encoding-browser.js'
 import { transcodeToUtf8 } from '#audit/export/verify'
 import { getErrorCode, UserError } from '../common/run-command.js'
 
@@ -14,17 +15,16 @@ const unsupportedFormats: readonly (readonly [magic: string, command: string])[]
   ['504b0304', 'unzip -p'],
 ]
 
-const readMagicNumber = async (file: string): Promise<string> =>
-  (await buffer(createReadStream(file, { start: 0, end: 3 }))).toString('hex')
+const readFirstBytes = (file: string): Promise<Buffer> => buffer(createReadStream(file, { start: 0, end: 3 }))
 
 /**
  * Streams a file's text as UTF-8 chunks. It decompresses gzip and converts UTF-16.
  * @param from the number of bytes to skip in the resulting text
  */
 export async function* readTextChunks(file: string, from = 0): AsyncGenerator<Buffer> {
-  const firstBytes = await readMagicNumber(file)
-  const isGzip = firstBytes.startsWith('1f8b')
-  if (!isGzip && !/^(fffe|feff)/.test(firstBytes)) {
+  const firstBytes = await readFirstBytes(file)
+  const isGzip = firstBytes.toString('hex').startsWith('1f8b')
+  if (!isGzip && !getBOMEncoding(firstBytes)?.startsWith('utf-16')) {
     yield* createReadStream(file, { start: from, highWaterMark: 256 * 1024 }) as AsyncIterable<Buffer>
     return
   }
@@ -48,7 +48,7 @@ export const fingerprintFile = async (file: string): Promise<{ readonly identity
   const digest = createHash('sha256')
   let bytes = 0
   try {
-    const firstBytes = await readMagicNumber(file)
+    const firstBytes = (await readFirstBytes(file)).toString('hex')
     const [, command] = unsupportedFormats.find(([magic]) => firstBytes.startsWith(magic)) ?? []
     if (command !== undefined) {
       throw new UserError(`${file} is compressed. Decompress it first: ${command} ${file} > ${file}.ndjson`)

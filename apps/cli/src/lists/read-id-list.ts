@@ -1,5 +1,4 @@
-import { isUtf8 } from 'node:buffer'
-import { decodeText } from '#formats'
+import { decodeText, findEncodingProblem } from '#formats'
 import { readTextChunks } from '../import/read-text.js'
 import { getErrorCode, UserError } from '../common/run-command.js'
 import { quoteId, UnclearListError, type IdCandidate, type IdKind } from './id-candidate.js'
@@ -15,7 +14,9 @@ const codeFence = /^```\w*[ \t]*$/gm
  * @throws UserError if the file is unreadable, empty, or unclear, or if it has an invalid ID
  */
 export const readIdList = async (file: string, kind: IdKind): Promise<readonly IdCandidate[]> => {
-  const { text, isCodePage } = await readListText(file)
+  const text = await readListText(file)
+  // Spreadsheets save CSV in the Windows code page, which the file does not name. ASCII is the same in all of them.
+  const isCodePage = text.includes('\uFFFD')
   const entriesById = new Map<string, IdCandidate>()
   const errors: string[] = []
   for (const candidate of parseList(text.replace(codeFence, ''), file, kind)) {
@@ -43,11 +44,15 @@ const parseList = (text: string, file: string, kind: IdKind): readonly IdCandida
   try {
     return readJsonIds(text, kind) ?? readTableIds(text, kind)
   } catch (error) {
-    throw error instanceof UnclearListError ? new UserError(`${file}: nothing was ${kind.outcome}. ${error.message}`) : error
+    if (!(error instanceof UnclearListError)) {
+      throw error
+    }
+    const encodingHint = text.includes('\uFFFD') ? ' The file is not valid UTF-8, so saving it as "CSV UTF-8" may be enough.' : ''
+    throw new UserError(`${file}: nothing was ${kind.outcome}. ${error.message}${encodingHint}`)
   }
 }
 
-const readListText = async (file: string): Promise<{ readonly text: string; readonly isCodePage: boolean }> => {
+const readListText = async (file: string): Promise<string> => {
   const chunks = await Array.fromAsync(readTextChunks(file)).catch((error: unknown) => {
     throw new UserError(`${file} cannot be read (${getErrorCode(error)})`, { cause: error })
   })
@@ -55,17 +60,11 @@ const readListText = async (file: string): Promise<{ readonly text: string; read
   if (/^(504b0304|d0cf11e0)/.test(bytes.toString('hex', 0, 4))) {
     throw new UserError(`${file} is a workbook or an archive. Save the list as "CSV UTF-8".`)
   }
-  const isUtf16 = bytes.subarray(0, 2).includes(0)
-  if (isUtf16 || isUtf8(bytes)) {
-    return { text: decodeText(bytes), isCodePage: false }
+  const text = decodeText(bytes)
+  if (text.includes('\0')) {
+    throw new UserError(`${file} ${findEncodingProblem(text)}.`)
   }
-  // Spreadsheets save CSV in the Windows code page, which the file does not name. ASCII is the same in all of them. GBK comes first, so
-  // that a Chinese header is recognized.
-  try {
-    return { text: new TextDecoder('gbk', { fatal: true }).decode(bytes), isCodePage: true }
-  } catch {
-    return { text: bytes.toString('latin1').replaceAll('\u0085', '…'), isCodePage: true }
-  }
+  return text
 }
 
 /** Detects an ID that was changed on its way into the file. */

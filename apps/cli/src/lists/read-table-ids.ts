@@ -59,6 +59,10 @@ export const readTableIds = (text: string, kind: IdKind): readonly IdCandidate[]
   const dataRows = rows.slice(firstDataRow).filter((row) => !isLayoutRow(row))
   const comments = listComments(body, table)
   const headerRow = header && rows[header.rowIndex]
+  const isColumnCertain = headerRow && (kind.column !== undefined || (!kind.isStrict && isIdHeader(repeatedHeader!, kind)))
+  if (!isColumnCertain) {
+    assertNoUnreadableIdColumn(headerRow ? [headerRow] : rows.slice(0, firstDataRow + 1), dataRows, kind)
+  }
   if (kind.isStrict) {
     assertNoCommentIsData(comments, headerRow, kind)
     assertNothingIsGuessed(body, rows, dataRows, header, kind)
@@ -102,6 +106,23 @@ const isTotalRow = ({ cells }: Row, index: number, rows: readonly Row[]): boolea
 const hasDateColumn = (entry: string): boolean => {
   const parts = entry.split(/[|\p{Zs}]/u)
   return parts.length > 1 && parts.some((part) => dateOrTimestamp.test(part))
+}
+
+/**
+ * In a Windows code page, a Chinese column name is unreadable, and could be the name of the real ID column. A column of dates, or of text that
+ * is not ASCII, has no usable IDs.
+ * @throws UnclearListError
+ */
+const assertNoUnreadableIdColumn = (possibleHeaders: readonly Row[], dataRows: readonly Row[], { noun, isStrict }: IdKind): void => {
+  const isUnreadable = (name: string): boolean => /^\P{ASCII}/u.test(name) && name.includes('\uFFFD')
+  const mayBeId = (cell = ''): boolean => /^\p{ASCII}+$/u.test(cell) && !dateOrTimestamp.test(cell.split(' ')[0]!)
+  for (const { line, cells } of possibleHeaders) {
+    const column = cells.findIndex((name, index) => isUnreadable(name) && dataRows.some((row) => mayBeId(row.cells[index])))
+    if (column >= 0) {
+      const remedy = isStrict ? 'Select a column with an ASCII name, using --column NAME.' : `Name their column "${noun}".`
+      throw new UnclearListError(`Column ${column + 1} of line ${line} cannot be read, so it is unclear where the ${noun}s are. ${remedy}`)
+    }
+  }
 }
 
 /** Returns the lines that start with `#` outside a quoted cell, split into cells as if they were data. */

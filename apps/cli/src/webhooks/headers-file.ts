@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { decodeText, parseHeaderLines } from '#formats'
+import { decodeText, findEncodingProblem, parseHeaderLines } from '#formats'
 import { getErrorCode, UserError } from '../common/run-command.js'
 
 /**
@@ -7,7 +7,12 @@ import { getErrorCode, UserError } from '../common/run-command.js'
  * @throws UserError that quotes no value
  */
 export const readHeadersFile = (file: string): Readonly<Record<string, string>> => {
-  const result = parseHeaderLines(readText(file))
+  const text = readText(file)
+  const encodingProblem = findEncodingProblem(text.replaceAll(/^\s*#[^\0\r\n]*/gm, ''))
+  if (encodingProblem) {
+    throw new UserError(`--headers-file: ${file} ${encodingProblem}.`)
+  }
+  const result = parseHeaderLines(text)
   if ('headers' in result) {
     return result.headers
   }

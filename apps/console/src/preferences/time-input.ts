@@ -1,13 +1,5 @@
-import { getStartOfDay, getUtcOffsetMs } from '#formats'
+import { findInstants, getStartOfDay, getUtcOffsetMs, isCalendarDate } from '#formats'
 import { formatUtcOffset, toIntlTimeZone, type TimeZoneChoice } from './time-zone.js'
-
-const dayMs = 86_400_000
-
-/** Returns whether a date exists. `Date` alone would accept February 30 as March 2. */
-const isValidDate = (day: string): boolean => {
-  const time = new Date(`${day}T00:00Z`)
-  return !Number.isNaN(time.getTime()) && time.toISOString().startsWith(day)
-}
 
 /**
  * Returns every instant, in RFC 3339 format, that the text can refer to. The text is either an RFC 3339 timestamp or a time
@@ -20,7 +12,7 @@ export const parseTimeCandidates = (text: string, zone: TimeZoneChoice): readonl
   const iso = text.trim().replace(' ', 'T')
   // Require a full date, because `Date` accepts many other strings, even "5".
   const [day] = /^\d{4}-\d\d-\d\d/.exec(iso) ?? []
-  if (!day || !isValidDate(day)) {
+  if (!day || !isCalendarDate(day)) {
     return []
   }
   const timeZone = toIntlTimeZone(zone)
@@ -35,9 +27,7 @@ export const parseTimeCandidates = (text: string, zone: TimeZoneChoice): readonl
   if (hasOffset) {
     return [new Date(wallClock).toISOString()]
   }
-  const offsets = new Set([wallClock - dayMs, wallClock + dayMs].map((time) => getUtcOffsetMs(time, timeZone)))
-  const times = [...offsets].map((offset) => wallClock - offset).filter((time) => time + getUtcOffsetMs(time, timeZone) === wallClock)
-  return times.toSorted((a, b) => a - b).map((time) => new Date(time).toISOString())
+  return findInstants(new Date(wallClock).toISOString().slice(0, -1), timeZone).map((time) => new Date(time).toISOString())
 }
 
 /** Returns the instant that the text refers to, or undefined if the text is invalid or ambiguous. See `parseTimeCandidates`. */

@@ -2,7 +2,7 @@ import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject 
 import { existsSync, linkSync, lstatSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { createDirectoryDurably, replaceFileAtomically, syncDirectory } from '#files'
-import { decodeText } from '#formats'
+import { decodeText, findEncodingProblem } from '#formats'
 import { signRotationStatement } from '../notes/sign.js'
 import { createNoteVerifier } from '../notes/verifier.js'
 
@@ -26,8 +26,11 @@ export const readKeyFile = (file: string) => {
     }
     return unreadable(`contains a key of type ${privateKey.asymmetricKeyType}, not Ed25519`)
   } catch {
+    const encodingProblem = findEncodingProblem(text)
     // Discard the parser's message, because it could quote the key.
-    return unreadable('cannot be read: it is not an unencrypted private key in PEM format')
+    return unreadable(
+      `cannot be read: it is not an unencrypted private key in PEM format${encodingProblem ? `, and ${encodingProblem}` : ''}`,
+    )
   }
 }
 

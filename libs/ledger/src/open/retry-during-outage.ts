@@ -1,4 +1,4 @@
-import { setTimeout as delay } from 'node:timers/promises'
+import pRetry, { type RetryContext } from 'p-retry'
 import { StoreUnavailableError, type EventStore } from '#store'
 import { isSqliteBusyError } from '#store/sqlite-file'
 
@@ -15,20 +15,17 @@ export const retryDuringOutage = async (
   onWaiting: (message: string) => void,
 ): Promise<void> => {
   let lastReportedAt = -Infinity
-  for (;;) {
-    try {
-      return await task()
-    } catch (error) {
-      if (!(error instanceof StoreUnavailableError) || !(await isOutage(store, error))) {
-        throw error
-      }
-      if (performance.now() - lastReportedAt > reportIntervalMs) {
-        onWaiting(error.message)
-        lastReportedAt = performance.now()
-      }
+  const shouldRetry = async ({ error }: RetryContext): Promise<boolean> => {
+    if (!(error instanceof StoreUnavailableError) || !(await isOutage(store, error))) {
+      return false
     }
-    await delay(retryIntervalMs)
+    if (performance.now() - lastReportedAt > reportIntervalMs) {
+      onWaiting(error.message)
+      lastReportedAt = performance.now()
+    }
+    return true
   }
+  await pRetry(() => task(), { retries: Infinity, minTimeout: retryIntervalMs, factor: 1, shouldRetry })
 }
 
 const isOutage = async ({ engine }: EventStore, error: StoreUnavailableError): Promise<boolean> => {

@@ -1,3 +1,4 @@
+import { isCalendarDate } from '#formats'
 import type { TimeSource } from '#room'
 import type { FieldReader } from './field-reader.js'
 
@@ -53,7 +54,7 @@ const namedMonthPattern = /^(?:[a-z]{3}, )?(\d\d?)[ /-]([a-z]{3})[ /-](\d{4})[ :
 const parseDateString = (text: string): number | undefined => {
   const [, year, month, day, minutes, seconds = ':00', fraction = '0', offset = 'Z'] = isoPattern.exec(text) ?? []
   const time = year
-    ? isValidDate(`${year}-${month}-${day}`) &&
+    ? isCalendarDate(`${year}-${month}-${day}`) &&
       Date.parse(`${year}-${month}-${day}T${minutes}${seconds}.${fraction.padEnd(3, '0').slice(0, 3)}${normalizeOffset(offset)}`)
     : Date.parse(namedMonthPattern.exec(text)?.slice(1).join(' ') ?? '')
   return time && time > 0 ? Math.min(maxTimeMs, time) : undefined
@@ -63,12 +64,6 @@ const parseDateString = (text: string): number | undefined => {
 export const lacksUtcOffset = (value: unknown): boolean => {
   const match = typeof value === 'string' ? isoPattern.exec(value.trim()) : null
   return match !== null && match.at(-1) === undefined
-}
-
-/** Rejects impossible dates. `Date.parse` would read February 30 as March 2. */
-const isValidDate = (date: string): boolean => {
-  const time = Date.parse(`${date}T00:00:00Z`)
-  return !Number.isNaN(time) && new Date(time).toISOString().startsWith(date)
 }
 
 /** Converts an offset to RFC 3339 form: `+08` and `+0800` become `+08:00`. */

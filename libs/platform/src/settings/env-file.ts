@@ -19,8 +19,8 @@ const assignment = /^[ \t]*(?:export )?[ \t]*([\w.-]+)[ \t]*=(.*)$/
 
 /**
  * Fills in unset variables from a `.env` file. An empty variable counts as unset.
- * @param file The file's path. A missing file is ignored. The file may use UTF-8 or UTF-16, a byte order mark, any line endings, quotes,
- *   and `export`.
+ * @param file The file's path. A missing file is ignored. The file may use UTF-8, UTF-16 with a byte order mark, any line endings,
+ *   quotes, and `export`.
  * @throws SettingsError if the file is unreadable, or if a line that is meant for a setting would be ignored or misread. Such a line is
  *   rejected instead of corrected, because a ledger may already exist at the location that applies without it. If the setting
  *   itself is also given, an ignored line only causes a warning, because it may belong to another program.
@@ -103,7 +103,7 @@ const readText = (file: string): string => {
   }
 }
 
-/** Detects UTF-16 that was appended to a UTF-8 file, which shows as zero bytes, and the reverse, which shows as unrelated characters. */
+/** Finds a setting that would be ignored: UTF-16 without a byte order mark shows as zero bytes, and UTF-8 after one as unrelated characters. */
 const checkEncoding = ({ text, location }: EnvLine, settingNames: readonly string[]): SettingProblem | undefined => {
   const bytes = Buffer.from(text, 'utf16le')
   const otherDecodings = [bytes.toString('latin1'), bytes.swap16().toString('latin1'), text.includes('\0') ? text.replaceAll('\0', '') : '']
@@ -111,7 +111,10 @@ const checkEncoding = ({ text, location }: EnvLine, settingNames: readonly strin
   const variable = hiddenNames.find((name) => settingNames.includes(name))
   return variable === undefined
     ? undefined
-    : { variable, message: `on ${location} has a different encoding than the start of the file. Retype it, and save the file as UTF-8` }
+    : {
+        variable,
+        message: `on ${location} has another encoding than the file, which is UTF-16 only if it starts with a byte order mark. Retype it, and save the file as UTF-8`,
+      }
 }
 
 /** Matches the first word of a line, after any punctuation and any command that sets a variable in a shell, Dockerfile, or systemd unit. */

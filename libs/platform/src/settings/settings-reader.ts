@@ -1,7 +1,7 @@
 import { constants, existsSync, readFileSync } from 'node:fs'
 import type { BlockList } from 'node:net'
 import { resolve } from 'node:path'
-import { decodeText } from '#formats'
+import { decodeText, findEncodingProblem } from '#formats'
 import { hasMinPrefixLength, parseIpRanges } from './addresses.js'
 import type { Environment } from './environment.js'
 import { checkFileAccess } from './file-checks.js'
@@ -106,7 +106,8 @@ export const createSettingsReader = (env: Environment) => {
     if (value === '') {
       return reject(fileVariable, `${file} is empty. It must contain the value of the setting`)
     }
-    return hasPlaceholder(value) ? reject(fileVariable, `${file} ${placeholderMessage}`) : value
+    const problem = findEncodingProblem(value) ?? (hasPlaceholder(value) ? placeholderMessage : undefined)
+    return problem ? reject(fileVariable, `${file} ${problem}`) : value
   }
 
   const createNumberReader =

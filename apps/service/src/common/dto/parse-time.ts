@@ -1,7 +1,7 @@
 // Parses the times in requests. The result is in the ledger's format, UTC with milliseconds, or null if the text is invalid.
 
 import { isTimeZone } from 'class-validator'
-import { getStartOfDay } from '#formats'
+import { getStartOfDay, isCalendarDate } from '#formats'
 
 /** The smallest accepted Unix timestamp in milliseconds (March 1973). A smaller number is most likely in seconds by mistake. */
 export const minUnixTimestampMs = 1e11
@@ -49,9 +49,6 @@ export const parseTimeOrDate = (text: string, requestedZone: unknown): string | 
   const zone = restorePlusSign(String(requestedZone))
   return parseDate(text, isUnambiguousTimeZone(zone) ? zone : 'UTC')
 }
-
-/** Checks that the text is a real date. `Date.parse` alone would accept February 30 and treat it as a day in March. */
-const isCalendarDate = (text: string): boolean => /^\d{4}-\d\d-\d\d$/.test(text) && toTimestamp(Date.parse(text))?.startsWith(text) === true
 
 /** Formats a time as RFC 3339. Returns null outside the years 0000 to 9999, because such timestamps do not sort correctly as strings. */
 const toTimestamp = (unixMs: number): string | null => {

@@ -1,3 +1,4 @@
+import { getBOMEncoding } from '@exodus/bytes/encoding-browser.js'
 import { encodeUtf8, joinBytes, asBytes, type Bytes } from '#audit/crypto'
 
 /** A line of a file, without the line break. */
@@ -41,7 +42,7 @@ const [tab, lineFeed, carriageReturn, space] = [0x09, 0x0a, 0x0d, 0x20]
  */
 const maxBlankLines = 1_000
 
-/** Removes a byte order mark, and converts the content to UTF-8 if the mark indicates UTF-16. */
+/** Removes a byte order mark, and converts the content to UTF-8 if the mark indicates UTF-16. UTF-8 is passed on byte for byte. */
 export async function* transcodeToUtf8(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Bytes> {
   let decoder: InstanceType<typeof TextDecoder> | undefined
   let prefix: Bytes | undefined = asBytes(new Uint8Array())
@@ -53,13 +54,11 @@ export async function* transcodeToUtf8(chunks: AsyncIterable<Uint8Array>): Async
       if (prefix) {
         continue
       }
-      const [first, second, third] = bytes
-      if (first === 0xff && second === 0xfe) {
-        decoder = new TextDecoder('utf-16le')
-      } else if (first === 0xfe && second === 0xff) {
-        decoder = new TextDecoder('utf-16be')
-      } else if (first === 0xef && second === 0xbb && third === 0xbf) {
+      const encoding = getBOMEncoding(bytes)
+      if (encoding === 'utf-8') {
         bytes = bytes.subarray(3)
+      } else if (encoding) {
+        decoder = new TextDecoder(encoding)
       }
     }
     yield decoder ? encodeUtf8(decoder.decode(bytes, { stream: true })) : bytes

@@ -5,7 +5,7 @@ import { disableGrpcCompression } from './compression.js'
 import { enableGrpcConnectionTimeouts } from './connection-timeouts.js'
 import { disableGrpcSniForIpAddresses } from './server-name.js'
 import { ServerGuard } from './server-guard.js'
-import { withUtf8CertificateFiles } from './certificate-files.js'
+import { CertificateEncodingError, withUtf8CertificateFiles } from './certificate-files.js'
 
 /** The connection string is unusable. The message explains why, and never contains the password. */
 export class InvalidConnectionStringError extends Error {
@@ -142,6 +142,9 @@ const createClient = (connectionString: string, logger?: Logger): EventStoreDBCl
     )
     return catchUnhandledDiscoveryErrors(client)
   } catch (error) {
+    if (error instanceof CertificateEncodingError) {
+      throw createInvalidError(error.message)
+    }
     // The client's message is not passed on, because it may quote the connection string and its password.
     const isFileError = error instanceof Error && error.message.includes('certificate')
     throw createInvalidError(

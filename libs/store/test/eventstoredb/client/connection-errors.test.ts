@@ -33,13 +33,16 @@ describe.concurrent('opening a connection to EventStoreDB', () => {
     await cluster.close()
   })
 
-  it('connects with a CA certificate that was saved as UTF-16', async () => {
+  it('connects with a CA certificate that was saved as UTF-16, but only with a byte order mark', async () => {
     const double = await startDouble({ tls: true })
     const caFile = /tlsCAFile=(.+)/.exec(double.url)![1]!
     writeFileSync(caFile, `\uFEFF${readFileSync(caFile, 'utf8')}`, 'utf16le')
     const store = await openEsdbStoreWithoutProjections({ connectionString: double.url, retryForMs: 1_000 })
     expect(await store.head()).toBeTypeOf('bigint')
     await store.close()
+
+    writeFileSync(caFile, readFileSync(caFile).subarray(2))
+    await expect(openEsdbStoreWithoutProjections({ connectionString: double.url })).rejects.toThrow('UTF-16 without a byte order mark')
     await double.close()
   })
 
