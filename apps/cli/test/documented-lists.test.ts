@@ -47,13 +47,18 @@ it.each([
   `room id,${gbk.note}\nshow-1,ok\nshow-2,ok\n`,
   `room,${gbk.note}\nshow-1,${gbk.morning}\nshow-2,\n`,
   `show-1,${gbk.morning}\nshow-2,${gbk.morning}\n`,
+  `${gbk.note},${gbk.roomNumber},${gbk.note}\n1,show-1,${gbk.morning}\n2,show-2,2026-03-01\n`,
 ])('adopt reads the ASCII IDs of a table in a Windows code page (case %#)', async (bytes) => {
   expect(await readRoomIds(writeBytes(bytes))).toEqual(['show-1', 'show-2'])
 })
 
-it.each([`${gbk.roomNumber}\nshow-1\n`, `id,${gbk.roomNumber}\n1,show-1\n`, `No,${gbk.roomNumber}\n1,show-1\n`])(
-  'adopt rejects a table whose IDs may be under an unreadable name (case %#)',
-  (bytes) => expect(readRoomIds(writeBytes(bytes))).rejects.toThrow(/of line 1 cannot be read.*"CSV UTF-8"/),
+it.each([
+  `${gbk.roomNumber}\nshow-1\n`,
+  `id,${gbk.roomNumber}\n1,show-1\n`,
+  `No,${gbk.roomNumber}\n1,show-1\n`,
+  `${gbk.note},${gbk.roomNumber}\nanna,show-1\nben,show-2\n`,
+])('adopt rejects a table whose IDs may be under an unreadable name (case %#)', (bytes) =>
+  expect(readRoomIds(writeBytes(bytes))).rejects.toThrow(/of line 1 cannot be read.*"CSV UTF-8"/),
 )
 
 it.each([

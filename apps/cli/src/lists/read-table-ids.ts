@@ -46,7 +46,8 @@ export const readTableIds = (text: string, kind: IdKind): readonly IdCandidate[]
   const table = parseTable(body, declaredDelimiter, kind)
   const totalRows = new Set(table.rows.filter(isTotalRow))
   const rows = table.rows.filter((row) => !totalRows.has(row))
-  const header = findHeader(rows, kind)
+  const unreadableHeader = kind.isStrict ? undefined : findUnreadableHeader(rows)
+  const header = findHeader(rows, kind) ?? unreadableHeader
   if (!header && kind.column !== undefined) {
     throw new UnclearListError(`--column must be a name in the table's header, but no column is named ${quoteId(kind.column)}.`)
   }
@@ -60,7 +61,7 @@ export const readTableIds = (text: string, kind: IdKind): readonly IdCandidate[]
   const comments = listComments(body, table)
   const headerRow = header && rows[header.rowIndex]
   const isColumnCertain = headerRow && (kind.column !== undefined || (!kind.isStrict && isIdHeader(repeatedHeader!, kind)))
-  if (!isColumnCertain) {
+  if (!isColumnCertain && !(header && header === unreadableHeader)) {
     assertNoUnreadableIdColumn(headerRow ? [headerRow] : rows.slice(0, firstDataRow + 1), dataRows, kind)
   }
   if (kind.isStrict) {
@@ -108,17 +109,32 @@ const hasDateColumn = (entry: string): boolean => {
   return parts.length > 1 && parts.some((part) => dateOrTimestamp.test(part))
 }
 
-/**
- * In a Windows code page, a Chinese column name is unreadable, and could be the name of the real ID column. A column of dates, or of text that
- * is not ASCII, has no usable IDs.
- * @throws UnclearListError
- */
-const assertNoUnreadableIdColumn = (possibleHeaders: readonly Row[], dataRows: readonly Row[], { noun, isStrict }: IdKind): void => {
-  const isUnreadable = (name: string): boolean => /^\P{ASCII}/u.test(name) && name.includes('\uFFFD')
+/** In a Windows code page, a Chinese name decodes to replacement characters. */
+const isUnreadable = (name: string): boolean => /^\P{ASCII}/u.test(name) && name.includes('\uFFFD')
+
+/** Lists the columns whose name is unreadable, and that could have the IDs. Dates, row numbers, and text that is not ASCII are no IDs. */
+const listUnreadableIdColumns = (names: readonly string[], dataRows: readonly Row[]): readonly number[] => {
   const mayBeId = (cell = ''): boolean => /^\p{ASCII}+$/u.test(cell) && !dateOrTimestamp.test(cell.split(' ')[0]!)
+  return names.flatMap((name, column) => {
+    const values = dataRows.map(({ cells }) => cells[column])
+    const isRowNumber = column === 0 && names.length > 1 && values.every((value, index) => value === String(index + 1))
+    return isUnreadable(name) && !isRowNumber && values.some(mayBeId) ? [column] : []
+  })
+}
+
+/** Finds a header of several names that are all unreadable, if only one of its columns can have the IDs. */
+const findUnreadableHeader = (rows: readonly Row[]): Header | undefined => {
+  const rowIndex = countTitleRows(rows)
+  const names = rows[rowIndex]?.cells ?? []
+  const columns = listUnreadableIdColumns(names, rows.slice(rowIndex + 1))
+  return names.length > 1 && names.every(isUnreadable) && columns.length === 1 ? { rowIndex, column: columns[0]! } : undefined
+}
+
+/** @throws UnclearListError if the IDs could be in a column whose name is unreadable */
+const assertNoUnreadableIdColumn = (possibleHeaders: readonly Row[], dataRows: readonly Row[], { noun, isStrict }: IdKind): void => {
   for (const { line, cells } of possibleHeaders) {
-    const column = cells.findIndex((name, index) => isUnreadable(name) && dataRows.some((row) => mayBeId(row.cells[index])))
-    if (column >= 0) {
+    const [column] = listUnreadableIdColumns(cells, dataRows)
+    if (column !== undefined) {
       const remedy = isStrict ? 'Select a column with an ASCII name, using --column NAME.' : `Name their column "${noun}".`
       throw new UnclearListError(`Column ${column + 1} of line ${line} cannot be read, so it is unclear where the ${noun}s are. ${remedy}`)
     }
