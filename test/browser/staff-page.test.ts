@@ -70,7 +70,7 @@ withRequiredPrograms(['chromium'], "the dashboard guide's staff page", () => {
       }
       const { traffic, url } = await startProxy(() => world.url)
       const issueToken = (seconds: number) =>
-        issuer.token({ scope: 'rooms:read events:read', exp: Math.floor(Date.now() / 1000) + seconds })
+        issuer.token({ permissions: 'rooms:read events:read', exp: Math.floor(Date.now() / 1000) + seconds })
       let isIssuerDown = false
       const page = await openPage(url, () => (isIssuerDown ? Promise.reject(new Error('Bad Gateway')) : issueToken(3_600)))
       const expectAll = async (tag: string, text: string) => {

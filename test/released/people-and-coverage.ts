@@ -20,7 +20,7 @@ export const addCoverageAndAccessRecords = async (release: ReleaseApi): Promise<
 
 /** Stores a request that has `requestedBy.name`. */
 export const renameAsSignedInPerson = async (url: string, issuer): Promise<void> => {
-  const token = await issuer.token({ sub: 'staff-7', email: 'lee@team.example', scope: 'rooms:command' })
+  const token = await issuer.token({ sub: 'staff-7', email: 'lee@team.example', permissions: 'rooms:command' })
   const response = await fetch(`${url}/v1/rooms/karaoke-night`, {
     method: 'PATCH',
     headers: { Authorization: `Bearer ${token}`, 'Content-Type': 'application/json', Prefer: 'wait=5' },

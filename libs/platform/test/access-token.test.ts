@@ -6,6 +6,7 @@ const read = (claims: object, permissionsClaim?: string) => readAccessToken('JWT
 describe('the claims of an access token', () => {
   const claims = {
     scope: 'admin',
+    scp: ['audit:hold'],
     roles: ['rooms:read'],
     realm_access: { roles: ['audit:read'] },
     resource_access: { ledger: null, 'ledger.example.org': { roles: ['rooms:command'] } },
@@ -13,7 +14,9 @@ describe('the claims of an access token', () => {
   }
 
   it.each([
-    [undefined, ['rooms:read', 'admin']],
+    [undefined, ['rooms:read']],
+    ['scope', ['admin']],
+    ['scp', ['audit:hold']],
     ['roles', ['rooms:read']],
     ['realm_access.roles', ['audit:read']],
     ['resource_access.ledger.example.org.roles', ['rooms:command']],

@@ -127,7 +127,7 @@ describe('access control', () => {
     expect((await get('/guarded/strict', 'reader')).body.detail).toMatch(/admin.*audit:read/)
     expect((await get('/guarded', 'admin')).body.detail).toContain('rooms:read')
     expect((await get('/guarded/strict', 'auditor')).status).toBe(200)
-    expect((await get('/guarded', await issuer.token({ scope: 'admin' }))).status).toBe(403)
+    expect((await get('/guarded', await issuer.token({ permissions: 'admin' }))).status).toBe(403)
   })
 
   it("lets a method's access rule override the controller's rule", async () => {

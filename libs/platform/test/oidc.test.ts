@@ -12,7 +12,7 @@ describe('OIDC token verification', () => {
   const getOneMinuteFromNow = () => Math.floor(Date.now() / 1000) + 60
 
   it.each(['RS256', 'ES256', 'EdDSA'] as const)('accepts a token signed with %s and keeps only known scopes', async (alg) => {
-    const token = await issuer.token({ scope: 'openid rooms:read audit:read rooms:*' }, alg)
+    const token = await issuer.token({ permissions: 'openid rooms:read audit:read rooms:*' }, alg)
     expect(await createVerifier().verify(token)).toEqual({
       kind: 'oidc',
       id: 'ann',
@@ -24,15 +24,14 @@ describe('OIDC token verification', () => {
 
   it.each<[string, Record<string, unknown>, readonly string[]]>([
     ['no scope', {}, []],
-    ['scope as a string', { scope: 'openid  admin rooms:read admin' }, ['rooms:read', 'admin']],
-    ['scope as an array', { scope: ['admin', 'rooms:*'] }, ['admin']],
-    ['scp as a string', { scp: 'rooms:read' }, ['rooms:read']],
-    ['scp as an array', { scp: ['rooms:read', 'rooms:command'] }, ['rooms:read', 'rooms:command']],
+    ['roles as a string', { roles: 'openid  admin rooms:read admin' }, ['rooms:read', 'admin']],
+    ['roles as an array', { roles: ['admin', 'rooms:*'] }, ['admin']],
+    ['requested scopes', { scope: 'admin', scp: ['rooms:read', 'rooms:command'] }, []],
     ['permissions and an unrelated scope', { scope: 'openid profile', permissions: ['audit:read'] }, ['audit:read']],
     ['roles', { roles: ['events:read'] }, ['events:read']],
     ['malformed scope claims', { scope: 7, scp: { admin: true }, permissions: [['admin'], null, 7], roles: null }, []],
   ])('collects the known scopes from a token with %s', async (_, claims, scopes) => {
-    expect(await createVerifier().verify(await issuer.token({ scope: undefined, ...claims }))).toMatchObject({ id: 'ann', scopes })
+    expect(await createVerifier().verify(await issuer.token({ permissions: undefined, ...claims }))).toMatchObject({ id: 'ann', scopes })
   })
 
   it.each(['JWT', 'jwt', 'at+jwt', 'AT+JWT', 'application/at+jwt'])('accepts a token with the typ header %s', async (typ) => {

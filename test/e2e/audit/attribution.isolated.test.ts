@@ -20,8 +20,8 @@ describe('who acted, and why', () => {
     await issuer.close()
   })
 
-  const signIn = async (sub: string, name: string, scope: string): Promise<World['api']> => {
-    const token = await issuer.token({ sub, name, scope, exp: Date.now() / 1000 + 3_600 })
+  const signIn = async (sub: string, name: string, permissions: string): Promise<World['api']> => {
+    const token = await issuer.token({ sub, name, permissions, exp: Date.now() / 1000 + 3_600 })
     return (method, path) => world.anonymous[method](path).set('Authorization', `Bearer ${token}`)
   }
   const transfer = async (roomId: string, body: object, { id, name } = agent) => {

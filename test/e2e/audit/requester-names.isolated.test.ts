@@ -22,7 +22,7 @@ describe('the name of a person who signed in with OIDC', () => {
 
   /** Creates a room and transfers it as the person. Returns a function that sends more requests as that person. */
   const transferAs = async (roomId: string, sub: string, name: string) => {
-    const token = await issuer.token({ sub, name, scope: allScopes.join(' '), exp: Date.now() / 1000 + 3_600 })
+    const token = await issuer.token({ sub, name, permissions: allScopes.join(' '), exp: Date.now() / 1000 + 3_600 })
     const send: World['api'] = (method, path) => world.anonymous[method](path).set('Authorization', `Bearer ${token}`)
     await createRoomSteps(world).prepare('change-owner', roomId)
     await send('put', `/v1/rooms/${roomId}/owner`).send({ newOwner: 'ben', reason: 'T-1' }).set('Prefer', 'wait=10').expect(200)

@@ -23,19 +23,27 @@ describe('token authentication', () => {
     sub: 'eve',
     iat: getUnixSeconds(),
     exp: getUnixSeconds() + 60,
-    scope: allScopes.join(' '),
+    permissions: allScopes.join(' '),
   })
   const signWithHs256 = (key: string, kid = 'RS256') =>
     new SignJWT(buildClaims()).setProtectedHeader({ alg: 'HS256', kid }).sign(new TextEncoder().encode(key))
   /** Returns the token with a different header and its original signature. */
   const createTokenWithHeader = async (header: object) => {
-    const [, body, signature] = (await issuer.token({ scope: allScopes.join(' ') })).split('.')
+    const [, body, signature] = (await issuer.token({ permissions: allScopes.join(' ') })).split('.')
     return `${Buffer.from(JSON.stringify(header)).toString('base64url')}.${body}.${signature}`
   }
 
   it('grants exactly the scopes in a valid token', async () => {
     await getWithToken(await issuer.token()).expect(200)
     await getWithToken(await issuer.token(), '/v1/quarantine').expect(403)
+  })
+
+  it('grants nothing for scopes that were only requested, and names the setting', async () => {
+    const token = await issuer.token({ permissions: undefined, roles: [], scope: allScopes.join(' '), scp: allScopes })
+
+    for (const path of ['/v1/rooms', '/v1/audit/export', '/v1/erasures']) {
+      expect((await getWithToken(token, path).expect(403)).body.detail).toContain('OIDC_PERMISSIONS_CLAIM')
+    }
   })
 
   it.each<[string, () => string | Promise<string>]>([
@@ -45,7 +53,7 @@ describe('token authentication', () => {
     ['alg "none"', () => new UnsecuredJWT(buildClaims()).encode()],
     ['alg "None" and a signature', () => createTokenWithHeader({ alg: 'None', kid: 'ES256' })],
     ['alg "none" and a signature', () => createTokenWithHeader({ alg: 'none' })],
-    ['no signature', async () => (await issuer.token({ scope: 'admin' })).replace(/[^.]*$/, '')],
+    ['no signature', async () => (await issuer.token({ permissions: 'admin' })).replace(/[^.]*$/, '')],
     ['a header that names another algorithm', () => createTokenWithHeader({ alg: 'RS256', kid: 'RS256' })],
     ['an unknown critical header', () => createTokenWithHeader({ alg: 'ES256', kid: 'ES256', crit: ['eve'], eve: true })],
     [

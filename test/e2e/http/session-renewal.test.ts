@@ -83,7 +83,7 @@ describe.each(['sqlite', 'eventstoredb'] as const)('session renewal on %s', (eng
     skipMinutes(2)
     const renewedCookie = findCookie(await get(cookie).expect(200))!
     await world.restart()
-    user.claims = { scope: 'audit:read' }
+    user.claims = { permissions: 'audit:read' }
     skipMinutes(2)
     expect((await get(renewedCookie, '/session')).body.user).toMatchObject({ id: 'ann', name: 'ann@example.org', scopes: ['audit:read'] })
     await get(renewedCookie).expect(403)
@@ -128,8 +128,8 @@ describe.each(['sqlite', 'eventstoredb'] as const)('session renewal on %s', (eng
   })
 
   it('ends an event stream instead of using up the refresh token', async () => {
-    const { user, cookie } = await signIn(40, { scope: 'events:read' })
-    user.claims = { scope: 'events:read' }
+    const { user, cookie } = await signIn(40, { permissions: 'events:read' })
+    user.claims = { permissions: 'events:read' }
     const stream = await openSse(`${world.url}/v1/events/stream?after=now`, { headers: { Cookie: cookie } })
     onTestFinished(() => stream.disconnect())
     skipMinutes(2)

@@ -45,7 +45,7 @@ describe('OIDC sign-in', () => {
     })
     expect(signInResponse.headers['set-cookie']![0]).toMatch(/; Path=\/; Max-Age=\d{3}; HttpOnly; SameSite=Lax$/)
 
-    const token = await issuer.token({ scope: 'rooms:read' })
+    const token = await issuer.token({ permissions: 'rooms:read' })
     const redirectResponse = await followRedirect(await issuer.signIn(authorizationUrl.href, token), toCookieHeader(signInResponse)).expect(
       200,
     )

@@ -45,7 +45,7 @@ const startIssuerAndSink = async () => {
     certificate.remove()
   })
   const url = `https://secure.test:${(server.address() as AddressInfo).port}`
-  const accessToken = await new SignJWT({ iss: url, aud: 'room-ledger', sub: 'ann', scope: 'rooms:read' })
+  const accessToken = await new SignJWT({ iss: url, aud: 'room-ledger', sub: 'ann', permissions: 'rooms:read' })
     .setExpirationTime('1h')
     .setProtectedHeader({ alg: 'ES256', kid: 'only' })
     .sign(privateKey)

@@ -16,7 +16,12 @@ export const denyCommand = defineStep({
     if (!instance.isHealthy || system.model.mayBeErased(account)) {
       return
     }
-    const token = await system.issuer!.token({ sub: toCredentialId(name), name, scope: 'rooms:read', exp: clock.now() / 1000 + 3_600 })
+    const token = await system.issuer!.token({
+      sub: toCredentialId(name),
+      name,
+      permissions: 'rooms:read',
+      exp: clock.now() / 1000 + 3_600,
+    })
     await system.call(instance, 'DELETE', `/v1/rooms/with_${account}`, undefined, { authorization: `Bearer ${token}` })
   },
 })

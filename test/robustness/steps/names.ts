@@ -17,7 +17,7 @@ export const actAsEmployee = defineStep({
     }
     const name = system.employee
     const sub = toCredentialId(name)
-    const token = await system.issuer!.token({ sub, name, scope: allScopes.join(' '), exp: clock.now() / 1000 + 3_600 })
+    const token = await system.issuer!.token({ sub, name, permissions: allScopes.join(' '), exp: clock.now() / 1000 + 3_600 })
     const headers = { authorization: `Bearer ${token}` }
     // The vendor has no such room, so the request is recorded and causes no callback.
     await system.call(instance, 'DELETE', '/v1/rooms/office', undefined, headers)

@@ -1,17 +1,27 @@
 import { loadOidc, type Settings } from '#platform/settings'
-import { createErrorFinding, createOkFinding, type DoctorFinding } from './finding.js'
+import { createErrorFinding, createNoteFinding, createOkFinding, type DoctorFinding } from './finding.js'
+
+const defaultClaimsNote = createNoteFinding(
+  'sign-in',
+  'OIDC_PERMISSIONS_CLAIM is not set, so only the claims permissions and roles grant access. If your tokens list their permissions in another claim, such as scope, set it to that claim',
+)
 
 export const checkIssuer = async ({ oidc }: Pick<Settings, 'oidc'>): Promise<readonly DoctorFinding[]> => {
   if (!oidc) {
     return []
   }
-  const { origin } = new URL(oidc.issuer)
+  const discovery = await checkDiscovery(oidc.issuer)
+  return oidc.permissionsClaim === undefined ? [discovery, defaultClaimsNote] : [discovery]
+}
+
+const checkDiscovery = async (issuer: string): Promise<DoctorFinding> => {
+  const { origin } = new URL(issuer)
   try {
-    await (await loadOidc()).discoverJwksUrl(oidc.issuer)
-    return [createOkFinding('sign-in', `${origin} responds, and its discovery document matches OIDC_ISSUER`)]
+    await (await loadOidc()).discoverJwksUrl(issuer)
+    return createOkFinding('sign-in', `${origin} responds, and its discovery document matches OIDC_ISSUER`)
   } catch (error) {
     const { message, cause } = error as Error & { readonly cause?: NodeJS.ErrnoException }
-    const problem = `cannot use the discovery document of ${origin} (${cause?.code ?? message.replaceAll(oidc.issuer, origin)})`
-    return [createErrorFinding('sign-in', `OIDC_ISSUER: ${problem}. Check that the provider is up, and copy its issuer exactly`)]
+    const problem = `cannot use the discovery document of ${origin} (${cause?.code ?? message.replaceAll(issuer, origin)})`
+    return createErrorFinding('sign-in', `OIDC_ISSUER: ${problem}. Check that the provider is up, and copy its issuer exactly`)
   }
 }

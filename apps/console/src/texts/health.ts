@@ -172,7 +172,7 @@ export const healthTexts = {
       'api-keys': [undefined, '正在使用试用密钥：请在 API_KEYS_FILE 中为每个客户端设置自己的密钥。'],
       'oidc-permissions': [
         undefined,
-        '没有设置 OIDC_PERMISSIONS_CLAIM，而控制台登录会请求 admin：如果身份提供方照单授予，所有用户都会成为管理员。请将其设为包含角色的声明。',
+        'OIDC_PERMISSIONS_CLAIM 指向客户端请求的 scope，而控制台登录会请求 admin：如果身份提供方照单授予，所有用户都会成为管理员。请将其设为包含角色的声明。',
       ],
       'ledger-origin': [
         undefined,

@@ -5,7 +5,8 @@ import { scopes, type Credential } from '../routes/credential.js'
 const maxSubjectBytes = 255
 const maxNameBytes = 255
 const accessTokenTypes = ['jwt', 'at+jwt']
-const defaultPermissionsClaims = ['scope', 'scp', 'permissions', 'roles']
+/** `scope` and `scp` are not among them, because many providers grant any scope that a client requests. */
+export const defaultPermissionsClaims: readonly string[] = ['permissions', 'roles']
 /** In order of preference. Two people can have the same `name`. */
 const nameClaims = ['email', 'preferred_username', 'name']
 

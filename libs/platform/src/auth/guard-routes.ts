@@ -192,6 +192,9 @@ export interface AuthenticationRequest extends RequestCredentials {
   readonly onIdentified?: (requester: Requester) => void
 }
 
+const permissionsClaimHint =
+  "A token's scopes come from the claim that OIDC_PERMISSIONS_CLAIM names, or from permissions and roles if that setting is not set."
+
 /** Creates a function that identifies the requester and checks its scopes. */
 export const createAuthenticator =
   (resolveCredential: CredentialResolver) =>
@@ -206,9 +209,10 @@ export const createAuthenticator =
       'oneOf' in requiredScopes ? [requiredScopes.oneOf.find((scope) => scopes.includes(scope)) ?? requiredScopes.oneOf[0]] : requiredScopes
     const missing = required.filter((scope) => !scopes.includes(scope))
     if (missing.length > 0) {
+      const detail = `The credential lacks the ${missing.length === 1 ? 'scope' : 'scopes'} ${missing.join(' and ')}.`
       throw new Problem({
         type: 'forbidden',
-        detail: `The credential lacks the ${missing.length === 1 ? 'scope' : 'scopes'} ${missing.join(' and ')}.`,
+        detail: kind === 'oidc' ? `${detail} ${permissionsClaimHint}` : detail,
         headers: { 'WWW-Authenticate': `Bearer error="insufficient_scope", scope="${required.join(' ')}"` },
       })
     }

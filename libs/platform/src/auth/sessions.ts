@@ -3,6 +3,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import { LRUCache } from 'lru-cache'
 import { Problem } from '../problems/problem.js'
 import type { Settings } from '../settings/load-settings.js'
+import { defaultPermissionsClaims } from './access-token.js'
 import type { ApiKeys } from './api-keys.js'
 import type { Credential, Scope } from '../routes/credential.js'
 import type { AuthenticatedRequest } from '../routes/decorators.js'
@@ -74,7 +75,8 @@ export const createSessionManager = ({ secret, apiKeys, signOuts, renewer, oidc,
   })
   // Uses `maxSize` because `max` would allocate the cache's full memory at startup, which takes 20 ms.
   const revokedSessions = new LRUCache<string, true>({ maxSize: maxRevokedSessions, sizeCalculation: () => 1 })
-  const trustedIssuer = JSON.stringify([oidc?.issuer, oidc?.audience].concat(oidc?.permissionsClaim ?? []))
+  // A cookie contains its scopes, so a session must end when other claims grant them.
+  const trustedIssuer = JSON.stringify([oidc?.issuer, oidc?.audience].concat(oidc?.permissionsClaim ?? defaultPermissionsClaims))
 
   const getKeyFingerprint = (id: string): string | undefined => apiKeys?.findById(id)?.fingerprint
 

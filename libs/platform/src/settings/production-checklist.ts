@@ -64,8 +64,8 @@ export const buildProductionChecklist = (settings: Settings): readonly Checklist
     'real-vendor': [!settings.sandbox, 'LIVE_BASE_URL points to a sandbox instead of the vendor, so the rooms are not real'],
     'api-keys': [false, 'API_KEYS_FILE is not set, so clients do not have their own API keys'],
     'oidc-permissions': [
-      settings.oidc?.permissionsClaim !== undefined,
-      'OIDC_PERMISSIONS_CLAIM is not set, and console sign-in requests admin. A provider that grants requested scopes makes every user an admin. Set it to the claim that has the assigned roles',
+      !['scope', 'scp'].includes(settings.oidc?.permissionsClaim ?? ''),
+      'OIDC_PERMISSIONS_CLAIM names the requested scopes, and console sign-in requests admin. A provider that grants requested scopes makes every user an admin. Set it to the claim that has the assigned roles',
     ],
     'ledger-origin': [
       !ledgerOrigin.startsWith('room-ledger.local/'),

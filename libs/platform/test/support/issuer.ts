@@ -128,7 +128,7 @@ export const startIssuer = async () => {
     header: Readonly<Record<string, unknown>> = {},
   ): Promise<string> => {
     const now = Math.floor(Date.now() / 1000)
-    const payload = { iss: url, aud: 'room-ledger', sub: 'ann', iat: now, exp: now + 60, scope: 'rooms:read', ...claims }
+    const payload = { iss: url, aud: 'room-ledger', sub: 'ann', iat: now, exp: now + 60, permissions: 'rooms:read', ...claims }
     return new SignJWT(payload).setProtectedHeader({ alg, kid, ...header }).sign(keyPairs.get(alg)!.privateKey)
   }
 
@@ -142,7 +142,7 @@ export const startIssuer = async () => {
       keys = [...keys, { ...(await exportJWK(keyPairs.get('RS256')!.publicKey)), kid: 'any', use: 'sig' }]
       const key = await importPKCS8(await exportPKCS8(keyPairs.get('RS256')!.privateKey), 'RS512')
       const now = Math.floor(Date.now() / 1000)
-      const payload = { iss: url, aud: 'room-ledger', sub: 'ann', exp: now + 60, scope: 'rooms:read' }
+      const payload = { iss: url, aud: 'room-ledger', sub: 'ann', exp: now + 60, permissions: 'rooms:read' }
       return new SignJWT(payload).setProtectedHeader({ alg: 'RS512', kid: 'any' }).sign(key)
     },
     /** Replaces all keys with a single new ES256 key, and returns its ID. */
