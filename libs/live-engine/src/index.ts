@@ -29,7 +29,7 @@ export {
 } from './vendor-codes.js'
 export { lacksUtcOffset, toRfc3339, toUnixMs } from './translate/time.js'
 export { findTimeWarning, type TimeWarning } from './callbacks/time-warning.js'
-export { renewExpiredSignature } from './callbacks/renew-signature.js'
+export { omitSignature, signForForwarding } from './callbacks/stored-signature.js'
 export { describeClockLead, VendorClock } from './vendor-clock.js'
 export { postTestCallback } from './test-callback.js'
 export * from './wire/index.js'

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
-import { renewExpiredSignature, signCallback } from '#live-engine'
+import { signCallback } from '#live-engine'
+import { renewExpiredSignature } from '../src/callbacks/renew-signature.js'
 
 const buildQuery = (token: string, time: number) => `a=b+c%20&%73IGN=${signCallback(token, time)}&&requesttime=${time}&DeSign=1&flag`
 const query = buildQuery('old', 1_000)

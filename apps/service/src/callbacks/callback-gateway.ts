@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { BeforeHookRelay, InboxForwarder } from '#feed/deliveries'
 import { RunTracker } from '#ledger/coverage'
 import { CallbackIntake, type DrainedCallback, type Inbox } from '#ledger/inbox'
-import { createCallbackReader, renewExpiredSignature, type CallbackReader } from '#live-engine'
+import { createCallbackReader, signForForwarding, type CallbackReader } from '#live-engine'
 import type { Logger, Settings } from '#platform'
 import { isPlausibleTime } from '#room'
 import { recordForwardingAttempt } from '../deliveries/deliveries.metrics.js'
@@ -54,7 +54,7 @@ export class CallbackGateway {
           url,
           proxy,
           inbox,
-          renewSignature: (callback) => renewExpiredSignature(callback, live.callbackTokens, Date.now()),
+          renewSignature: (callback) => signForForwarding(callback, live.callbackTokens, Date.now()),
           logger,
           onAttempt: recordForwardingAttempt,
         }),

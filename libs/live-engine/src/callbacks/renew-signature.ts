@@ -16,8 +16,7 @@ export const renewExpiredSignature = (
   tokens: readonly string[],
   now: number,
 ): string | undefined => {
-  const parameters = new Map(Array.from(new URLSearchParams(query), ([name, value]) => [name.toLowerCase(), value]))
-  const original = { sign: parameters.get('sign'), requestTime: parameters.get('requesttime') }
+  const original = { sign: readParameter(query, 'sign'), requestTime: readParameter(query, 'requesttime') }
   const signedAt = Number(original.requestTime) * 1000
   const isExpired = now - signedAt > signatureLifetimeMs
   if (!isExpired || isVerified === false) {
@@ -30,9 +29,18 @@ export const renewExpiredSignature = (
     return undefined
   }
   const requestTime = String(Math.floor(now / 1000))
+  return replaceSignature(query, signCallback(token, requestTime), requestTime)
+}
+
+/** @param name In lower case. The vendor's parameter names are case-insensitive. */
+export const readParameter = (query: string, name: string): string | undefined =>
+  Array.from(new URLSearchParams(query)).find(([other]) => other.toLowerCase() === name)?.[1]
+
+/** Replaces the values of `Sign` and `RequestTime`, and keeps every other byte. */
+export const replaceSignature = (query: string, sign: string, requestTime: string): string => {
   const newValues = new Map([
     ['requesttime', requestTime],
-    ['sign', signCallback(token, requestTime)],
+    ['sign', sign],
   ])
   const pairs = query.split('&').map((pair) => {
     const [name = ''] = pair.split('=')

@@ -1,4 +1,5 @@
 import type { InboxForwarder } from '#feed/deliveries'
+import { omitSignature } from '#live-engine'
 import type { CallbackRequest } from '#room'
 import { isMirrorCopy, type QueryAndHeaders } from './original-request.js'
 
@@ -25,7 +26,7 @@ export class CallbackForwarding {
     if (isMirrorCopy(queryAndHeaders)) {
       return undefined
     }
-    const request = { ...queryAndHeaders, isVerified: this.requiresSignature }
+    const request = omitSignature({ ...queryAndHeaders, isVerified: this.requiresSignature })
     return body === rawBody ? request : { ...request, packed: rawBody.toString('base64') }
   }
 

@@ -2,8 +2,8 @@ import type { ForwardedCallback } from './callback-source.js'
 import type { DeliveryClient, HttpPostResult } from '../engine/delivery-client.js'
 import { appendQueryString } from './forward-target.js'
 
-/** Returns the callback's query string with a current signature, or undefined if the callback needs none or must not get one. */
-export type SignatureRenewer = (callback: ForwardedCallback) => string | undefined
+/** Returns the callback's query string and headers with a current signature. */
+export type SignatureRenewer = (callback: ForwardedCallback) => Pick<ForwardedCallback, 'query' | 'headers'>
 
 /** Makes one attempt to forward a callback. It never throws. */
 export type CallbackSender = (callback: ForwardedCallback, timeoutMs?: number) => Promise<HttpPostResult>
@@ -15,6 +15,6 @@ export type CallbackSender = (callback: ForwardedCallback, timeoutMs?: number) =
 export const createCallbackSender =
   (client: DeliveryClient, url: string, renewSignature?: SignatureRenewer): CallbackSender =>
   (callback, timeoutMs) => {
-    const query = renewSignature?.(callback) ?? callback.query
-    return client.post(appendQueryString(url, query), callback.headers, callback.body, { timeoutMs })
+    const { query, headers } = renewSignature?.(callback) ?? callback
+    return client.post(appendQueryString(url, query), headers, callback.body, { timeoutMs })
   }
