@@ -38,6 +38,7 @@ export { createFairScheduler, createRequestLimiter } from './http/request-limite
 export { registerStrictJson } from './http/strict-json.js'
 export { RouteGuard } from './http/route.guard.js'
 export { validationPipe } from './http/validation.js'
+export { renderMetrics } from './observability/render-metrics.js'
 export { HEALTH_CHECKS, HealthController, type HealthCheck, type HealthResult } from './observability/health.js'
 export {
   metricsRegistry,

@@ -306,26 +306,28 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
     await server.expectProblems('newer', ['unreadable'])
     await expectOtherRoomsToWork()
     const { body } = await server.world.anonymous.get('/health/ready').expect(200)
-    expect(body).toMatchObject({ directory: 'stuck', details: { directory: { stuckAt: { stream: 'room-newer', position } } } })
+    expect(body).toMatchObject({ directory: 'stuck', details: { directory: { stuckAt: { position } } } })
+    expect(JSON.stringify(body)).not.toContain('newer')
+    expect((await server.world.anonymous.get('/metrics').expect(200)).text).not.toContain('newer')
     const { text } = await server.world.api('get', '/metrics').expect(200)
     expect(text).toContain(`room_ledger_read_model_stuck{model="directory",stream="room-newer",position="${position}"} 1`)
-    expect(await findDoctorLines('is stuck')).toEqual([expect.stringMatching(`^fix .* position ${position}, in stream room-newer`)])
+    expect(await findDoctorLines('is stuck')).toEqual([expect.stringMatching(`^fix .* position ${position}`)])
 
     await server.admin.tombstoneStream('room-newer')
     await server.expectProblems('newer', ['hard-deleted'])
     expect((await server.world.anonymous.get('/health/ready').expect(200)).body.directory).toBeUndefined()
   })
 
-  it('reports the stream and position at which the Merkle tree is stuck, until it can be updated again', async () => {
+  it('reports the position at which the Merkle tree is stuck, until it can be updated again', async () => {
     using db = new DatabaseSync(getReadModelFilePath(server.world.directory, 'audit'), { timeout: 5_000 })
     await server.waitForReadModels()
     db.exec(`CREATE TRIGGER fail BEFORE UPDATE ON tree BEGIN SELECT RAISE(ABORT, 'The disk is broken'); END`)
     await server.create('unaudited')
 
     const readTree = async () => (await server.world.anonymous.get('/health/ready').expect(200)).body.details.tree
-    const stuckAt = { stream: 'room-unaudited', position: expect.stringMatching(/^\d+$/) as string }
+    const stuckAt = { position: expect.stringMatching(/^\d+$/) as string }
     await expect.poll(readTree).toMatchObject({ state: 'stuck', stuckAt })
-    expect(await findDoctorLines('is stuck')).toEqual([expect.stringMatching(/^fix .* Merkle tree .* room-unaudited/)])
+    expect(await findDoctorLines('is stuck')).toEqual([expect.stringMatching(/^fix .* Merkle tree .* position \d+/)])
 
     db.exec('DROP TRIGGER fail')
     await expect.poll(readTree).toEqual({ status: 'up' })

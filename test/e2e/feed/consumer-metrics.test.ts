@@ -5,7 +5,7 @@ import { createWorld } from '../../support/service/world.js'
 it("reports a consumer's lag in the metrics, and does not count its acknowledgment as a lag of the read models", async () => {
   const world = await createWorld()
   onTestFinished(() => world.close())
-  const readMetrics = async () => (await world.anonymous.get('/metrics')).text
+  const readMetrics = async () => (await world.api('get', '/metrics')).text
   await world.api('put', '/v1/consumers/measured').send({ from: 'now' }).expect(201)
   await sendCallbacks(world, buildCreateCallback('measured', 'anna', Date.now() - 1_000), buildDestroyCallback('measured', Date.now()))
 

@@ -224,7 +224,7 @@ describe('the webhook API', () => {
     // On a busy machine, a check or a gauge may time out and report nothing.
     const getDeliveryReadiness = async () => (await world().anonymous.get('/health/ready').expect(200)).body.details.deliveries
     expect(await eventually(getDeliveryReadiness, (deliveries) => deliveries.failing > 0)).toMatchObject({ failing: 1, status: 'up' })
-    const getMetrics = async () => (await world().anonymous.get('/metrics').expect(200)).text
+    const getMetrics = async () => (await world().anonymous.get('/metrics').auth('admin', { type: 'bearer' }).expect(200)).text
     await expect.poll(getMetrics).toMatch(/^room_ledger_webhook_attempts_total\{webhook="fails",result="failed"\} \d/m)
     await expect.poll(getMetrics).toMatch(/^room_ledger_webhook_lag\{webhook="fails"\} 1$/m)
     await expect.poll(getMetrics).toMatch(/^room_ledger_webhook_waiting_seconds\{webhook="fails"\} \d/m)

@@ -7,7 +7,7 @@ import { isInUse } from './is-in-use.js'
 const titles = { directory: 'The room index', tree: 'The Merkle tree' }
 
 interface CheckDetail {
-  readonly stuckAt?: { readonly stream: string | null; readonly position: string }
+  readonly stuckAt?: { readonly position: string }
   readonly credentialsFingerprint?: string
   readonly problem?: string | null
   readonly confirmedByCallbacks?: boolean
@@ -83,8 +83,9 @@ const checkReadModels = (details: ReadinessDetails): readonly DoctorFinding[] =>
     if (!stuckAt) {
       return []
     }
-    const location = `position ${stuckAt.position}${stuckAt.stream === null ? '' : `, in stream ${stuckAt.stream}`}`
-    return [createErrorFinding('read models', `${title} is stuck at ${location}. The service log has the cause`)]
+    return [
+      createErrorFinding('read models', `${title} is stuck at position ${stuckAt.position}. The service log has the stream and the cause`),
+    ]
   })
   return findings.length > 0 ? findings : [createOkFinding('read models', 'the room index and the Merkle tree follow the log')]
 }

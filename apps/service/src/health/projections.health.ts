@@ -26,9 +26,10 @@ export class ProjectionsHealthCheck implements HealthCheck {
       return { ok: true, detail: { state: 'unknown', reason: 'the store is not responding' } }
     }
     const isDown = statuses.some((projection) => projection.status !== 'Running' && findFaultedOutputStream(projection) === undefined)
-    const entries = statuses.map(({ name, status, stateReason, ...progress }) => [
+    // `stateReason` can name a room's stream, and this endpoint is public.
+    const entries = statuses.map(({ name, status, ...progress }) => [
       name,
-      { status, stateReason, caughtUp: progress.caughtUp, lag: calculateLag(progress), position: String(progress.position) },
+      { status, caughtUp: progress.caughtUp, lag: calculateLag(progress), position: String(progress.position) },
     ])
     const isFaulted = statuses.some(({ status }) => status === 'Faulted')
     return { ok: !isDown, detail: { ...Object.fromEntries(entries), ...(isFaulted && { state: 'stuck' }) } }

@@ -77,10 +77,10 @@ export class ReadModelMonitor {
     }
   }
 
-  /** Returns the fields that a read model's health check adds to its details. */
-  describe(name: ReadModelName): { readonly state?: 'stuck'; readonly stuckAt?: StuckEventLocation } {
+  /** Returns the fields that a read model's health check adds to its details. They are public, so they do not name the stream. */
+  describe(name: ReadModelName): { readonly state?: 'stuck'; readonly stuckAt?: Pick<StuckEventLocation, 'position'> } {
     const stuckAt = this.findStuckLocation(name)
-    return stuckAt ? { state: 'stuck', stuckAt } : {}
+    return stuckAt ? { state: 'stuck', stuckAt: { position: stuckAt.position } } : {}
   }
 
   private async checkAll(): Promise<void> {

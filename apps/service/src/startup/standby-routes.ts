@@ -10,6 +10,7 @@ import {
   Problem,
   registerRequestChecks,
   registerStrictJson,
+  renderMetrics,
   sendProblem,
   toProblem,
   toRedactedPath,
@@ -91,7 +92,7 @@ export const registerStandbyRoutes = async (
     }
     return { status: 'ok' }
   })
-  fastify.get('/metrics', async (_request, reply) => reply.type(metricsRegistry.contentType).send(await metricsRegistry.metrics()))
+  fastify.get('/metrics', async (request, reply) => reply.type(metricsRegistry.contentType).send(await renderMetrics(request)))
   fastify.get('/v1/callbacks', { config: { access: ['admin'] } }, async ({ protocol, host }) => ({
     ...(await gateway.monitor.report(`${protocol}://${host}`)),
     outage: null,

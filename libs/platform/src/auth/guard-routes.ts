@@ -152,6 +152,10 @@ export const guardRoutes = (fastify: FastifyInstance, authenticate: Authenticato
     if (effectiveAccess !== 'public') {
       return guardProtectedRoute(request, reply, effectiveAccess, config)
     }
+    if (request.routeOptions.url === '/metrics' && request.headers.authorization !== undefined) {
+      // The route is public, so a credential that is not accepted only gets no names.
+      return tryAuthenticate(request, reply, { oneOf: ['metrics:read', 'admin'] }).then(() => options.limitRequest?.(request, reply))
+    }
     return unbounded ? undefined : options.limitRequest?.(request, reply)
   }
 

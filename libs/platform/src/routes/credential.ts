@@ -1,4 +1,4 @@
-/** All permission scopes. `metrics:read` grants access only to `/metrics`, and has no effect unless METRICS_SCOPE is set to that scope. */
+/** All permission scopes. `metrics:read` grants access only to `/metrics`, with the names in its labels. */
 export const scopes = ['rooms:read', 'rooms:command', 'events:read', 'audit:read', 'audit:hold', 'admin', 'metrics:read'] as const
 export type Scope = (typeof scopes)[number]
 
