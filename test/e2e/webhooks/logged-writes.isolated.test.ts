@@ -15,7 +15,7 @@ describe('writes to a webhook, in the access log', () => {
   beforeAll(async () => {
     receiver = await startReceiver()
     world = await createWorld({ DELIVERY_ALLOW: '127.0.0.1' })
-    const readers = ['owner', 'stranger', 'clumsy', 'reader'].map((id) => buildKeyEntry(id, ['events:read']))
+    const readers = ['owner', 'stranger', 'clumsy', 'reader', 'stubborn'].map((id) => buildKeyEntry(id, ['events:read']))
     const keys = [buildKeyEntry(world.secret, allScopes, 'all'), { ...buildKeyEntry('admin', ['admin']), mayActFor: true }, ...readers]
     await writeFile(join(world.directory, 'keys.json'), JSON.stringify(keys))
     await world.restart()
@@ -100,6 +100,30 @@ describe('writes to a webhook, in the access log', () => {
     const paths = (await listEntries('clumsy')).map(({ path }) => path)
     expect(paths).toEqual(['/v1/webhooks/private/move', ...names.map(() => '/v1/webhooks/[redacted]')])
     expect(JSON.stringify((await world.store.events('auditAccess')).map(({ data }) => data))).not.toContain('misplaced')
+  })
+
+  it('has at most 100 rejected or denied writes of a credential in a minute, and each write that runs', async () => {
+    const now = vi.spyOn(performance, 'now').mockReturnValue(performance.now())
+    onTestFinished(() => now.mockRestore())
+
+    for (let count = 0; count < 101; count += 1) {
+      await requestAs('stubborn', 'put', 'invalid').send({ url: 5 }).expect(400)
+    }
+    await requestAs('stubborn', 'delete', 'private').expect(403)
+    now.mockRestore()
+    await create('stubborn', 'valid').expect(201)
+
+    const entries = await readOldestFirst('/v1/audit/access-log?by=stubborn&limit=500')
+    expect(entries.map(({ status }) => status)).toEqual([...Array.from({ length: 100 }, () => 400), null])
+  })
+
+  it('gives a rejected write its error while the store does not respond', async () => {
+    const spy = vi.spyOn(AccessRecorder.prototype, 'recordActivity').mockReturnValue(new Promise(() => undefined))
+    onTestFinished(() => spy.mockRestore())
+
+    const { status } = await requestAs('owner', 'put', 'invalid').send({ url: 5 })
+
+    expect(status).toBe(400)
   })
 
   it('has no read', async () => {

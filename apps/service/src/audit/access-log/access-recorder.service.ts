@@ -1,4 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common'
+import { withTimeout } from '#async'
 import type { AccessLog, RoomLedger } from '#ledger'
 import {
   type AuthenticatedRequest,
@@ -6,7 +7,7 @@ import {
   type FailedAuthLimiter,
   LOGGER,
   type Logger,
-  type Problem,
+  Problem,
   type GuardRoutesOptions,
   type Scope,
 } from '#platform'
@@ -19,6 +20,12 @@ import { KeyChangeRecorder } from './key-change-recorder.service.js'
 import { ACCESS_LOG } from '../tokens.js'
 
 type AccessRecord = Parameters<AccessLog['record']>[0]
+
+/** How long the response to a rejected write waits for its entry. The attempt to write the entry continues afterward. */
+const rejectedWriteTimeoutMs = 1_000
+
+/** The limiter returns the problem that it was given until the limit is exceeded. */
+const withinLimit = new Problem({ type: 'forbidden', detail: 'The request was denied or rejected.' })
 
 /** These status routes are not logged, because the console polls them often enough to flood the log. */
 const unrecordedRoutes = ['/v1/status', '/v1/callbacks', '/v1/audit/anomalies/open']
@@ -63,7 +70,7 @@ export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog
       onTooMany: (credential) =>
         this.logger.warn(
           { credential },
-          'A client keeps calling routes without the required scope. Further attempts will not be logged for the rest of this minute',
+          'A client keeps sending requests that are denied or rejected. Further ones will not be logged for the rest of this minute',
         ),
     })
   }
@@ -78,10 +85,7 @@ export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog
     if (!rejection && unrecordedRoutes.includes(request.routeOptions.url!)) {
       return
     }
-    const requester = request.requester ?? request.identified!
-    // Stop logging rejections once the rate limit is reached. `recordFailure` signals this by returning an error other than the one it was
-    // given.
-    if (rejection && this.rejectedAttempts.recordFailure(`${requester.kind} ${requester.id}`, rejection) !== rejection) {
+    if (rejection && !this.countRejection(request)) {
       return
     }
     const isDeniedWrite = rejection !== undefined && !isRead(request)
@@ -101,21 +105,26 @@ export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog
 
   async recordWrite(request: AuthenticatedRequest, status?: number): Promise<void> {
     if (status === undefined) {
-      // A webhook is reported if the removal of its key follows it in the log, so an earlier removal of the same ID must get there first.
+      // A webhook is paused if the removal of its key follows it in the log, so an earlier removal of the same ID must get there first.
       await this.keyChanges.recordNow()
     }
-    try {
-      await this.recordActivity(await this.describe(request), status)
-    } catch (error) {
-      if (status === undefined || status < 400) {
-        throw error
-      }
-      // A rejected write changes nothing, and its own error tells the client more than a 503 would.
-      this.logger.warn(
-        { requestId: request.id },
-        `A rejected write to a webhook may be missing from the access log: ${(error as Error).message}`,
-      )
+    const record = async (): Promise<void> => this.recordActivity(await this.describe(request), status)
+    if (status === undefined || status < 400) {
+      return record()
     }
+    if (!this.countRejection(request)) {
+      return
+    }
+    // A rejected write changes nothing, and its own error tells the client more than a 503 would.
+    await withTimeout(rejectedWriteTimeoutMs, record).catch(({ message }: Error) =>
+      this.logger.warn({ requestId: request.id }, `A rejected write to a webhook may be missing from the access log: ${message}`),
+    )
+  }
+
+  /** Counts a denied or rejected request, and returns false if its credential has exceeded the limit for this minute. */
+  private countRejection(request: AuthenticatedRequest): boolean {
+    const { kind, id } = request.requester ?? request.identified!
+    return this.rejectedAttempts.recordFailure(`${kind} ${id}`, withinLimit) === withinLimit
   }
 
   private async describe(request: AuthenticatedRequest, { isDeniedWrite = false } = {}): Promise<AccessRecord> {
