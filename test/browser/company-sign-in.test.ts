@@ -138,8 +138,12 @@ withRequiredPrograms(['chromium'], 'company sign-in', () => {
       expect([await getStatus(page, '/v1/rooms'), await getStatus(page, '/v1/keys')]).toEqual([403, 403])
     })
 
-    it('grants the requested scopes with the settings of earlier releases', async () => {
+    it('grants the requested scopes only if OIDC_PERMISSIONS_CLAIM names them', async () => {
       await restart({})
+      await using withoutRoles = await signIn(outsider)
+      expect(await getStatus(withoutRoles, '/v1/rooms')).toBe(403)
+
+      await restart({ OIDC_PERMISSIONS_CLAIM: 'scope' })
       await using page = await signIn(outsider)
       expect(await page.evaluate(async () => (await (await fetch('/session')).json()).user.scopes)).toEqual(allScopes)
     })

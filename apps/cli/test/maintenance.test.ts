@@ -77,7 +77,7 @@ it('names a webhook that outlives its key, and the subscribers that a restore af
   await run('backup', 'backup')
   await world.api('put', '/v1/consumers/later').send({ from: 'start' })
 
-  expect((await run('keys', 'remove', 'partner')).stdout).toContain('keep receiving events')
+  expect((await run('keys', 'remove', 'partner')).stdout).toContain('The webhook crm depends on the API key partner')
   await world.restart({}, async () => {
     const { stdout } = await run('restore', 'backup', '--move-to', 'old')
     expect(stdout).toMatch(/reload their data:\n {2}webhook crm .* delivers.*\n {2}consumer warehouse\n {2}consumer later/)

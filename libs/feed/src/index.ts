@@ -23,6 +23,8 @@ export {
   type ConsumerRegistry,
   type ConsumerRegistration,
   type ConsumerRegistrationRequest,
-  type TargetChoice,
+  getChoosingKeyId,
+  getTargetChoices,
+  type Takeover,
 } from './consumers/registry.js'
 export type { BacklogScanLimits, ConsumerBacklog } from './backlog.js'

@@ -6,9 +6,10 @@ import { startReceiver } from '../../support/servers/receiver.js'
 import { buildKeyEntry } from '../../support/service/keys-file.js'
 import { buildTestSettings } from '../../support/service/test-settings.js'
 import { createWorld, type World } from '../../support/service/world.js'
+import { buildCreateCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
 
 const fullScopes = ['events:read', 'admin', 'rooms:read']
-/** The versions through which a key passes after it has created or moved a webhook. Null is a file without the key. */
+/** The versions through which a key passes after it has created, moved, or set the headers of a webhook. Null is a file without the key. */
 const histories = {
   removed: { isReported: true, versions: [null] },
   narrowed: { isReported: true, versions: [{ scopes: ['admin', 'rooms:read'] }] },
@@ -24,7 +25,10 @@ describe('a webhook whose key loses its access', () => {
   let receiver: Awaited<ReturnType<typeof startReceiver>>
   const requestAs = (secret: string, method, path: string) =>
     world.anonymous[method](`/v1/webhooks/${path}`).auth(secret, { type: 'bearer' })
-  const create = (secret: string, name: string) => requestAs(secret, 'put', name).send({ url: receiver.url, from: 'now' }).expect(201)
+  const create = (secret: string, name: string) =>
+    requestAs(secret, 'put', name)
+      .send({ url: `${receiver.url}/${name}`, from: 'now' })
+      .expect(201)
   const move = (secret: string, name: string) =>
     requestAs(secret, 'post', `${name}/move`)
       .send({ url: `${receiver.url}/moved` })
@@ -37,8 +41,13 @@ describe('a webhook whose key loses its access', () => {
       const version = [{}, ...versions].slice(0, step + 1).at(-1)
       return version ? [buildKeyEntry(version.secret ? `${id}-${version.secret}` : id, version.scopes ?? fullScopes, id)] : []
     })
-    await writeFile(join(world.directory, 'keys.json'), JSON.stringify([buildKeyEntry('steady', fullScopes), ...keys]))
+    await writeFile(
+      join(world.directory, 'keys.json'),
+      JSON.stringify([buildKeyEntry('steady', fullScopes), buildKeyEntry('operator', ['admin']), ...keys]),
+    )
     await world.restart()
+    // A write waits until the service has compared its webhooks with the keys.
+    await create('steady', `after-step-${step}`)
   }
 
   beforeAll(async () => {
@@ -50,6 +59,10 @@ describe('a webhook whose key loses its access', () => {
       await create('steady', `moved-by-${id}`)
       await move(id, `moved-by-${id}`)
       await requestAs('steady', 'post', `moved-by-${id}/pause`).expect(200)
+      await create('steady', `headers-by-${id}`)
+      await requestAs(id, 'post', `headers-by-${id}/headers`)
+        .send({ headers: { Authorization: id } })
+        .expect(200)
     }
     await create('removed', 'both')
     await move('narrowed', 'both')
@@ -70,6 +83,7 @@ describe('a webhook whose key loses its access', () => {
 
     expect(await getWebhook(`created-by-${id}`)).toMatchObject({ ...report, movedBy: null })
     expect(await getWebhook(`moved-by-${id}`)).toMatchObject({ ...report, createdBy: { id: 'steady' }, movedBy: { kind: 'apiKey', id } })
+    expect(await getWebhook(`headers-by-${id}`)).toMatchObject({ ...report, authorizedBy: [{ id: 'steady' }, { id }] })
   })
 
   it('names both keys, and neither a former mover nor a successor who has created its own webhook', async () => {
@@ -85,7 +99,39 @@ describe('a webhook whose key loses its access', () => {
     const { stdout } = await callProgram(['doctor'], env, world.directory)
 
     const notes = Array.from(stdout.matchAll(/^note +webhooks +(\S+) .*? API key (\w+)/gm), ([, name, id]) => `${name} ${id}`)
-    expect(notes).toHaveLength(8)
+    expect(notes).toHaveLength(11)
     expect(notes.toSorted()).toEqual(items.flatMap(({ name, removedKeys }) => removedKeys.map((id) => `${name} ${id}`)).toSorted())
+  })
+
+  it('keeps its events until another credential resumes it and takes the place of the key', async () => {
+    const countDeliveries = (name: string) => receiver.deliveries.filter(({ url }) => url.endsWith(`/${name}`)).length
+    const namesOf = (ids: readonly string[]) => ids.flatMap((id) => [`created-by-${id}`, `headers-by-${id}`])
+    const paused = namesOf(['removed', 'narrowed', 'replaced', 'reinstated'])
+
+    await sendCallbacks(world, buildCreateCallback('after-the-removal', 'anna', Date.now()))
+
+    await expect.poll(() => namesOf(['rotated', 'trimmed']).map(countDeliveries)).toEqual([1, 1, 1, 1])
+    for (const name of paused) {
+      expect(await getWebhook(name)).toMatchObject({ state: 'paused', why: expect.stringContaining(name.split('-')[2]), lag: 1 })
+      expect(countDeliveries(name)).toBe(0)
+    }
+
+    await requestAs('operator', 'post', 'created-by-removed/resume').expect(200)
+    await requestAs('steady', 'post', 'headers-by-replaced/resume').expect(200)
+    await move('steady', 'created-by-narrowed')
+
+    await expect.poll(() => ['created-by-removed', 'headers-by-replaced'].map(countDeliveries)).toEqual([1, 1])
+    const resumed = { state: 'active', keyRemoved: false }
+    expect(await getWebhook('created-by-removed')).toMatchObject({ ...resumed, authorizedBy: [{ id: 'operator' }] })
+    expect(await getWebhook('created-by-narrowed')).toMatchObject({ ...resumed, authorizedBy: [{ id: 'steady' }] })
+  })
+
+  it('is named by keys remove, and pauses without a restart, once the key that resumed it is removed', async () => {
+    const env = { ...buildTestSettings(world.directory, world.sandbox.url), ...world.store.env }
+
+    const { stdout } = await callProgram(['keys', 'remove', 'operator'], env, world.directory)
+
+    expect(stdout.match(/^The webhook \S+/gm)).toEqual(['The webhook created-by-removed'])
+    await expect.poll(() => getWebhook('created-by-removed')).toMatchObject({ state: 'paused', removedKeys: ['operator'] })
   })
 })

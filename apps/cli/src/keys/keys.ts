@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { createSettingsReader, isVendorConfigured, scopes as knownScopes, SettingsError, type Environment } from '#platform/settings'
 import { withPreservedFileOwnership } from '../common/file-ownership.js'
 import { formatTable, print, printError, UserError } from '../common/run-command.js'
-import { readEnv, withSandboxDefaults } from '../common/settings.js'
+import { loadServeSettings, readEnv, withSandboxDefaults } from '../common/settings.js'
 import { readKeyEntries, updateKeyEntries, warnIfServiceRejects, type KeyEntry } from './keys-file.js'
 
 interface KeysOptions {
@@ -56,9 +56,21 @@ export const removeKey = async (id: string, options: KeysOptions): Promise<void>
   })
   const effect = warnIfServiceRejects(file) ? 'It is not revoked yet.' : 'A running service stops accepting it within a few seconds.'
   print(`Removed the key ${id} from ${file}. ${effect}\n`)
-  print(
-    'Webhooks that this key created or moved keep receiving events. Find them with room-ledger doctor, and end them with room-ledger webhooks delete.\n',
-  )
+  await printAffectedWebhooks(id, file)
+}
+
+/** Revoking a key must not depend on the store or on other settings, so a failure here only changes the advice. */
+const printAffectedWebhooks = async (id: string, file: string): Promise<void> => {
+  try {
+    const { describeAffectedWebhooks } = await import('./affected-webhooks.js')
+    for (const description of await describeAffectedWebhooks(loadServeSettings().eventStore, id, readKeyEntries(file))) {
+      print(`The webhook ${description}.\n`)
+    }
+  } catch {
+    print(
+      'The service pauses any webhook that depends on this key. The ledger cannot be read from here, so find them with room-ledger doctor.\n',
+    )
+  }
 }
 
 /** Runs `room-ledger keys rotate`. The ID stays, so the client keeps its consumers, webhooks, and idempotency keys. */

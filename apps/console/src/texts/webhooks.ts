@@ -11,8 +11,8 @@ export const webhooksPageTexts = {
     types: ['Event types (default: all)', '事件类型（不选则为全部）'],
     states: { active: ['Active', '运行中'], paused: ['Paused', '已暂停'], failed: ['Failed', '已失败'] },
     keyRemoved: (id: string) => [
-      `Its API key ${id} was removed or lost events:read after it created or moved this webhook. That does not stop deliveries, so delete the webhook if it is not needed.`,
-      `创建或迁移它的 API 密钥 ${id} 此后已被移除或失去 events:read 权限，但投递不会因此停止。如不再需要，请删除此 Webhook。`,
+      `It depends on the API key ${id}, which has lost its access. Resume the webhook if its receiver is yours, and delete it if not.`,
+      `它依赖的 API 密钥 ${id} 已失去访问权限。如果接收方属于您，请恢复此 Webhook；否则请将其删除。`,
     ],
     failing: ['Failing', '投递失败'],
     failingSince: ['Failing since', '开始失败的时间'],

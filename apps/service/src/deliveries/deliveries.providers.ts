@@ -9,12 +9,13 @@ import {
   webhookStreamNames,
 } from '#feed/deliveries'
 import { callbackStreams } from '#ledger'
-import { renewExpiredSignature } from '#live-engine'
+import { signForForwarding } from '#live-engine'
 import { LOGGER, provide } from '#platform'
 import { FEED } from '../feed/tokens.js'
 import { Clock } from '../infrastructure/clock.js'
-import { EVENT_STORE, SETTINGS } from '../infrastructure/tokens.js'
+import { API_KEYS, EVENT_STORE, SETTINGS } from '../infrastructure/tokens.js'
 import { recordForwardingAttempt, recordWebhookAttempt } from './deliveries.metrics.js'
+import { readKeyStatus } from './key-status.js'
 import { FORWARDING, INBOX_FORWARDERS, INSTANCE_ID, WEBHOOK_CONSUMERS, WEBHOOK_HTTP_CLIENT, WEBHOOKS } from './tokens.js'
 
 export const deliveriesProviders: Provider[] = [
@@ -29,16 +30,19 @@ export const deliveriesProviders: Provider[] = [
     WEBHOOKS,
     {
       settings: SETTINGS,
+      store: EVENT_STORE,
+      apiKeys: API_KEYS,
       feed: FEED,
       consumers: WEBHOOK_CONSUMERS,
       httpClient: WEBHOOK_HTTP_CLIENT,
       instanceId: INSTANCE_ID,
       logger: LOGGER,
     },
-    ({ settings, httpClient, logger, ...dependencies }) =>
+    ({ settings, store, apiKeys, httpClient, logger, ...dependencies }) =>
       createWebhookDispatcher({
         ...dependencies,
         post: httpClient.post,
+        readKeyStatus: () => readKeyStatus(store, apiKeys),
         sdkAppId: settings.live.sdkAppId,
         logger: logger.child({ context: 'webhooks' }),
         onAttempt: recordWebhookAttempt,
@@ -63,7 +67,7 @@ export const deliveriesProviders: Provider[] = [
         since: feed.locateTime,
         inboxForwarders,
         urls: settings.live.callbackForwardUrls,
-        renewSignature: (callback) => renewExpiredSignature(callback, settings.live.callbackTokens, Date.now()),
+        renewSignature: (callback) => signForForwarding(callback, settings.live.callbackTokens, Date.now()),
         proxy: settings.proxy,
         instanceId,
         logger: logger.child({ context: 'forwarding' }),

@@ -30,6 +30,11 @@ export class DeliveriesService {
     this.forwarding.start()
   }
 
+  /** Applies a change of the API keys to the webhooks at once. It logs its failures. */
+  syncWebhooks(): Promise<void> {
+    return this.webhooks.syncNow()
+  }
+
   /** Stops webhook deliveries and closes their connections. */
   async stopWebhooks(): Promise<void> {
     await this.httpClient.closeAfter(this.webhooks.stop())

@@ -78,7 +78,10 @@ export class OutgoingWebhooksController {
 
   @Post(':name/resume')
   @HttpCode(200)
-  @ApiOperation({ summary: 'Resume a paused or failed webhook', description: 'Pending events are retried immediately.' })
+  @ApiOperation({
+    summary: 'Resume a paused or failed webhook',
+    description: 'Pending events are retried immediately. Your credential takes the place of any key in `removedKeys`.',
+  })
   async resumeWebhook(
     @NameParam('webhook') name: string,
     @CurrentRequester() requester: Requester,

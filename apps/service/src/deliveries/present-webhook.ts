@@ -1,3 +1,4 @@
+import { getTargetChoices } from '#feed'
 import { getHeadersFor, listFailingStreams, getWebhookSettings, getDeliveryState, type DeliveryAttempt } from '#feed/deliveries'
 import { parseRoomStreamName, type Requester } from '#room'
 import type { ConsumerWithLag } from '../feed/subscriber-registry.js'
@@ -10,6 +11,8 @@ export const presentWebhook = (webhook: ConsumerWithLag, recentAttempts: readonl
   const { url, roomId, batch, state, why } = settings
   const deliveryState = getDeliveryState(webhook)
   const backlog = calculateBacklog(webhook)
+  const choices = Object.values(getTargetChoices(webhook.registration))
+  const authorizers = new Map(choices.map(({ by }) => [JSON.stringify(by), by as unknown as Requester]))
   return {
     name,
     url,
@@ -26,12 +29,14 @@ export const presentWebhook = (webhook: ConsumerWithLag, recentAttempts: readonl
     createdBy: createdBy as unknown as Requester,
     /** Who last changed the URL. Null if the webhook was never moved. */
     movedBy: (lastMove?.by ?? null) as Requester | null,
-    /** True if `removedKeys` is not empty. The webhook keeps receiving events until it is paused or deleted. */
-    keyRemoved: removedKeys.length > 0,
     /**
-     * The IDs of the API keys in `createdBy` and `movedBy` that have since lost their access: they are gone, lack `events:read`, or were
-     * removed and added again.
+     * The credentials that deliveries depend on: those that created the webhook, last moved it, and last replaced its headers. A credential
+     * that resumes the webhook takes the place of those in `removedKeys`.
      */
+    authorizedBy: [...authorizers.values()],
+    /** True if `removedKeys` is not empty. The service then pauses the webhook, which keeps its waiting events. */
+    keyRemoved: removedKeys.length > 0,
+    /** The IDs of the API keys in `authorizedBy` that have lost their access: they are gone, lack `events:read`, or were removed and added again. */
     removedKeys,
     position: deliveryState.place,
     /**

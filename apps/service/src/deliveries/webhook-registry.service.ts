@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common'
-import { type ConsumerStore, type Feed, type ConsumerRecord, type FeedLocation, type ConsumerRegistration } from '#feed'
+import { type ConsumerStore, type Feed, type ConsumerRecord, type FeedLocation, type ConsumerRegistration, type Takeover } from '#feed'
 import {
   findRemovedKeys,
   listDeliveryAttempts,
@@ -12,12 +12,12 @@ import {
   type SkipFailureReason,
   type getWebhookSettings,
 } from '#feed/deliveries'
-import { readKeyRemovals } from '#ledger'
-import type { ApiKeys, Requester } from '#platform'
+import { hasScope, type ApiKeys, type Requester } from '#platform'
 import type { EventStore, JsonObject } from '#store'
 import { SubscriberRegistry } from '../feed/subscriber-registry.js'
 import { FEED } from '../feed/tokens.js'
 import { API_KEYS, EVENT_STORE } from '../infrastructure/tokens.js'
+import { readKeyStatus } from './key-status.js'
 import { presentWebhook, type WebhookView } from './present-webhook.js'
 import { WEBHOOK_CONSUMERS } from './tokens.js'
 
@@ -45,8 +45,8 @@ export class WebhookRegistry extends SubscriberRegistry {
     return this.consumers.find(name)
   }
 
-  async readKeyStatus(): Promise<KeyStatus> {
-    return { removals: await readKeyRemovals(this.store), keys: this.apiKeys?.list() ?? [] }
+  readKeyStatus(): Promise<KeyStatus> {
+    return readKeyStatus(this.store, this.apiKeys)
   }
 
   /** Returns the API view of a webhook, including its lag and recent delivery attempts. */
@@ -68,12 +68,12 @@ export class WebhookRegistry extends SubscriberRegistry {
   /** Activates the webhook, and schedules its pending retries to run immediately. */
   async resume(name: string, requester: Requester): Promise<void> {
     await this.restartRetries(name)
-    await this.consumers.updatePushSettings(name, { state: 'active', why: null }, { ...requester })
+    await this.consumers.updatePushSettings(name, await this.buildActivation(name, requester), { ...requester })
   }
 
   /** Changes the URL, and resumes the webhook. Without `headers`, it keeps the current ones. */
-  move(name: string, url: string, headers: CustomHeaders | undefined, requester: Requester): Promise<void> {
-    return this.changeTarget(name, { url, ...(headers && { headers }), state: 'active', why: null }, requester)
+  async move(name: string, url: string, headers: CustomHeaders | undefined, requester: Requester): Promise<void> {
+    await this.changeTarget(name, { url, ...(headers && { headers }), ...(await this.buildActivation(name, requester)) }, requester)
   }
 
   replaceHeaders(name: string, headers: CustomHeaders, requester: Requester): Promise<void> {
@@ -93,6 +93,14 @@ export class WebhookRegistry extends SubscriberRegistry {
 
   async replaceSecrets(name: string, secrets: WebhookSecrets, requester: Requester): Promise<void> {
     await this.consumers.updatePushSettings(name, { secrets }, { ...requester })
+  }
+
+  /** Returns the settings that resume a webhook. The requester takes the place of each key that has lost its access. */
+  private async buildActivation(name: string, requester: Requester): Promise<JsonObject> {
+    const webhook = await this.find(name)
+    const keyIds = webhook ? findRemovedKeys(webhook.registration, await this.readKeyStatus()) : []
+    const takeover: Takeover = { keyIds, scope: hasScope(requester, 'events:read') ? 'events:read' : 'admin' }
+    return { state: 'active', why: null, ...(keyIds.length > 0 && { takeover }) }
   }
 
   /** Changes the URL or the headers, and retries the pending deliveries at once. */

@@ -1348,7 +1348,7 @@ export interface paths {
     put?: never
     /**
      * Resume a paused or failed webhook
-     * @description Pending events are retried immediately.
+     * @description Pending events are retried immediately. Your credential takes the place of any key in `removedKeys`.
      */
     post: operations['resumeWebhook']
     delete?: never
@@ -1612,7 +1612,10 @@ export interface paths {
       path?: never
       cookie?: never
     }
-    /** Get metrics in the Prometheus format */
+    /**
+     * Get metrics in the Prometheus format
+     * @description Without a credential that has `metrics:read` or `admin`, no label names a consumer, a webhook, or a stream.
+     */
     get: operations['getMetrics']
     put?: never
     post?: never
@@ -3737,9 +3740,11 @@ export interface components {
       createdBy: components['schemas']['Requester']
       /** @description Who last changed the URL. Null if the webhook was never moved. */
       movedBy: null | components['schemas']['Requester']
-      /** @description True if `removedKeys` is not empty. The webhook keeps receiving events until it is paused or deleted. */
+      /** @description The credentials that deliveries depend on: those that created the webhook, last moved it, and last replaced its headers. A credential that resumes the webhook takes the place of those in `removedKeys`. */
+      authorizedBy: components['schemas']['Requester'][]
+      /** @description True if `removedKeys` is not empty. The service then pauses the webhook, which keeps its waiting events. */
       keyRemoved: boolean
-      /** @description The IDs of the API keys in `createdBy` and `movedBy` that have since lost their access: they are gone, lack `events:read`, or were removed and added again. */
+      /** @description The IDs of the API keys in `authorizedBy` that have lost their access: they are gone, lack `events:read`, or were removed and added again. */
       removedKeys: string[]
       position: string
       /**
@@ -3786,9 +3791,11 @@ export interface components {
       createdBy: components['schemas']['Requester']
       /** @description Who last changed the URL. Null if the webhook was never moved. */
       movedBy: null | components['schemas']['Requester']
-      /** @description True if `removedKeys` is not empty. The webhook keeps receiving events until it is paused or deleted. */
+      /** @description The credentials that deliveries depend on: those that created the webhook, last moved it, and last replaced its headers. A credential that resumes the webhook takes the place of those in `removedKeys`. */
+      authorizedBy: components['schemas']['Requester'][]
+      /** @description True if `removedKeys` is not empty. The service then pauses the webhook, which keeps its waiting events. */
       keyRemoved: boolean
-      /** @description The IDs of the API keys in `createdBy` and `movedBy` that have since lost their access: they are gone, lack `events:read`, or were removed and added again. */
+      /** @description The IDs of the API keys in `authorizedBy` that have lost their access: they are gone, lack `events:read`, or were removed and added again. */
       removedKeys: string[]
       position: string
       /**
@@ -10565,6 +10572,13 @@ export interface operations {
            *             "id": "dashboard",
            *             "name": "warehouse"
            *           },
+           *           "authorizedBy": [
+           *             {
+           *               "kind": "apiKey",
+           *               "id": "dashboard",
+           *               "name": "warehouse"
+           *             }
+           *           ],
            *           "keyRemoved": false,
            *           "removedKeys": [],
            *           "position": "cm9vbS1saXZlLTQyQDQ",
@@ -10647,6 +10661,13 @@ export interface operations {
            *         "id": "dashboard",
            *         "name": "warehouse"
            *       },
+           *       "authorizedBy": [
+           *         {
+           *           "kind": "apiKey",
+           *           "id": "dashboard",
+           *           "name": "warehouse"
+           *         }
+           *       ],
            *       "keyRemoved": false,
            *       "removedKeys": [],
            *       "position": "cm9vbS1saXZlLTQyQDQ",
@@ -10734,6 +10755,13 @@ export interface operations {
            *         "id": "dashboard",
            *         "name": "warehouse"
            *       },
+           *       "authorizedBy": [
+           *         {
+           *           "kind": "apiKey",
+           *           "id": "dashboard",
+           *           "name": "warehouse"
+           *         }
+           *       ],
            *       "keyRemoved": false,
            *       "removedKeys": [],
            *       "position": "cm9vbS1saXZlLTQyQDQ",
@@ -10788,6 +10816,13 @@ export interface operations {
            *         "id": "dashboard",
            *         "name": "warehouse"
            *       },
+           *       "authorizedBy": [
+           *         {
+           *           "kind": "apiKey",
+           *           "id": "dashboard",
+           *           "name": "warehouse"
+           *         }
+           *       ],
            *       "keyRemoved": false,
            *       "removedKeys": [],
            *       "position": "cm9vbS1saXZlLTQyQDQ",
@@ -10953,6 +10988,13 @@ export interface operations {
            *         "id": "dashboard",
            *         "name": "warehouse"
            *       },
+           *       "authorizedBy": [
+           *         {
+           *           "kind": "apiKey",
+           *           "id": "dashboard",
+           *           "name": "warehouse"
+           *         }
+           *       ],
            *       "keyRemoved": false,
            *       "removedKeys": [],
            *       "position": "cm9vbS1saXZlLTQyQDQ",
@@ -11030,6 +11072,13 @@ export interface operations {
            *         "id": "dashboard",
            *         "name": "warehouse"
            *       },
+           *       "authorizedBy": [
+           *         {
+           *           "kind": "apiKey",
+           *           "id": "dashboard",
+           *           "name": "warehouse"
+           *         }
+           *       ],
            *       "keyRemoved": false,
            *       "removedKeys": [],
            *       "position": "cm9vbS1saXZlLTQyQDQ",
@@ -11116,6 +11165,13 @@ export interface operations {
            *         "id": "dashboard",
            *         "name": "warehouse"
            *       },
+           *       "authorizedBy": [
+           *         {
+           *           "kind": "apiKey",
+           *           "id": "dashboard",
+           *           "name": "warehouse"
+           *         }
+           *       ],
            *       "keyRemoved": false,
            *       "removedKeys": [],
            *       "position": "cm9vbS1saXZlLTQyQDQ",
@@ -11205,6 +11261,13 @@ export interface operations {
            *         "id": "dashboard",
            *         "name": "warehouse"
            *       },
+           *       "authorizedBy": [
+           *         {
+           *           "kind": "apiKey",
+           *           "id": "dashboard",
+           *           "name": "warehouse"
+           *         }
+           *       ],
            *       "keyRemoved": false,
            *       "removedKeys": [],
            *       "position": "cm9vbS1saXZlLTQyQDQ",
@@ -11382,6 +11445,13 @@ export interface operations {
            *         "id": "dashboard",
            *         "name": "warehouse"
            *       },
+           *       "authorizedBy": [
+           *         {
+           *           "kind": "apiKey",
+           *           "id": "dashboard",
+           *           "name": "warehouse"
+           *         }
+           *       ],
            *       "keyRemoved": false,
            *       "removedKeys": [],
            *       "position": "cm9vbS1saXZlLTQyQDQ",
@@ -11473,6 +11543,13 @@ export interface operations {
            *         "id": "dashboard",
            *         "name": "warehouse"
            *       },
+           *       "authorizedBy": [
+           *         {
+           *           "kind": "apiKey",
+           *           "id": "dashboard",
+           *           "name": "warehouse"
+           *         }
+           *       ],
            *       "keyRemoved": false,
            *       "removedKeys": [],
            *       "position": "cm9vbS1saXZlLTQyQDQ",

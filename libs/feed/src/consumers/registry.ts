@@ -7,11 +7,19 @@ export const maxConsumers = 1_000
 /** The maximum number of consumers per credential. It prevents one credential from using up the global limit. */
 export const maxConsumersPerOwner = 100
 
-/** Who chose the URL that a consumer's events are pushed to, and the log position of that choice. */
+/** Who chose where a consumer's events are pushed to, and the log position of that choice. */
 export interface TargetChoice {
   readonly by: Json
   readonly position: bigint
+  /** The scope that the choice depends on. Defaults to `events:read`. */
+  readonly scope?: string
 }
+
+/** Stored as `push.takeover` in a change whose requester takes the place of API keys that have lost their access. */
+export type Takeover = { readonly keyIds: readonly string[]; readonly scope: string }
+
+/** The choices that deliveries depend on: the registration, the last move, and the last replacement of the headers. */
+type TargetChoices = Readonly<Partial<Record<'registration' | 'url' | 'headers', TargetChoice>>>
 
 /** A registered consumer. It inherits nothing from a deleted consumer that had the same name. */
 export interface ConsumerRegistration {
@@ -34,6 +42,8 @@ export interface ConsumerRegistration {
   readonly createdBy: Json
   /** Undefined unless the URL has been changed since the registration. */
   readonly lastMove?: TargetChoice | undefined
+  /** Undefined until the consumer is changed. Read them with `getTargetChoices`. */
+  readonly choices?: TargetChoices
   /** The destination for pushed events. Undefined for pull-based consumers. */
   readonly target?: JsonObject | undefined
   /** The push settings that can be changed after registration. A `url` among them replaces the one in `target`. */
@@ -45,8 +55,28 @@ export type ConsumerRegistry = ReadonlyMap<string, ConsumerRegistration>
 /** A request to register a consumer. The omitted fields are assigned when the registration is stored. */
 export type ConsumerRegistrationRequest = Omit<
   ConsumerRegistration,
-  'id' | 'createdAt' | 'createdAtPosition' | 'changedAtPosition' | 'lastMove'
+  'id' | 'createdAt' | 'createdAtPosition' | 'choices' | 'changedAtPosition' | 'lastMove'
 >
+
+export const getTargetChoices = ({ choices, createdBy, createdAtPosition }: ConsumerRegistration): TargetChoices =>
+  choices ?? { registration: { by: createdBy, position: createdAtPosition } }
+
+/** Returns the ID of the API key that made a choice, or undefined if no API key made it. */
+export const getChoosingKeyId = ({ by }: TargetChoice): string | undefined => {
+  const { kind, id } = (by ?? {}) as { readonly kind?: string; readonly id?: string }
+  return kind === 'apiKey' ? id : undefined
+}
+
+const evolveChoices = (choices: TargetChoices, push: JsonObject, choice: TargetChoice): TargetChoices => {
+  const takeover = push['takeover'] as Takeover | undefined
+  const replaceIfTakenOver = (earlier: TargetChoice): TargetChoice =>
+    takeover?.keyIds.some((id) => id === getChoosingKeyId(earlier)) ? { ...choice, scope: takeover.scope } : earlier
+  return {
+    ...Object.fromEntries(Object.entries(choices).map(([subject, earlier]) => [subject, replaceIfTakenOver(earlier)])),
+    ...('url' in push && { url: choice }),
+    ...('headers' in push && { headers: choice }),
+  }
+}
 
 export const evolveConsumerRegistry = (registry: ConsumerRegistry, events: readonly RecordedEvent[]): ConsumerRegistry => {
   const next = new Map(registry)
@@ -71,8 +101,10 @@ export const evolveConsumerRegistry = (registry: ConsumerRegistry, events: reado
     }
     const existing = next.get(name)
     if (type === 'ConsumerChanged' && existing) {
-      const lastMove = push?.['url'] === undefined ? existing.lastMove : { by, position: changedAtPosition }
-      next.set(name, { ...existing, push: { ...existing.push, ...push }, lastMove, changedAtPosition })
+      const choice = { by, position: changedAtPosition }
+      const lastMove = push?.['url'] === undefined ? existing.lastMove : choice
+      const choices = evolveChoices(getTargetChoices(existing), push ?? {}, choice)
+      next.set(name, { ...existing, push: { ...existing.push, ...push }, lastMove, choices, changedAtPosition })
     }
     if (type === 'ConsumerRemoved') {
       next.delete(name)

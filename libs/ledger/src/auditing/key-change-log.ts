@@ -41,13 +41,17 @@ const readResult = (event: RecordedEvent | undefined): KeyVersion | undefined =>
   event && readChange(event).change !== 'removed' ? readChange(event).key : undefined
 
 /**
- * Returns the log position of each API key's last removal, by key ID.
+ * Returns the API keys as they were last logged by any instance, and the log position of each key's last removal, by key ID.
  * @throws StoreUnavailableError
  */
-export const readKeyRemovals = async (log: EventLog): Promise<ReadonlyMap<string, bigint>> => {
-  const history = await Array.fromAsync(log.readStream(apiKeyChangesStream))
-  const removals = history.filter((event) => isChange(event) && readChange(event).change === 'removed')
-  return new Map(removals.map((event) => [readChange(event).key.id, event.position]))
+export const readKeyRemovals = async (log: EventLog) => {
+  const history = (await Array.fromAsync(log.readStream(apiKeyChangesStream))).filter(isChange)
+  const latestById = new Map(history.map((event) => [readChange(event).key.id, event]))
+  const removals = history.filter((event) => readChange(event).change === 'removed')
+  return {
+    keys: [...latestById.values()].flatMap((event) => readResult(event) ?? []),
+    removals: new Map(removals.map((event) => [readChange(event).key.id, event.position])),
+  }
 }
 
 const describeChange = (before: KeyVersion | undefined, after: KeyVersion | undefined, isBaseline: boolean): KeyChange => {

@@ -38,6 +38,7 @@ export const openApiKeys = (file: string, options?: KeysFileOptions) => {
   let fingerprint = fingerprintFile(file)
   let keys = readKeysFile(file, options)
   const newVersions = [keys]
+  const reloadListeners = new Set<() => void>()
   const lastUsedById = new Map<string, number>()
   return {
     /** Checks whether the file has changed since the last attempt to load it. */
@@ -47,6 +48,14 @@ export const openApiKeys = (file: string, options?: KeysFileOptions) => {
       fingerprint = fingerprintFile(file)
       keys = readKeysFile(file, options)
       newVersions.push(keys)
+      for (const listener of reloadListeners) {
+        listener()
+      }
+    },
+    /** Calls the listener after each successful reload, until the returned function is called. */
+    onReload: (listener: () => void): (() => void) => {
+      reloadListeners.add(listener)
+      return () => void reloadListeners.delete(listener)
     },
     /** Returns each version of the file that was loaded since the last call, oldest first. */
     takeNewVersions: (): (readonly ApiKey[])[] => newVersions.splice(0),

@@ -13,6 +13,7 @@ const retryIntervalMs = 5_000
 export class KeyChangeRecorder {
   private readonly backlog: ReturnType<ApiKeys['takeNewVersions']>
   private readonly mutex = new Mutex()
+  private stopListening: (() => void) | undefined
   private readonly task = new PeriodicTask({
     intervalMs: () => (this.backlog.length > 0 ? retryIntervalMs : pollIntervalMs),
     run: () => this.flush(),
@@ -33,11 +34,14 @@ export class KeyChangeRecorder {
     await this.flush().catch((error: Error) => this.reportError(error))
   }
 
-  start(): void {
+  /** @param afterReload Runs as soon as a new version of the file is logged, or the first attempt to log it has failed. */
+  start(afterReload: () => Promise<void>): void {
+    this.stopListening = this.apiKeys?.onReload(() => void this.recordNow().then(afterReload))
     this.task.start()
   }
 
   async stop(): Promise<void> {
+    this.stopListening?.()
     await this.task.stop()
     await this.recordNow()
   }

@@ -1,4 +1,4 @@
-import type { ConsumerRegistration, TargetChoice } from '#feed'
+import { getChoosingKeyId, getTargetChoices, type ConsumerRegistration } from '#feed'
 
 /** The API keys as they are now, and their past removals. */
 export interface KeyStatus {
@@ -8,19 +8,18 @@ export interface KeyStatus {
 }
 
 /**
- * Returns the IDs of the API keys that created or last moved a webhook, and that have since lost their access to events. A key that was
+ * Returns the IDs of the API keys that a webhook's deliveries depend on, and that have since lost their access to events. A key that was
  * removed and added again counts, because its ID may now belong to someone else.
  */
-export const findRemovedKeys = (
-  { createdBy, createdAtPosition, lastMove }: ConsumerRegistration,
-  { keys, removals }: KeyStatus,
-): readonly string[] => {
-  const choices: readonly TargetChoice[] = [{ by: createdBy, position: createdAtPosition }, ...(lastMove ? [lastMove] : [])]
-  const removedIds = choices.flatMap(({ by, position }) => {
-    const { kind, id = '' } = (by ?? {}) as { readonly kind?: string; readonly id?: string }
-    const canReadEvents = keys.some((key) => key.id === id && key.scopes.includes('events:read'))
-    const wasRemovedSince = (removals.get(id) ?? -1n) > position
-    return kind === 'apiKey' && (!canReadEvents || wasRemovedSince) ? [id] : []
+export const findRemovedKeys = (webhook: ConsumerRegistration, { keys, removals }: KeyStatus): readonly string[] => {
+  const removedIds = Object.values(getTargetChoices(webhook)).flatMap((choice) => {
+    const id = getChoosingKeyId(choice)
+    if (id === undefined) {
+      return []
+    }
+    const hasScope = keys.some((key) => key.id === id && key.scopes.includes(choice.scope ?? 'events:read'))
+    const wasRemovedSince = (removals.get(id) ?? -1n) > choice.position
+    return !hasScope || wasRemovedSince ? [id] : []
   })
   return [...new Set(removedIds)]
 }

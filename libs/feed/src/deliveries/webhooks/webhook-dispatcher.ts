@@ -10,6 +10,7 @@ import type { RetryDelays } from '../engine/delivery-state.js'
 import { getHeadersFor, type CustomHeaders } from './custom-headers.js'
 import { createFeedSource, type SerializedFeedEvent } from './feed-source.js'
 import { DeliveryPauseController, type LaneFilter } from '../engine/shared-pause.js'
+import { findRemovedKeys, type KeyStatus } from './removed-keys.js'
 import { createSignatureHeaders } from './signature.js'
 
 /**
@@ -47,6 +48,7 @@ interface WebhookDispatcherOptions {
   readonly consumers: ConsumerStore
   readonly feed: Feed
   readonly post: DeliveryClient['post']
+  readonly readKeyStatus: () => Promise<KeyStatus>
   readonly sdkAppId: number
   readonly instanceId: string | undefined
   readonly logger: Logger
@@ -72,6 +74,7 @@ export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
     consumers,
     feed,
     post,
+    readKeyStatus,
     sdkAppId,
     instanceId,
     logger,
@@ -146,6 +149,31 @@ export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
     loops.set(registration.id, { settings: JSON.stringify(settings), controller, done })
   }
 
+  /** Lists the active webhooks, after pausing those that depend on a removed key. The pause is stored, so every instance obeys it. */
+  const listDeliverable = async (): Promise<readonly ConsumerRegistration[]> => {
+    const active = (await consumers.list()).filter((registration) => getWebhookSettings(registration).state === 'active')
+    if (active.length === 0) {
+      return []
+    }
+    // The keys are read second, so that they include the key of every webhook in the list.
+    const keyStatus = await readKeyStatus()
+    const deliverable: ConsumerRegistration[] = []
+    for (const registration of active) {
+      const { id, name, changedAtPosition } = registration
+      const removedKeys = findRemovedKeys(registration, keyStatus)
+      if (removedKeys.length === 0) {
+        deliverable.push(registration)
+        continue
+      }
+      loops.get(id)?.controller.abort()
+      const why = `the API key ${removedKeys.join(' and the API key ')} lost access`
+      if (await consumers.updatePushSettingsIf(name, { state: 'paused', why }, (now) => now.changedAtPosition === changedAtPosition)) {
+        logger.warn({ webhook: name }, `Paused the webhook ${name}, because ${why}`)
+      }
+    }
+    return deliverable
+  }
+
   let state: 'idle' | 'started' | 'stopped' = 'idle'
   /** Incremented by `stopLoops`, so that a sync that is already running can detect that its list of webhooks is stale. */
   let generation = 0
@@ -156,11 +184,10 @@ export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
       return
     }
     const generationAtStart = generation
-    const registrations = await consumers.list()
+    const active = await listDeliverable()
     if (generation !== generationAtStart) {
       return
     }
-    const active = registrations.filter((registration) => getWebhookSettings(registration).state === 'active')
     const toStart = new Map(active.map((registration) => [registration.id, registration]))
     for (const [id, { settings, controller }] of loops) {
       const registration = toStart.get(id)

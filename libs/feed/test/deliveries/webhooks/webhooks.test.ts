@@ -36,6 +36,7 @@ const createFixture = async (
       }
       return { status, retryAfter }
     },
+    readKeyStatus: async () => ({ keys: [], removals: new Map() }),
     sdkAppId: 1400000000,
     instanceId: undefined,
     logger: silentLogger,
