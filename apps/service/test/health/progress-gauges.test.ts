@@ -35,7 +35,7 @@ const scrape = async (status: () => Promise<ProjectionStatus[]>, head: () => Pro
     { findStuckLocation: () => undefined } as never,
   ).onModuleInit()
   const app = Fastify()
-  app.get('/metrics', () => new MetricsController().getMetrics())
+  app.get('/metrics', (scrapeRequest) => new MetricsController().getMetrics(scrapeRequest))
   await app.ready()
   const { status: code, text } = await request(app.server).get('/metrics')
   await app.close()
