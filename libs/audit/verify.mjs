@@ -5809,6 +5809,7 @@ var parseCommandLine = () => {
 	try {
 		return parseArgs({
 			allowPositionals: true,
+			tokens: true,
 			options: {
 				key: stringOption,
 				earlier: stringOption,
@@ -5826,7 +5827,10 @@ var parseCommandLine = () => {
 	}
 };
 await runCommand(() => {
-	const { positionals: [file, ...extraArguments], values: { "allow-unsealed": allowUnsealed, "all-owner-changes": allOwnerChanges, ...options } } = parseCommandLine();
+	const { positionals: [file, ...extraArguments], values: { "allow-unsealed": allowUnsealed, "all-owner-changes": allOwnerChanges, ...options }, tokens } = parseCommandLine();
+	const values = options;
+	const dropped = tokens.filter((token) => token.kind === "option").find(({ name, value }) => value !== values[name]);
+	if (dropped) throw new UserError(`The option --${dropped.name} is given more than once, but takes one value. Nothing was done.`);
 	if (file === void 0 || extraArguments.length > 0) throw new UserError(usage);
 	return verifyExportFile(file, {
 		allowUnsealed,

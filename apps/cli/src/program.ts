@@ -3,6 +3,7 @@ import { findPackageJSON } from 'node:module'
 import { Command, Option } from 'commander'
 import { groupCommands } from './common/help-groups.js'
 import { resolveManualPaths } from './common/help-manual.js'
+import { rejectRepeatedOptions } from './common/repeated-options.js'
 import type { VerifyOptions } from './verify.js'
 import type * as Webhooks from './webhooks/webhooks.js'
 
@@ -284,7 +285,7 @@ export const createProgram = (): Command => {
     .requiredOption('--url <url>', 'the URL to send events to, such as https://example.com/events')
     .option('--from <position>', 'where to start: start, now, a cursor, or a time', 'now')
     .option('--types <names>', 'only these event types, separated by commas')
-    .option('--room <id>', 'only events of this room')
+    .option('--room <id>', 'only events of this room, by its exact ID')
     .option('--batch <number>', 'the maximum number of events per delivery, from 1 to 500')
     .option(headersFileOption, `${headersFileHelp}, to send with each delivery`)
     .action(webhookAction('setWebhook'))
@@ -312,5 +313,5 @@ export const createProgram = (): Command => {
   addWebhookCommand('attempts <name>', 'Show recent delivery attempts, newest first').action(webhookAction('listWebhookAttempts'))
   addWebhookCommand('delete <name>', 'Delete a webhook, and drop its undelivered events').action(webhookAction('deleteWebhook'))
 
-  return groupCommands(resolveManualPaths(program))
+  return groupCommands(resolveManualPaths(rejectRepeatedOptions(program)))
 }

@@ -24,6 +24,7 @@ const parseCommandLine = () => {
   try {
     return parseArgs({
       allowPositionals: true,
+      tokens: true,
       options: {
         key: stringOption,
         earlier: stringOption,
@@ -45,7 +46,13 @@ await runCommand(() => {
   const {
     positionals: [file, ...extraArguments],
     values: { 'allow-unsealed': allowUnsealed, 'all-owner-changes': allOwnerChanges, ...options },
+    tokens,
   } = parseCommandLine()
+  const values: Readonly<Record<string, string>> = options
+  const dropped = tokens.filter((token) => token.kind === 'option').find(({ name, value }) => value !== values[name])
+  if (dropped) {
+    throw new UserError(`The option --${dropped.name} is given more than once, but takes one value. Nothing was done.`)
+  }
   if (file === undefined || extraArguments.length > 0) {
     throw new UserError(usage)
   }
