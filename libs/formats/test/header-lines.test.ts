@@ -19,6 +19,27 @@ describe('parseHeaderLines', () => {
     expect(parseHeaderLines(`A: 1\n\n${line}`)).toEqual({ problem: 'not-a-header', line: 3 })
   })
 
+  it.each([
+    'Authorization: Bearer ',
+    'authorization:',
+    'X-Api-Key: ',
+    'Authorization: Basic ${PAIR}',
+    'X-Token: %RECEIVER_TOKEN%',
+    'Authorization: Bearer $RECEIVER_TOKEN',
+  ])('rejects %j, whose credential is missing', (line) => {
+    expect(parseHeaderLines(line)).toEqual({ problem: 'no-credential', line: 1, name: line.split(':')[0] })
+  })
+
+  it.each([
+    ['Authorization', 'opaque'],
+    ['Authorization', 'Bearer $2a$10$x'],
+    ['X-Key', '%41b%'],
+    ['X-Scheme', 'Bearer'],
+    ['X-Empty', ''],
+  ])('keeps %s: %s as typed', (name, value) => {
+    expect(parseHeaderLines(`${name}: ${value}`)).toEqual({ headers: { [name]: value } })
+  })
+
   it('rejects a repeated name in any case', () => {
     expect(parseHeaderLines('X-Key: 1\nx-key: 2')).toEqual({ problem: 'repeated', line: 2, name: 'x-key' })
   })

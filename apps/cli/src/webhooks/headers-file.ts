@@ -16,8 +16,16 @@ export const readHeadersFile = (file: string): Readonly<Record<string, string>> 
   if ('headers' in result) {
     return result.headers
   }
-  const problem = result.problem === 'repeated' ? `repeats the header ${result.name}` : 'must have the form "Name: value", on one line'
-  throw new UserError(`--headers-file: line ${result.line} of ${file} ${problem}.`)
+  throw new UserError(`--headers-file: line ${result.line} of ${file} ${describeProblem(result)}.`)
+}
+
+const describeProblem = (result: Exclude<ReturnType<typeof parseHeaderLines>, { headers: unknown }>): string => {
+  if (result.problem === 'not-a-header') {
+    return 'must have the form "Name: value", on one line'
+  }
+  return result.problem === 'repeated'
+    ? `repeats the header ${result.name}`
+    : `has the header ${result.name} without a credential. Check that the variable for it was set when the file was written`
 }
 
 const readText = (file: string): string => {

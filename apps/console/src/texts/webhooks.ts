@@ -49,6 +49,7 @@ export const webhooksPageTexts = {
     headerProblems: {
       'not-a-header': (line: number) => [`Line ${line} must have the form Name: value.`, `第 ${line} 行的格式须为“名称: 值”。`],
       repeated: (line: number) => [`Line ${line} repeats an earlier header.`, `第 ${line} 行与前面的请求头重复。`],
+      'no-credential': (line: number) => [`The header in line ${line} lacks its credential.`, `第 ${line} 行的请求头缺少凭据。`],
     },
     retryNow: ['Retry now', '立即重试'],
     changePosition: ['Resend or skip events', '重发或跳过事件'],
