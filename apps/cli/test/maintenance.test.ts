@@ -87,6 +87,24 @@ it('names a webhook that outlives its key, and the subscribers that a restore af
   expect((await run('doctor')).stdout).toMatch(/^note +webhooks +crm .* partner/m)
 })
 
+it('has one remedy for the ID of another application, whether or not the service runs', async () => {
+  await world.api('get', '/v1/audit/checkpoints')
+  const env = {
+    ...buildTestSettings(world.directory, world.sandbox.url),
+    ...world.store.env,
+    LIVE_SDK_APP_ID: '1400009999',
+    LEDGER_ORIGIN: '',
+  }
+  const expectOneRemedy = async (): Promise<void> => {
+    const { stdout } = await callProgram(['doctor'], env, directory)
+    expect(stdout).toMatch(/^fix +store +LIVE_SDK_APP_ID is 1400009999/m)
+    expect(stdout).not.toMatch(/^fix .*LEDGER_ORIGIN/m)
+  }
+
+  await world.restart({}, expectOneRemedy)
+  await expectOneRemedy()
+})
+
 it('reports an unusable sink before the first start', async () => {
   const { stdout } = await callProgram(['doctor'], { AUDIT_CHECKPOINT_SINK: join(world.directory, 'keys.json', 'sink') }, directory)
 

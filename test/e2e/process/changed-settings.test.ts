@@ -153,6 +153,13 @@ describe('doctor beside a running service', () => {
     expect(output).toMatch(/^note +callbacks +the service may use another LIVE_CALLBACK_TOKEN: /m)
   })
 
+  it('does not approve an environment whose source it cannot see', async () => {
+    fs.rmSync(join(directory, '.env'))
+    await start({ env: { ...settings, LOG_LEVEL: 'debug' }, args: ['--inbox-only'] })
+
+    expect(await runDoctor(settings)).toMatch(/^skip +restart +the environment was not checked/m)
+  })
+
   it('notices an edit if a supervisor reads .env for a service in another directory', async () => {
     const cwd = join(directory, 'elsewhere')
     fs.mkdirSync(cwd)

@@ -46,7 +46,7 @@ export const checkAppliedSettings = async (dataDir: string, env: Environment): P
   const overrides = report.overridden.filter((name) => name in fileSettings)
   const shellOnlyNames = unusedNames.filter((name) => !(name in fileSettings))
   const findings = [
-    problem === undefined ? createOkFinding(topic, 'no setting has changed since the service started') : createErrorFinding(topic, problem),
+    problem === undefined ? describeUnchanged(envFile) : createErrorFinding(topic, problem),
     ...overrides.map((name) =>
       createNoteFinding('service', `${name} in .env is ignored, because the running service's environment sets another value`),
     ),
@@ -59,6 +59,15 @@ export const checkAppliedSettings = async (dataDir: string, env: Environment): P
   const overriddenInOne = [...overrides, ...shellOverrides].filter((name) => overrides.includes(name) !== shellOverrides.includes(name))
   return { findings, differingNames: [...shellOnlyNames, ...serviceOnlyNames, ...overriddenInOne] }
 }
+
+/** A container gets its settings as variables, and cannot see an edit of the file that they came from. */
+const describeUnchanged = (envFile: string): DoctorFinding =>
+  existsSync(envFile)
+    ? createOkFinding(topic, 'no setting has changed since the service started')
+    : createSkippedFinding(
+        topic,
+        'the environment was not checked, because there is no .env here. After changing it, restart the service, or recreate its container',
+      )
 
 const explainMissingReport = (dataDir: string, envFile: string): readonly DoctorFinding[] => {
   if (isInUse(getReadModelFilePath(dataDir, 'directory'))) {

@@ -19,6 +19,8 @@ type StoreCheckSettings = Pick<
 >
 
 const skippedProjections = createSkippedFinding('projections', 'not checked until the store can be opened')
+/** The settings are meant for another ledger, so a remedy that fits them to this ledger's checkpoints would do harm. */
+const skippedSigning = createSkippedFinding('signing', 'not checked until the settings and the ledger match')
 
 /** Returns findings only if EventStoreDB cannot be opened. Each later check of the store would wait for the server again. */
 export const checkStoreConnection = async ({ eventStore }: StoreCheckSettings): Promise<readonly DoctorFinding[]> => {
@@ -77,7 +79,7 @@ export const checkEventStore = async (settings: StoreCheckSettings): Promise<rea
         ...(path === undefined
           ? [...(await checkProjections(projections())), ...(await checkStreams(store)), ...(await checkErasedDataOnDisk(opened))]
           : []),
-        ...(await checkSigning(settings, store)),
+        ...(problem ? [skippedSigning] : await checkSigning(settings, store)),
         ...(await checkWebhookKeys(settings, store)),
       ]
     } finally {
@@ -86,10 +88,14 @@ export const checkEventStore = async (settings: StoreCheckSettings): Promise<rea
   } catch (error) {
     const reason = error instanceof UnusableStoreFileError ? error.reason : undefined
     if (reason === 'inUse') {
-      const findings = await readLedgerFile(path!, async (log) => [
-        ...(await checkCheckpoints(settings, log)),
-        ...(await checkWebhookKeys(settings, log)),
-      ])
+      const findings = await readLedgerFile(path!, async (log) => {
+        const identity = await readLedgerIdentity(log)
+        const mismatch = identity && findVendorAppMismatch(identity, settings)
+        const signing = mismatch
+          ? [createErrorFinding('store', `${mismatch.variable} ${mismatch.message}`), skippedSigning]
+          : await checkCheckpoints(settings, log)
+        return [...signing, ...(await checkWebhookKeys(settings, log))]
+      })
       return [await checkLockHolder(path!, settings), ...findings]
     }
     const remedy = reason && remedies[reason]
