@@ -55,7 +55,7 @@ export type UpdatableRoomInfo = Pick<RoomInfo, (typeof settableFields)[number]>
 export interface NewRoomInfo extends Omit<UpdatableRoomInfo, UpdateOnlyField> {
   /** The number of seats for the `AudioSalon` and `Karaoke` seat templates. A video template may use its own seat count instead. */
   readonly maxSeatCount?: number
-  /** If true (the default), the room is eligible for the vendor's automatic recording. */
+  /** If true, the room is eligible for the vendor's automatic recording and paid mixing. Default: true, except for voice templates. */
   readonly isUnlimitedRoomEnabled?: boolean
   /** Whether the vendor records the room. It requires `isUnlimitedRoomEnabled`. If omitted, the setting in the vendor's console applies. */
   readonly isCloudRecordEnabled?: boolean
@@ -108,13 +108,15 @@ export const toVendorRoomUpdate = (info: UpdatableRoomInfo): VendorRoomInfo =>
 /** This library imports only types from `#room`, so the compiler keeps these names equal to `updateOnlyFields`. */
 const clearedOnCreate: object = { notice: undefined } satisfies Record<UpdateOnlyField, undefined>
 
+const voiceTemplates: readonly string[] = ['AudioSalon', 'Karaoke']
+
 /** Converts the attributes of a new room to the vendor's field names. */
-export const toVendorNewRoomInfo = (info: NewRoomInfo): VendorNewRoomInfo => {
+export const toVendorNewRoomInfo = (info: NewRoomInfo, seatTemplate: string): VendorNewRoomInfo => {
   const sharedFields = toVendorRoomUpdate({ ...info, ...clearedOnCreate })
   const createOptions = omitUndefined([
     ['MaxSeatCount', info.maxSeatCount],
-    // The REST API defaults to false, but the vendor's own clients send true, and our rooms should behave like theirs.
-    ['IsUnlimitedRoomEnabled', info.isUnlimitedRoomEnabled ?? true],
+    // The REST API defaults to false, but the vendor's own clients send true for video, and our rooms should behave like theirs.
+    ['IsUnlimitedRoomEnabled', info.isUnlimitedRoomEnabled ?? !voiceTemplates.includes(seatTemplate)],
     ['IsCloudRecordEnabled', info.isCloudRecordEnabled],
   ])
   return { ...sharedFields, ...createOptions }

@@ -64,7 +64,7 @@ describe('the REST client', () => {
           },
         },
       ],
-      ['create_room', { RoomInfo: { RoomId: 'r', RoomType: 'Live', SeatTemplate: 'Karaoke', IsUnlimitedRoomEnabled: true } }],
+      ['create_room', { RoomInfo: { RoomId: 'r', RoomType: 'Live', SeatTemplate: 'Karaoke', IsUnlimitedRoomEnabled: false } }],
     ])
   })
 

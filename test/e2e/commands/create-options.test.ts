@@ -34,7 +34,7 @@ describe('the handling of room creation options', () => {
     expect(body.parameters).toEqual({ seatTemplate: 'Karaoke', owner: 'anna', roomName: 'First' })
     expect(body.confirmation).not.toHaveProperty('unverified')
     const { info } = await steps.getVendorRoom(roomId)
-    expect(info.isUnlimitedRoomEnabled).toBe(true)
+    expect(info.isUnlimitedRoomEnabled).toBe(false)
     expect(info).not.toHaveProperty('isCloudRecordEnabled')
   })
 

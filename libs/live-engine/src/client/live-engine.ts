@@ -93,7 +93,7 @@ const createCalls = ({ call, reserveCall, ...callerMethods }: VendorCaller, back
       permit?: CallPermit,
     ) => {
       const identity = { RoomId: roomId, RoomType: 'Live', SeatTemplate: seatTemplate, Owner_Account: owner }
-      return write(restCommands.createRoom, { RoomInfo: { ...toVendorNewRoomInfo(info), ...identity } }, permit)
+      return write(restCommands.createRoom, { RoomInfo: { ...toVendorNewRoomInfo(info, seatTemplate), ...identity } }, permit)
     },
     updateRoomInfo: ({ roomId, info }: { roomId: string; info: UpdatableRoomInfo }, permit?: CallPermit) =>
       write(restCommands.updateRoomInfo, { RoomInfo: { RoomId: roomId, ...toVendorRoomUpdate(info) } }, permit),
