@@ -99,13 +99,21 @@ export const createEsdbReader = (connection: EsdbConnection, retryForMs: number)
         fromRevision: toReadRevision(nextRevision, isForward),
         maxCount: remaining,
       })
-    deletedStreams.delete(name)
     const isDone = (): boolean => isSystemStream(name) || remaining <= 0 || (nextRevision !== undefined && nextRevision < 0)
-    for await (const event of readWithResume({ stream: name, startCall, isDone, onChange: ({ stream }) => deletedStreams.add(stream) })) {
+    // Concurrent reads share the mark, so only the server's response removes it. A restore of the server can bring a deleted stream back.
+    let isMarkInDoubt = deletedStreams.has(name) && !isDone()
+    const removeDoubtfulMark = (): void => void (isMarkInDoubt && deletedStreams.delete(name))
+    const onChange = ({ stream }: StreamChange): void => {
+      isMarkInDoubt = false
+      deletedStreams.add(stream)
+    }
+    for await (const event of readWithResume({ stream: name, startCall, isDone, onChange })) {
+      removeDoubtfulMark()
       nextRevision = event.revision + (isForward ? 1 : -1)
       remaining -= 1
       yield event
     }
+    removeDoubtfulMark()
   }
 
   /**

@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises'
 import { ANY, EventStoreDBClient } from '@eventstore/db-client'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { maxEventsPerBatch } from '../../../src/eventstoredb/reading/shared-reads.js'
@@ -29,6 +30,23 @@ describe.each(esdbTestServers)('reading a log with permanently deleted streams o
     expect(await store.last([prefix])).toMatchObject({ position })
     expect(await store.last([`${prefix}k`])).toMatchObject({ position })
     expect(getEventNumbers(await collect(store.readAll({ prefixes: [prefix] })))).toEqual([0])
+  })
+
+  it('still knows of a deletion while another read of the stream is in flight', async () => {
+    const { store, prefix } = await writeTombstones(1)
+    const readRepeatedly = async (): Promise<boolean[]> => {
+      const results: boolean[] = []
+      for (let count = 0; count < 5; count += 1) {
+        await collect(store.readStream(`${prefix}0`))
+        const nextRead = collect(store.readStream(`${prefix}0`))
+        await setImmediate()
+        results.push(store.isDeleted!(`${prefix}0`))
+        await nextRead
+      }
+      return results
+    }
+
+    expect((await Promise.all([readRepeatedly(), readRepeatedly(), readRepeatedly()])).flat()).not.toContain(false)
   })
 
   it('does not count tombstones against the limit of a read', async () => {
