@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { statSync } from 'node:fs'
+import { statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Client } from 'pg'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
@@ -142,5 +142,17 @@ withRequiredPrograms(['psql', 'initdb', 'postgres', 'pgbouncer', 'openssl'], 'sy
     expect((await run('sslrootcert=system')).output).toContain('self-signed certificate')
     expect((await run('sslmode=require', { ...trust, PGSSLROOTCERT: 'system' }, 'localhost')).output).toContain('does not match')
     expect((await run('sslmode=required')).output).toContain('sslmode must be one of disable, allow, prefer, require')
+
+    const allowOnly = async (kind: string): Promise<void> => {
+      const [loadedAt] = server.query('SELECT pg_conf_load_time()')
+      writeFileSync(server.query('SHOW hba_file')[0], `local all all trust\n${kind} all all 127.0.0.1/32 scram-sha-256\n`)
+      server.query('SELECT pg_reload_conf()')
+      await expect.poll(() => server.query('SELECT pg_conf_load_time()')).not.toEqual([loadedAt])
+    }
+    await allowOnly('hostnossl')
+    expect(await run('')).toMatchObject({ code: 0 })
+    expect((await run('sslmode=require')).output).toContain('no pg_hba.conf entry')
+    await allowOnly('hostssl')
+    expect(await run('sslmode=allow')).toMatchObject({ code: 0 })
   })
 })

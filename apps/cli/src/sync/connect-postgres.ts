@@ -86,10 +86,18 @@ export const connectToPostgres = async (url: string, timeoutMs?: number): Promis
   if (sslMode !== 'prefer' && sslMode !== 'allow') {
     return connect(sslMode)
   }
-  return connect('prefer').catch((error: Error) => {
-    if (!error.message.includes('does not support SSL')) {
+  const [firstMode, secondMode] = sslMode === 'allow' ? ['disable', 'prefer'] : ['prefer', 'disable']
+  return connect(firstMode).catch(async (error: Error) => {
+    if (!isTransportRejected(error)) {
       throw error
     }
-    return connect('disable')
+    return connect(secondMode).catch((secondError: Error) => {
+      throw lacksTls(secondError) ? error : secondError
+    })
   })
 }
+
+const lacksTls = ({ message }: Error): boolean => message.includes('does not support SSL')
+
+/** `pg_hba.conf` rejects a connection with the code 28000, and can have different rules with and without TLS. */
+const isTransportRejected = (error: Error): boolean => lacksTls(error) || (error as { readonly code?: string }).code === '28000'
