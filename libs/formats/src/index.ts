@@ -16,6 +16,7 @@ export {
   type CsvOptions,
 } from './csv.js'
 export { decodeText, findEncodingProblem } from './decode-text.js'
+export { describeConnectionFailure } from './connection-failure.js'
 export { parseHeaderLines } from './header-lines.js'
 export { readRawJsonMembers } from './raw-json-members.js'
 export { scanJson } from './scan-json.js'

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { decodeText, findEncodingProblem } from '#formats'
+import { describeConnectionFailure, decodeText, findEncodingProblem } from '#formats'
 import { isProxyVariable, SettingsError } from '#platform/settings'
 import { getErrorCode, UserError } from './run-command.js'
 import { loadProxySettings } from './settings.js'
@@ -69,7 +69,11 @@ export const createServiceClient = (
         }
         return response.ok ? response : await toFailure(response)
       } catch (error) {
-        return { status: 0, message: `${url[0]}: no response from ${baseUrl} (${getErrorCode(error)})`, retryAfterMs: 0 }
+        return {
+          status: 0,
+          message: `${url[0]}: no response from ${baseUrl} (${describeConnectionFailure(getErrorCode(error))})`,
+          retryAfterMs: 0,
+        }
       }
     },
   }

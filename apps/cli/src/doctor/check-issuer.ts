@@ -1,3 +1,4 @@
+import { describeConnectionFailure } from '#formats'
 import { loadOidc, type Settings } from '#platform/settings'
 import { createErrorFinding, createNoteFinding, createOkFinding, type DoctorFinding } from './finding.js'
 
@@ -21,7 +22,7 @@ const checkDiscovery = async (issuer: string): Promise<DoctorFinding> => {
     return createOkFinding('sign-in', `${origin} responds, and its discovery document matches OIDC_ISSUER`)
   } catch (error) {
     const { message, cause } = error as Error & { readonly cause?: NodeJS.ErrnoException }
-    const problem = `cannot use the discovery document of ${origin} (${cause?.code ?? message.replaceAll(issuer, origin)})`
+    const problem = `cannot use the discovery document of ${origin} (${cause?.code === undefined ? message.replaceAll(issuer, origin) : describeConnectionFailure(cause.code)})`
     return createErrorFinding('sign-in', `OIDC_ISSUER: ${problem}. Check that the provider is up, and copy its issuer exactly`)
   }
 }

@@ -1,3 +1,4 @@
+import { describeConnectionFailure } from '#formats'
 import { getBucketUrl } from '#audit'
 import { findInvalidNoProxyEntries, probeTunnel, selectProxy, type ProxySettings } from '#outbound'
 import type { Settings } from '#platform/settings'
@@ -52,7 +53,7 @@ const checkTunnel = async (proxy: ProxySettings, variable: string, target: strin
     const rangeHint = proxy.noProxy.includes('/') ? '. A range in NO_PROXY applies only to URLs with an IP address' : ''
     return `${subject} does not connect to ${origin} in ${variable} (HTTP ${status}). Allow CONNECT to that host and port, or add ${hostname} to NO_PROXY${rangeHint}`
   } catch (error) {
-    return `${subject} does not respond to a request for ${origin} (${getErrorCode(error)}). Check the proxy's URL and certificate, or add ${hostname} to NO_PROXY`
+    return `${subject} does not respond to a request for ${origin} (${describeConnectionFailure(getErrorCode(error))}). Check the proxy's URL and certificate, or add ${hostname} to NO_PROXY`
   }
 }
 

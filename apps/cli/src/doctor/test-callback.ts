@@ -1,3 +1,4 @@
+import { describeConnectionFailure } from '#formats'
 import { postTestCallback } from '#live-engine'
 import type { Settings } from '#platform/settings'
 import { createErrorFinding, createNoteFinding, createOkFinding, type DoctorFinding } from './finding.js'
@@ -45,7 +46,7 @@ export const sendTestCallback = async (publicUrl: string, live: Settings['live']
       )
     }
     return failure(
-      `cannot connect (${reason}): check the host name, the port, and any firewalls, and that the proxy and the service are running`,
+      `cannot connect (${describeConnectionFailure(reason)}): check the host name, the port, and any firewalls, and that the proxy and the service are running`,
     )
   }
 }

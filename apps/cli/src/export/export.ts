@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs'
 import { rename, rm } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { describeConnectionFailure } from '#formats'
 import { normalizeNote, type ExportFilter } from '#audit/export'
 import { parseUnverifiedCheckpoint } from '#audit/proofs'
 import { syncDirectory, syncFile } from '#files'
@@ -208,6 +209,6 @@ async function* streamExport({ call }: ServiceClient, query: URLSearchParams): A
       yield Buffer.from(chunk as Uint8Array)
     }
   } catch (error) {
-    throw new DownloadInterruptedError(`The download was interrupted (${getErrorCode(error)})`, { cause: error })
+    throw new DownloadInterruptedError(`The download was interrupted (${describeConnectionFailure(getErrorCode(error))})`, { cause: error })
   }
 }

@@ -7,6 +7,7 @@ import {
   type OperationResult,
   type Schemas,
 } from '#client'
+import { describeConnectionFailure } from '#formats'
 import { onAirEventTypes, roomEventTypes } from '#room'
 import { getErrorCode } from '../common/run-command.js'
 import { assertValidProxySettings, parseUrlOption, readSecret } from '../common/service-client.js'
@@ -124,7 +125,10 @@ export class LedgerSource {
       }
       if (error instanceof LedgerConnectionError || timeout.aborted) {
         const code = getErrorCode((error as Error).cause ?? error)
-        throw new SyncError(`--service: no response from ${this.#url} (${code})`, { isTemporary: true, cause: error })
+        throw new SyncError(`--service: no response from ${this.#url} (${describeConnectionFailure(code)})`, {
+          isTemporary: true,
+          cause: error,
+        })
       }
       throw error
     }

@@ -1,3 +1,4 @@
+import { describeConnectionFailure } from '#formats'
 import { postTestCallback } from '#live-engine'
 import type { Settings } from '#platform'
 
@@ -10,6 +11,6 @@ export const sendProbe = async (publicUrl: string, live: Settings['live'], signa
     return outcome === 'arrived' || outcome === 'not-allowed' ? undefined : `HTTP ${status}`
   } catch (error) {
     const { cause, name } = error as Error
-    return (cause as NodeJS.ErrnoException | undefined)?.code ?? name
+    return describeConnectionFailure((cause as NodeJS.ErrnoException | undefined)?.code ?? name)
   }
 }

@@ -1,3 +1,4 @@
+import { describeConnectionFailure } from '#formats'
 const timeoutMs = 10_000
 
 /** The default size limit of a response. A valid signed checkpoint is only a few hundred bytes long. */
@@ -43,5 +44,5 @@ const describeFetchError = (error: unknown): string => {
   if (name === 'TimeoutError') {
     return `timed out after ${timeoutMs / 1000} s`
   }
-  return cause instanceof Error ? ((cause as NodeJS.ErrnoException).code ?? cause.message) : message
+  return cause instanceof Error ? describeConnectionFailure((cause as NodeJS.ErrnoException).code ?? cause.message) : message
 }

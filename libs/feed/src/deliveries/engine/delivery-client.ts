@@ -1,6 +1,7 @@
 import { lookup as dnsLookup } from 'node:dns'
 import type { IncomingHttpHeaders } from 'node:http'
 import { buildConnector, request } from 'undici'
+import { describeConnectionFailure } from '#formats'
 import { createDispatcher, type ProxySettings } from '#outbound'
 import { type DeliveryAllowlist, assertHostAllowed, assertProxiedHostAllowed, createRestrictedLookup } from './target-allowlist.js'
 
@@ -114,7 +115,7 @@ export const createDeliveryClient = (
         return result
       } catch (error) {
         const { code, message } = error as NodeJS.ErrnoException
-        return { failure: code ?? message }
+        return { failure: code === undefined ? message : describeConnectionFailure(code) }
       } finally {
         clearTimeout(timer)
       }

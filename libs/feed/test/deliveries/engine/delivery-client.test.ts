@@ -138,7 +138,7 @@ describe('the delivery client, when a target is slow or misbehaves', () => {
       socket.write('HTTP/1.1 200 OK\r\n')
       writeEndlessly(socket, `X-More: ${'x'.repeat(1_000)}\r\n`)
     })
-    expect(await createTestClient()(url)).toEqual({ failure: 'UND_ERR_HEADERS_OVERFLOW' })
+    expect(await createTestClient()(url)).toEqual({ failure: "the response's headers are too large: UND_ERR_HEADERS_OVERFLOW" })
   })
 
   it('returns the status code and stops reading when the response body never ends', async () => {
@@ -203,12 +203,16 @@ describe('the delivery client, over TLS', () => {
     const post = createTestClient(loopback, { ca, lookup: createFakeLookup('127.0.0.1') })
     expect(await post(`https://localhost:${port}/`)).toEqual({ status: 204 })
     expect(await post(`https://127.0.0.1:${port}/`)).toEqual({ status: 204 })
-    expect(await post(`https://hooks.example.org:${port}/`)).toEqual({ failure: 'ERR_TLS_CERT_ALTNAME_INVALID' })
+    expect(await post(`https://hooks.example.org:${port}/`)).toEqual({
+      failure: "the server's certificate is for another host name: ERR_TLS_CERT_ALTNAME_INVALID",
+    })
   })
 
   it('rejects a self-signed or expired certificate', async () => {
     const { port } = await startTlsServer()
-    expect(await createTestClient()(`https://127.0.0.1:${port}/`)).toEqual({ failure: 'DEPTH_ZERO_SELF_SIGNED_CERT' })
+    expect(await createTestClient()(`https://127.0.0.1:${port}/`)).toEqual({
+      failure: expect.stringMatching(/certificate is self-signed.*: DEPTH_ZERO_SELF_SIGNED_CERT/),
+    })
     const expiredServer = await startTlsServer(new Date('2020-01-01'))
     expect(await createTestClient(loopback, { ca: expiredServer.cert })(`https://127.0.0.1:${expiredServer.port}/`)).toEqual({
       failure: 'CERT_HAS_EXPIRED',
