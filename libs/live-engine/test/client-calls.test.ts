@@ -41,7 +41,7 @@ describe('the REST client', () => {
     }
     // Attributes that only the vendor sets, or that `create_room` does not support, are not sent.
     const infoWithUnsupportedFields = { ...info, notice: 'x', roomType: 'Meeting', customInfo: 'y' }
-    await live.createRoom({ roomId: 'r', seatTemplate: 'Karaoke', owner: 'alice', info: infoWithUnsupportedFields })
+    await live.createRoom({ roomId: 'r', seatTemplate: 'VideoDynamicGrid9Seats', owner: 'alice', info: infoWithUnsupportedFields })
     await live.createRoom({ roomId: 'r', seatTemplate: 'Karaoke', info: {} })
     expect(vendor.calls.map(({ command, body }) => [command, body])).toEqual([
       [
@@ -50,7 +50,7 @@ describe('the REST client', () => {
           RoomInfo: {
             RoomId: 'r',
             RoomType: 'Live',
-            SeatTemplate: 'Karaoke',
+            SeatTemplate: 'VideoDynamicGrid9Seats',
             Owner_Account: 'alice',
             IsUnlimitedRoomEnabled: true,
             RoomName: 'n',

@@ -104,7 +104,8 @@ export const openWarehouse = async ({ env }: Postgres, schema = `Ledger "${rando
   const start = ({ url, secret }: ServiceAccess, flags: readonly string[] = [], build?: string) => {
     const keyFile = join(env.PGHOST, `${randomUUID()}.key`)
     writeFileSync(keyFile, `${secret}\r\n`)
-    const args = ['sync', '--service', url, '--key-file', keyFile, '--to', 'postgres://', '--schema', schema, ...flags]
+    const defaults = { '--service': url, '--key-file': keyFile, '--to': 'postgres://', '--schema': schema }
+    const args = ['sync', ...Object.entries(defaults).flatMap((option) => (flags.includes(option[0]) ? [] : option)), ...flags]
     return runProgram(args, env, env.PGHOST, build)
   }
   const run = async (...args: Parameters<typeof start>) => {

@@ -215,7 +215,7 @@ describe('the delivery client, over TLS', () => {
     })
     const expiredServer = await startTlsServer(new Date('2020-01-01'))
     expect(await createTestClient(loopback, { ca: expiredServer.cert })(`https://127.0.0.1:${expiredServer.port}/`)).toEqual({
-      failure: 'CERT_HAS_EXPIRED',
+      failure: "the server's certificate has expired: CERT_HAS_EXPIRED",
     })
   })
 })
