@@ -17,6 +17,8 @@ afterEach(() => {
 })
 
 const runInit = (...args: string[]) => callProgram(['init', ...args], { LIVE_SECRET_KEY: secretKey }, directory)
+const withFlag = (name: string, value: string) =>
+  flags.includes(name) ? flags.with(flags.indexOf(name) + 1, value) : [...flags, name, value]
 const readVariables = () => withEnvFile({}, join(directory, '.env'))
 const readModes = () => Object.fromEntries(readdirSync(directory).map((name) => [name, statSync(join(directory, name)).mode & 0o777]))
 
@@ -54,10 +56,10 @@ it.each(['.env', 'keys.json', 'audit-key.pem', 'data/room-ledger.db'])('writes n
 
 it.each([
   [[], /--url .* is required\n.*--vendor .*\n.*--app-id /],
-  [[...flags, '--app-id', '12x'], /--app-id .* 4294967295/],
-  [[...flags, '--vendor', 'moon'], /--vendor .* singapore/],
-  [[...flags, '--url', 'ledger.test'], /--url /],
-  [[...flags, '--admin-account', 'a\nPORT=1'], /--admin-account .* one line/],
+  [withFlag('--app-id', '12x'), /--app-id .* 4294967295/],
+  [withFlag('--vendor', 'moon'), /--vendor .* singapore/],
+  [withFlag('--url', 'ledger.test'), /--url /],
+  [withFlag('--admin-account', 'a\nPORT=1'), /--admin-account .* one line/],
   [[...flags, '--secret-key-file', 'missing'], /--secret-key-file /],
   [[...flags, '--event-store', 'sqlite:ledger.db'], /--event-store .* must be an EventStoreDB URL/],
   [[...flags, '--compose', '--event-store', 'esdb://store.test?tlsCAFile=missing'], /--event-store: the file in tlsCAFile/],
