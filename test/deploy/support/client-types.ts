@@ -1,5 +1,5 @@
 // The package test compiles this file against the installed package. It is never run.
-import { createLedgerClient, LedgerError, type components, type FeedEvent, type Schemas } from 'room-ledger/client'
+import { createLedgerClient, LedgerError, type FeedEvent, type Schemas } from 'room-ledger/client'
 
 const ledger = createLedgerClient({ url: 'https://ledger.example.org', apiKey: 'key' })
 
@@ -56,9 +56,6 @@ export async function checkSummaryCursor(): Promise<void> {
     await ledger.sumBroadcasts({ cursor: Number(nextCursor) })
   }
 }
-
-export type ReleasedConflict =
-  components['responses']['room-id-taken.room-record-deleted.vendor-not-permitted.vendor-refused.not-as-requested.operation-removed']
 
 export const isDestroyed = (error: unknown): boolean => error instanceof LedgerError && error.type === '/problems/room-destroyed'
 // @ts-expect-error -- no problem has this type
