@@ -1,13 +1,18 @@
 import { expect, it } from 'vitest'
-import { describeResults } from './judge.js'
-import { expectWithinLimits } from './limits.js'
+import { describeResults, expectRightOrMarked } from './judge.js'
 import { playStories } from './play.js'
 import { listStories } from './stories.js'
 
-it('has the known result in every story of up to three steps', { timeout: 1_800_000 }, async () => {
-  const played = await playStories(listStories(3), { engine: 'sqlite' })
+const cases = [
+  { mode: 'one fault', count: 1_844 },
+  { mode: 'outage', count: 340 },
+  { mode: 'ignored command', count: 267 },
+] as const
 
-  expect(played).toHaveLength(1_844)
-  await expect(`${describeResults(played).join('\n')}\n`).toMatchFileSnapshot('results.txt')
-  expectWithinLimits(played)
+it.for(cases)('has the known result in every story of up to three steps: $mode', { timeout: 1_800_000 }, async ({ mode, count }) => {
+  const played = await playStories(listStories(3, { mode }), { engine: 'sqlite' })
+
+  expect(played).toHaveLength(count)
+  await expect(`${describeResults(played).join('\n')}\n`).toMatchFileSnapshot(`results/${mode.replace(' ', '-')}.txt`)
+  expectRightOrMarked(played)
 })

@@ -1,6 +1,8 @@
 /** Compares the record of a story with what really happened. */
-import { getReason, type PlayedStep, type PlayedStory } from './play.js'
-import { applyStep, describeStory, findFault, newRoom } from './stories.js'
+import { expect } from 'vitest'
+import { getTrueValue, hasLoss, hasUnseenReopening, isConcernedByLoss, isLost, looksHarmless, wasEverShown, type Field } from './evidence.js'
+import { getReason, lookupDelayMs, type PlayedStep, type PlayedStory } from './play.js'
+import { describeStory, findFault } from './stories.js'
 
 const factTypes = { transfer: 'OwnerChanged', rename: 'RoomUpdated', end: 'RoomDestroyed', open: 'RoomCreated' }
 
@@ -18,25 +20,88 @@ const findCallback = ({ record }: PlayedStory, { step, reportedAt }: PlayedStep)
       (reportedAt === null ? timeSource === 'received' : occurredAt === reportedAt),
   )
 
-const judgeFinalState = ({ story, record: { room } }: PlayedStory): string[] => {
-  const truth = story.reduce(applyStep, newRoom)
-  const isRight = truth.isOpen
-    ? room.status === 'active' && room.owner === truth.owner && room.info.roomName === truth.roomName
-    : room.status === 'destroyed' && room.owner === truth.owner
-  return isRight ? [] : [`the room is ${room.status}, ${room.owner}'s, and ${room.info.roomName}`]
+const isSameField = (step: PlayedStep, other: PlayedStep): boolean =>
+  step.step.kind === other.step.kind || ['end', 'open'].includes(other.step.kind)
+
+const judgeField = (played: PlayedStory, index: number, field: Field, room, name: string): string | false => {
+  const recorded = { status: room.status, owner: room.owner, roomName: room.info.roomName ?? null }[field]
+  const isMarked = recorded === null || (room.uncertain ?? []).some((period) => [field, 'status'].includes(period.field))
+  if (isMarked) {
+    return !isConcernedByLoss(played, field) && `the ${field} ${name} is uncertain`
+  }
+  const isRight = recorded === getTrueValue(played.steps[index].after, field)
+  return !isRight && wasEverShown(played, index, field) && `the ${field} ${name} is ${recorded}`
 }
+
+/** The owner and the title of a room that has ended are judged only through its last step. */
+const judgeRoom = (played: PlayedStory, index: number, room, name: string): (string | false)[] => {
+  const fields: Field[] = played.steps[index].after.isOpen ? ['status', 'owner', 'roomName'] : ['status']
+  return fields.map((field) => judgeField(played, index, field, room, name))
+}
+
+const judgeRooms = (played: PlayedStory): (string | false)[] => {
+  const { steps, record } = played
+  const { after } = steps.at(-1)
+  const lastOpenIndex = steps.findLastIndex((step) => step.after.isOpen)
+  const knowsLastOwner = lastOpenIndex < 0 || wasEverShown(played, lastOpenIndex, 'owner')
+  // A quick next step leaves no time for a lookup.
+  const hasLookup = (index: number): boolean => (steps[index + 1]?.at ?? Infinity) > steps[index].at + lookupDelayMs
+  return [
+    ...steps.flatMap((_, index) =>
+      hasLookup(index) ? judgeRoom(played, index, record.roomsAfterSteps[index], `after step ${index + 1}`) : [],
+    ),
+    ...judgeRoom(played, steps.length - 1, record.room, 'at the end'),
+    !after.isOpen && knowsLastOwner && record.room.owner !== after.owner && `the last owner is ${record.room.owner}`,
+  ]
+}
+
+/** A wrong credit passes only as `ambiguous`, in a story with a loss. */
+const mayBeWrong = (played: PlayedStory, attribution: string | undefined): boolean => attribution === 'ambiguous' && hasLoss(played)
 
 const judgeCallback = (played: PlayedStory, step: PlayedStep, number: number): string[] => {
   if (step.reportedAt === undefined) {
     return []
   }
   const entry = findCallback(played, step)
-  const tookEffect = entry && entry.life === step.life && !entry.afterDestroy
-  // A callback that only repeats the previous step belongs to that step.
-  const { operationId } = step.hadEffect ? step : played.steps[number - 2]
+  const tookEffect = entry && !entry.afterDestroy && (entry.life === step.life || hasUnseenReopening(played))
+  const isMiscredited = entry && entry.operationId !== step.operationId && !mayBeWrong(played, entry.attribution)
   return [
     !tookEffect && `callback ${number} is not in its broadcast`,
-    entry && entry.operationId !== operationId && `callback ${number} names ${describeCause(played, entry.operationId)}`,
+    isMiscredited && `callback ${number} names ${describeCause(played, entry.operationId)}`,
+  ]
+}
+
+/** Only a callback makes a credit certain. */
+const judgeFindings = (played: PlayedStory): string[] => {
+  const { history, trail } = played.record
+  return [...history.filter(({ changes }) => changes.length > 0), ...trail.items].flatMap(({ source, operationId, attribution }) => {
+    const isWrong = source === 'reconciliation' && operationId !== undefined && !mayBeWrong(played, attribution)
+    return isWrong ? [`a finding names ${describeCause(played, operationId)} as ${attribution}`] : []
+  })
+}
+
+const judgeStatus = (played: PlayedStory, step: PlayedStep, number: number): string[] => {
+  const { status, doubtful, confirmation } = findOperation(played, step)
+  const { kind, fault } = step.step
+  const isRejected = status === 'rejected'
+  const laterSteps = played.steps.slice(number).filter((later) => isSameField(step, later))
+  if (fault?.hasNoEffect && !fault.isUnclear) {
+    // A later step can hide that the vendor did nothing.
+    const isMarked = laterSteps.length > 0 && confirmation?.attribution === 'ambiguous'
+    return [
+      !isRejected && !isMarked && `ignored command ${number} is confirmed without a mark`,
+      isRejected && kind !== 'end' && !doubtful && `ignored command ${number} is rejected without a doubt`,
+    ]
+  }
+  // A change that was undone unseen leaves the same evidence as a command that the vendor ignored.
+  const mayLookIgnored = isLost(step) && laterSteps.some(isLost)
+  const mayBeDoubtful = isRejected ? mayLookIgnored : fault?.isUnclear && (kind === 'end' || step.reportedAt === undefined)
+  const isCertain = confirmation?.attribution === 'unique'
+  return [
+    step.hadEffect && isRejected && !doubtful && `command ${number} is rejected`,
+    fault?.isUnclear && !step.hadEffect && !isRejected && !doubtful && `failed command ${number} is confirmed without a doubt`,
+    doubtful && !mayBeDoubtful && `command ${number} is doubtful`,
+    isLost(step) && isCertain && !looksHarmless(played, number - 1) && `command ${number} is certain without its callback`,
   ]
 }
 
@@ -44,29 +109,28 @@ const judgeCommand = (played: PlayedStory, step: PlayedStep, number: number): st
   if (step.operationId === undefined) {
     return []
   }
-  const { status, doubtful, owner, roomName } = findOperation(played, step)
-  const { kind, value, fault } = step.step
-  const mayBeDoubtful = fault?.isUnclear && (kind === 'end' || step.reportedAt === undefined)
-  const namesCommand = ({ to, reason }) => to === value && reason === getReason(number - 1)
-  const isFinding = ({ source, type, operationId }) =>
-    source === 'reconciliation' && type !== 'RoomObserved' && operationId === step.operationId
+  const operation = findOperation(played, step)
+  const namesCommand = ({ to, reason }) => to === step.step.value && reason === getReason(number - 1)
+  const belongsInTrail = step.hadEffect && step.step.kind === 'transfer' && !looksHarmless(played, number - 1)
+  const isEarlierValueWrong = (field: Field): boolean =>
+    operation[field] !== null && operation[field] !== step.before[field] && (number === 1 || wasEverShown(played, number - 2, field))
   return [
-    step.hadEffect && status === 'rejected' && `command ${number} is rejected`,
-    fault?.isUnclear && !step.hadEffect && status !== 'rejected' && !doubtful && `failed command ${number} is confirmed without a doubt`,
-    doubtful && !mayBeDoubtful && `command ${number} is doubtful`,
-    !step.hadEffect && played.record.history.some(isFinding) && `a finding names command ${number}`,
-    step.hadEffect && kind === 'transfer' && !played.record.trail.items.some(namesCommand) && `the trail lacks command ${number}`,
-    owner !== null && owner !== step.before.owner && `the owner before command ${number} is ${owner}`,
-    roomName !== null && roomName !== step.before.roomName && `the title before command ${number} is ${roomName}`,
+    ...judgeStatus(played, step, number),
+    belongsInTrail && !played.record.trail.items.some(namesCommand) && `the trail lacks command ${number}`,
+    isEarlierValueWrong('owner') && `the owner before command ${number} is ${operation.owner}`,
+    isEarlierValueWrong('roomName') && `the title before command ${number} is ${operation.roomName}`,
   ]
 }
 
 /** Lists what the record gets wrong. Steps are numbered from 1, and a command or a callback has the number of its step. */
-export const listErrors = (played: PlayedStory): string[] =>
-  [
-    ...judgeFinalState(played),
+export const listErrors = (played: PlayedStory): string[] => {
+  const errors = [
+    ...judgeRooms(played),
+    ...judgeFindings(played),
     ...played.steps.flatMap((step, index) => [...judgeCallback(played, step, index + 1), ...judgeCommand(played, step, index + 1)]),
-  ].filter(Boolean)
+  ]
+  return [...new Set(errors.filter(Boolean))]
+}
 
 const listStepWarnings = (played: PlayedStory, step: PlayedStep, number: number): string[] => {
   const operation = findOperation(played, step)
@@ -83,7 +147,7 @@ const listStepWarnings = (played: PlayedStory, step: PlayedStep, number: number)
 export const listWarnings = (played: PlayedStory): string[] => {
   const { trail, broadcasts, anomalies } = played.record
   // After a loss, the coverage gap depends on the losses in the other rooms.
-  const overlapsGap = !findFault(played.story)?.losesCallback && broadcasts.some((broadcast) => broadcast.overlapsGap)
+  const overlapsGap = !hasLoss(played) && broadcasts.some((broadcast) => broadcast.overlapsGap)
   return [
     ...played.steps.flatMap((step, index) => listStepWarnings(played, step, index + 1)),
     !trail.continuous && 'trail gap',
@@ -100,3 +164,9 @@ export const describeResults = (stories: readonly PlayedStory[]): string[] =>
     const results = [errors.length > 0 && `WRONG: ${errors.join('; ')}`, warnings.length > 0 && `warns: ${warnings.join('; ')}`]
     return results.some(Boolean) ? [[describeStory(played.story), ...results].filter(Boolean).join(' | ')] : []
   })
+
+/** Checks that every story is right or marked, and that no story without a fault has a warning. */
+export const expectRightOrMarked = (stories: readonly PlayedStory[]): void => {
+  expect(stories.flatMap((played) => listErrors(played).map((error) => `${describeStory(played.story)}: ${error}`))).toEqual([])
+  expect(describeResults(stories.filter(({ story }) => !findFault(story)))).toEqual([])
+}

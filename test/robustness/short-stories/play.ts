@@ -8,27 +8,41 @@ export interface StoryConditions extends Pick<Conditions, 'engine'> {
   readonly vendorClockLeadMs?: number
   /** An update callback lists every field, instead of only the changed one. */
   readonly listsEveryField?: boolean
+  /** Only EventStoreDB can have two. Default: 1. */
+  readonly instanceCount?: number
+  /** The lost callbacks arrive after all, once every command has been resolved. */
+  readonly deliversLostCallbacks?: boolean
 }
 
 /** What really happened in one step. */
 export interface PlayedStep {
   readonly step: Step
   readonly before: Room
+  readonly after: Room
+  /** When the step began, in Unix milliseconds on the vendor's clock. */
+  readonly at: number
   readonly hadEffect: boolean
   /** The number of the broadcast. */
   readonly life: number
   readonly operationId?: string
   /** The `EventTime` that the ledger received for the step's callback. Null if it had none. */
   readonly reportedAt?: string | null
+  /** Delivers the step's lost callback. */
+  readonly deliverLostCallback?: () => Promise<void>
 }
 
 export interface PlayedStory {
   readonly story: Story
   readonly steps: readonly PlayedStep[]
+  readonly conditions: StoryConditions
+  /** When the vendor responded to a read of the room. */
+  readonly readTimes: readonly number[]
   readonly record: Awaited<ReturnType<typeof readRecord>>
 }
 
 const defaultPauseMs = 4_000
+/** The room is looked up this long after each step, which is beyond the error of the ledger's estimate of the vendor's clock. */
+export const lookupDelayMs = 2_000
 /** Stories overlap to save time. They begin this far apart, so that their checks do not queue and their failures open no circuit breaker. */
 const staggerMs = 300
 /** A change is then never dated in the millisecond of its request. */
@@ -39,10 +53,10 @@ const writeLatencyMs = 10
  */
 const readLatenciesMs = [200, 0, 1_200]
 
-const toConditions = ({ engine, vendorClockLeadMs = 0 }: StoryConditions): Conditions => ({
+const toConditions = ({ engine, vendorClockLeadMs = 0, instanceCount = 1 }: StoryConditions): Conditions => ({
   seed: 1,
   engine,
-  clockErrorsMs: [-vendorClockLeadMs],
+  clockErrorsMs: Array.from({ length: instanceCount }, () => -vendorClockLeadMs),
   maxDelayMs: 0,
   readLagMs: 0,
   hasDate: true,
@@ -98,9 +112,6 @@ const interceptCallbacks = ({ vendor }: Deployment, { listsEveryField }: StoryCo
       return deliver(sentBody)
     }
     const { losesCallback, callbackDelayMs, eventTimeErrorMs = 0 } = played.step.fault ?? {}
-    if (losesCallback) {
-      return
-    }
     const body = { ...sentBody, EventTime: eventTimeErrorMs === null ? undefined : sentBody.EventTime + eventTimeErrorMs }
     if (played.step.kind === 'rename' && !listsEveryField) {
       body.RoomInfo = { RoomId: body.RoomId, RoomName: body.RoomInfo.RoomName }
@@ -108,11 +119,18 @@ const interceptCallbacks = ({ vendor }: Deployment, { listsEveryField }: StoryCo
     if (played.step.kind === 'end') {
       body.RoomInfo = { ...body.RoomInfo, RoomName: played.before.roomName }
     }
-    played.reportedAt = body.EventTime === undefined ? null : new Date(body.EventTime).toISOString()
+    const deliverBody = async (): Promise<void> => {
+      played.reportedAt = body.EventTime === undefined ? null : new Date(body.EventTime).toISOString()
+      await deliver(body)
+    }
+    if (losesCallback) {
+      played.deliverLostCallback = deliverBody
+      return
+    }
     if (callbackDelayMs) {
       await clock.sleep(callbackDelayMs)
     }
-    await deliver(body)
+    await deliverBody()
   }
   return currentSteps
 }
@@ -138,7 +156,7 @@ const playSteps = async (deployment: Deployment, roomId: string, story: Story, c
     await clock.sleep(step.afterMs ?? defaultPauseMs)
     const after = applyStep(room, step)
     life += Number(step.kind === 'open')
-    const played = { step, before: room, hadEffect: after !== room, life }
+    const played = { step, before: room, after, at: clock.now(), hadEffect: after !== room, life }
     steps.push(played)
     currentSteps.set(roomId, played)
     prepareVendor(deployment, roomId, step, played.hadEffect)
@@ -152,7 +170,7 @@ const playSteps = async (deployment: Deployment, roomId: string, story: Story, c
   return steps
 }
 
-const readRecord = async ({ call }: Deployment, roomId: string) => {
+const readRecord = async ({ call }: Deployment, roomId: string, steps: readonly PlayedStep[]) => {
   const read = async (path: string) => {
     const { status, body, text } = await call('GET', path)
     if (status !== 200 || body.indexLag) {
@@ -160,8 +178,13 @@ const readRecord = async ({ call }: Deployment, roomId: string) => {
     }
     return body
   }
+  const roomsAfterSteps = []
+  for (const step of steps) {
+    roomsAfterSteps.push(await read(`/v1/rooms/${roomId}?at=${step.at + lookupDelayMs}`))
+  }
   return {
     room: await read(`/v1/rooms/${roomId}`),
+    roomsAfterSteps,
     history: (await read(`/v1/rooms/${roomId}/history`)).items,
     trail: await read(`/v1/rooms/${roomId}/owners`),
     operations: (await read(`/v1/operations?roomId=${roomId}&include=room`)).items,
@@ -192,7 +215,11 @@ export const playOnNewLedger = async (stories: readonly Story[], conditions: Sto
     await clock.sleep(index * staggerMs)
     const steps = await playSteps(deployment, roomId, story, currentSteps)
     await finishStory(deployment, roomId, story)
-    return { story, steps, record: await readRecord(deployment, roomId) }
+    for (const step of conditions.deliversLostCallbacks ? steps : []) {
+      await step.deliverLostCallback?.()
+    }
+    const readTimes = deployment.vendor.reads.filter((read) => read.roomId === roomId).map(({ at }) => at)
+    return { story, steps, conditions, readTimes, record: await readRecord(deployment, roomId, steps) }
   }
   return await Promise.all(stories.map(playStory))
 }

@@ -42,11 +42,20 @@ export const faults = {
 
 export const newRoom: Room = { isOpen: true, owner: 'ann', roomName: 'red' }
 
-const changes: readonly Change[] = [
-  { kind: 'transfer', value: 'ann' },
-  { kind: 'transfer', value: 'bob' },
-  { kind: 'rename', value: 'red' },
-  { kind: 'rename', value: 'blue' },
+/**
+ * - `one fault`: at most one step has one of `faults`.
+ * - `outage`: two or more callbacks in a row are lost.
+ * - `ignored command`: the vendor responds to one command with OK, and does nothing.
+ */
+export const modes = ['one fault', 'outage', 'ignored command'] as const
+export type Mode = (typeof modes)[number]
+
+export const outageFault: Fault = { name: 'lost in an outage', losesCallback: true }
+export const ignoredFault: Fault = { name: 'ignored', hasNoEffect: true }
+
+const listChanges = (valueCount: number): Change[] => [
+  ...['ann', 'bob', 'cat'].slice(0, valueCount).map((value) => ({ kind: 'transfer', value })),
+  ...['red', 'blue', 'green'].slice(0, valueCount).map((value) => ({ kind: 'rename', value })),
   { kind: 'end' },
   { kind: 'open' },
 ]
@@ -67,25 +76,51 @@ export const findFault = (story: Story): Fault | undefined => story.find(({ faul
 
 export const isSameChange = (a: Change, b: Change | undefined): boolean => a.kind === b?.kind && a.value === b.value
 
+export interface StoryOptions {
+  readonly mode?: Mode
+  /** The number of possible owners, and of possible titles. */
+  readonly valueCount?: 2 | 3
+}
+
+const listPossibleFaults = (story: Story, { who }: Step, mode: Mode): Fault[] => {
+  if (mode === 'outage') {
+    // A step that changes nothing has no callback, so it does not end the outage.
+    const lastCallback = story.findLast((step, index) => !isSameChange(step, story[index - 1]))
+    return !findFault(story) || lastCallback.fault ? [outageFault] : []
+  }
+  const modeFaults = mode === 'one fault' ? Object.values(faults) : [ignoredFault]
+  return findFault(story) ? [] : modeFaults.filter(({ isUnclear, hasNoEffect }) => who === 'staff' || !(isUnclear || hasNoEffect))
+}
+
 /** A step must change the room, but staff may also repeat the previous step, as two people do with one ticket. */
-const listNextSteps = (story: Story): Step[] => {
+const listNextSteps = (story: Story, { mode, valueCount }: Required<StoryOptions>): Step[] => {
   const room = story.reduce(applyStep, newRoom)
-  const steps = changes.flatMap((change) => (change.kind === 'open' ? ['host'] : ['staff', 'host']).map((who) => ({ ...change, who })))
+  const steps = listChanges(valueCount).flatMap((change) =>
+    (change.kind === 'open' ? ['host'] : ['staff', 'host']).map((who) => ({ ...change, who })),
+  )
   return steps.flatMap((step) => {
     if (applyStep(room, step) === room) {
       return step.who === 'staff' && isSameChange(step, story.at(-1)) ? [step] : []
     }
-    const possibleFaults = findFault(story) ? [] : Object.values(faults).filter(({ isUnclear }) => step.who === 'staff' || !isUnclear)
-    return [step, ...possibleFaults.map((fault) => ({ ...step, fault }))]
+    return [step, ...listPossibleFaults(story, step, mode).map((fault) => ({ ...step, fault }))]
   })
 }
 
-const listContinuations = (story: Story, maxSteps: number): Story[] =>
-  story.length === maxSteps ? [story] : [story, ...listNextSteps(story).flatMap((step) => listContinuations([...story, step], maxSteps))]
+const minFaultCounts: Record<Mode, number> = { 'one fault': 0, outage: 2, 'ignored command': 1 }
 
-/** Each story has at least one step by staff, and at most one fault. */
-export const listStories = (maxSteps: number): Story[] =>
-  listContinuations([], maxSteps).filter((story) => story.some(({ who }) => who === 'staff'))
+/** Each story has at least one step by staff. */
+export const listStories = (maxSteps: number, { mode = 'one fault', valueCount = 2 }: StoryOptions = {}): Story[] => {
+  const listContinuations = (story: Story): Story[] => {
+    const nextSteps = story.length === maxSteps ? [] : listNextSteps(story, { mode, valueCount })
+    return [story, ...nextSteps.flatMap((step) => listContinuations([...story, step]))]
+  }
+  return listContinuations([]).filter(
+    (story) => story.some(({ who }) => who === 'staff') && story.filter(({ fault }) => fault).length >= minFaultCounts[mode],
+  )
+}
+
+export const listStoriesOfAllModes = (maxSteps: number, options?: StoryOptions): Story[] =>
+  modes.flatMap((mode) => listStories(maxSteps, { ...options, mode }))
 
 const describeStep = ({ who, kind, value, fault }: Step): string => [who, kind, value, fault && `(${fault.name})`].filter(Boolean).join(' ')
 
