@@ -32,7 +32,18 @@ const ledgerLayers = [
   ['common'],
 ]
 /** The same for `libs/room`. */
-const roomLayers = [['anomalies'], ['validation'], ['broadcasts'], ['on-air'], ['history'], ['decisions'], ['state'], ['time'], ['events']]
+const roomLayers = [
+  ['anomalies'],
+  ['validation'],
+  ['broadcasts'],
+  ['on-air'],
+  ['history'],
+  ['decisions'],
+  ['state'],
+  ['attribution'],
+  ['time'],
+  ['events'],
+]
 /** The same for `libs/index`. */
 const indexLayers = [
   ['indexing'],

@@ -24,12 +24,16 @@ export * as fieldChecks from './validation/field-checks.js'
 export * from './events/reviews.js'
 // The entries of the access log.
 export * from './events/access.js'
-// Folding events into the state of a room and its operations.
+// Folding events into the state of a room.
 export * from './time/timeline.js'
 export * from './state/room-state.js'
 export * from './state/fold.js'
-export * from './state/operations.js'
-export * from './state/compare-reports.js'
+export * from './events/compare-values.js'
+// Attribution: which command caused a change, whether it had its effect, and how certain that is.
+export * from './attribution/operation.js'
+export * from './attribution/fold-operations.js'
+export * from './attribution/evidence.js'
+export * from './attribution/certainty.js'
 // Deciding which events to append for a callback, a command, a vendor response, or a reconciliation check.
 export * from './decisions/decide-vendor-event.js'
 export * from './decisions/decide-request.js'

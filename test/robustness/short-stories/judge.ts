@@ -1,6 +1,15 @@
 /** Compares the record of a story with what really happened. */
 import { expect } from 'vitest'
-import { getTrueValue, hasLoss, hasUnseenReopening, isConcernedByLoss, isLost, looksHarmless, wasEverShown, type Field } from './evidence.js'
+import {
+  getTrueValue,
+  hasLoss,
+  hasUnseenReopening,
+  isConcernedByLoss,
+  isLost,
+  looksHarmless,
+  wasEverShown,
+  type Field,
+} from './evidence.js'
 import { getReason, lookupDelayMs, type PlayedStep, type PlayedStory } from './play.js'
 import { describeStory, findFault } from './stories.js'
 

@@ -1,6 +1,7 @@
 import { getInitialLifecycle } from '../state/emptied-lives.js'
 import type { RecordedFact } from '../events/events.js'
-import { lacksCallback, notAppliedRejectionCause } from '../state/operations.js'
+import { lacksCallback } from '../attribution/certainty.js'
+import { notAppliedRejectionCause } from '../attribution/operation.js'
 import { readOwnerTrail, toOwnerTrailEntry } from '../history/owner-trail.js'
 import { maxTimestamp, type RoomTimelineEntry } from '../time/timeline.js'
 import { findReconciledOwnerChanges, wasOwnerChangeRequested } from './unreported-changes.js'

@@ -2,7 +2,7 @@
 import { isAfterUnreportedChange, getOwnerPeriodsInLife, groupByRoomLife } from '../state/as-of.js'
 import { getInitialLifecycle } from '../state/emptied-lives.js'
 import type { RecordedFact } from '../events/events.js'
-import { isAnomalousOperation } from '../state/operations.js'
+import { isAnomalousOperation } from '../attribution/certainty.js'
 import { needsReconciliation } from '../decisions/reconciliation-needs.js'
 import type { RoomState } from '../state/room-state.js'
 import { buildRoomTimeline, summarizeFact } from '../time/timeline.js'

@@ -1,6 +1,7 @@
 import type { RecordedFact, RoomEvent } from '../events/events.js'
 import { ownerFactTypes } from '../events/fact-types.js'
-import { isAnomalousOperation, isRequest } from '../state/operations.js'
+import { isAnomalousOperation } from '../attribution/certainty.js'
+import { isRequest } from '../attribution/operation.js'
 import type { RoomState } from '../state/room-state.js'
 import { createNextTimelineEntry, summarizeFact } from '../time/timeline.js'
 import { wasRequestedBy } from '../time/vendor-time.js'

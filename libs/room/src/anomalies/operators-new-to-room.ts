@@ -1,7 +1,7 @@
 import type { Actor, RoomEvent } from '../events/events.js'
 import { listAccountsOfFact } from '../validation/event-rules.js'
 import { isFact } from '../events/fact-types.js'
-import { isRequest } from '../state/operations.js'
+import { isRequest } from '../attribution/operation.js'
 import type { RoomActors } from '../state/room-state.js'
 import { getAnomalyTimes, type AnomalySearchInput } from './search-input.js'
 

@@ -2,8 +2,8 @@
 import { getOwnerPeriodsInLife, groupByRoomLife } from '../state/as-of.js'
 import { getInitialLifecycle } from '../state/emptied-lives.js'
 import type { RecordedFact, RoomInfo } from '../events/events.js'
-import { getErasedFields, getMatchingFields } from '../state/compare-reports.js'
-import { foundExistingRoom, type Operation } from '../state/operations.js'
+import { getErasedFields, getMatchingFields } from '../events/compare-values.js'
+import { foundExistingRoom, type Operation } from '../attribution/operation.js'
 import type { RoomState, TimeBounds } from '../state/room-state.js'
 import {
   getReportedInfo,

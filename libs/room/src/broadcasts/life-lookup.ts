@@ -1,7 +1,7 @@
 import { getInitialLifecycle } from '../state/emptied-lives.js'
 import type { RoomEvent } from '../events/events.js'
 import { earlySeatToleranceMs } from '../on-air/periods.js'
-import { getOperationId, isRequestOrOutcome } from '../state/operations.js'
+import { getOperationId, isRequestOrOutcome } from '../attribution/operation.js'
 import { extractReviews } from '../events/reviews.js'
 import { foldRoom } from '../state/fold.js'
 import { addMilliseconds, buildRoomTimeline, summarizeFact } from '../time/timeline.js'

@@ -1,9 +1,9 @@
 /** Decides whether to record a client's command. */
 import type { UncommittedRoomEvent } from './decide-vendor-event.js'
 import type { OperationKind, RecordedFact, Request } from '../events/events.js'
-import { getSharedFields, isSameValue, type RequestedChange } from '../state/compare-reports.js'
-import { isOperationOpen, requestTypes, type Operation } from '../state/operations.js'
-import { precedesRequest } from '../state/request-order.js'
+import { getSharedFields, isSameValue } from '../events/compare-values.js'
+import { isOperationOpen, requestTypes, type RequestedChange, type Operation } from '../attribution/operation.js'
+import { precedesRequest } from '../attribution/call-times.js'
 import { FullHistoryRequiredError, type Life, type RoomState } from '../state/room-state.js'
 import { foldFacts } from '../state/fold.js'
 

@@ -2,8 +2,8 @@
 import { getInitialLifecycle, isRemovedByRetention } from '../state/emptied-lives.js'
 import type { Actor, Fact, Outcome, RecordedFact, Request, RoomEventMetadata } from '../events/events.js'
 import { isFact } from '../events/fact-types.js'
-import { findMatchingOperation } from './match-operations.js'
-import { evolveOperations } from '../state/operations.js'
+import { findMatchingOperation } from '../attribution/match-operations.js'
+import { evolveOperations } from '../attribution/fold-operations.js'
 import { FullHistoryRequiredError, type RoomState } from '../state/room-state.js'
 import { evolveRoomLife, getFactContentKey, tryAppendToTimeline } from '../state/fold.js'
 import {

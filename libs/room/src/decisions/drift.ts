@@ -4,7 +4,7 @@
  */
 import type { UncommittedRoomEvent } from './decide-vendor-event.js'
 import type { Fact, RecordedFact, RoomEventMetadata, RoomInfo } from '../events/events.js'
-import { contradicts, isEmptyValue } from '../state/compare-reports.js'
+import { contradicts, isEmptyValue } from '../events/compare-values.js'
 import {
   decideObservation,
   findMissedChanges,

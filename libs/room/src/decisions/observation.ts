@@ -2,23 +2,13 @@
 import { decideVendorEvent, ledgerActor, toProvisionalFact, type UncommittedRoomEvent } from './decide-vendor-event.js'
 import { matchesErasedValue } from '../events/erased-values.js'
 import type { Fact, RecordedFact, RoomInfo } from '../events/events.js'
-import {
-  contradicts,
-  getContradictedFields,
-  getFieldsConfirmedBy,
-  getRequestedFields,
-  getSharedFields,
-  isSameValue,
-  withoutUnknownSeatMode,
-  type ObservedRoom,
-} from '../state/compare-reports.js'
+import { contradicts, getSharedFields, isSameValue, withoutUnknownSeatMode, type ObservedRoom } from '../events/compare-values.js'
+import { getFieldsConfirmedBy, isOperationOpen, type Operation } from '../attribution/operation.js'
 import { computeOccurredAfter, type UnchangedRoomObservation } from './occurred-after.js'
-import { foundExistingRoom, isOperationOpen, type Operation } from '../state/operations.js'
 import { needsReconciliation } from './reconciliation-needs.js'
 import { wasRecreated, type CreateTimes } from './recreated-room.js'
 import { decideEarlierLifeStart } from './reopened-room.js'
 import { FullHistoryRequiredError, type Life, type RoomState } from '../state/room-state.js'
-import { areDifferentSeatTemplates } from '../state/seat-templates.js'
 import { foldFacts } from '../state/fold.js'
 import {
   addMilliseconds,
@@ -288,26 +278,4 @@ export const findMissedChanges = (
     facts.push({ type: 'OwnerChanged', data: { roomId, from: life.owner, to: owner } })
   }
   return facts
-}
-
-/**
- * True if a reconciliation check shows that the operation took effect.
- *
- * The check must not contradict the request (see `getContradictedFields`). That is enough for a create or destroy command, and for a room
- * that no longer exists. Otherwise, the check or an event since the request must also have reported at least one requested field.
- *
- * The seat template counts only if the room was live before a create. A room that the create made has the requested one.
- */
-export const matchesRequestedState = (operation: Operation, observed: ObservedRoom): boolean => {
-  if (getContradictedFields(operation, observed).length > 0) {
-    return false
-  }
-  if (foundExistingRoom(operation) && areDifferentSeatTemplates(operation.parameters.seatTemplate, observed.info?.seatTemplate)) {
-    return false
-  }
-  if (!observed.exists || operation.kind === 'create-room' || operation.kind === 'destroy-room') {
-    return true
-  }
-  const reported: Record<string, unknown> = { ...observed.info, newOwner: observed.owner }
-  return getRequestedFields(operation).some((field) => reported[field] !== undefined || operation.seen.includes(field))
 }

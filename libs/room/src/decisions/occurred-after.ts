@@ -1,6 +1,6 @@
 /** Finds the lower bound of a change that no callback reported. */
 import type { Fact } from '../events/events.js'
-import { getSharedFields } from '../state/compare-reports.js'
+import { getSharedFields } from '../events/compare-values.js'
 import type { RoomState } from '../state/room-state.js'
 import { addMilliseconds, buildRoomTimeline, getReportedInfo, maxTimestamp, summarizeFact } from '../time/timeline.js'
 

@@ -1,6 +1,6 @@
 /** Decides when a room needs another reconciliation check. */
 import type { Outcome, RecordedFact, RoomEvent } from '../events/events.js'
-import { contradicts } from '../state/compare-reports.js'
+import { contradicts } from '../events/compare-values.js'
 import type { Life, RoomState } from '../state/room-state.js'
 import { findLastRecordedFact } from '../state/fold.js'
 import { addMilliseconds } from '../time/timeline.js'

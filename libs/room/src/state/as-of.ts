@@ -4,7 +4,7 @@
  */
 import { getInitialLifecycle } from './emptied-lives.js'
 import type { RecordedFact, RoomInfo } from '../events/events.js'
-import { isSameValue, withoutUnknownSeatMode } from './compare-reports.js'
+import { isSameValue, withoutUnknownSeatMode } from '../events/compare-values.js'
 import { FullHistoryRequiredError, type RoomState, type TimeBounds } from './room-state.js'
 import { findLastRecordedFact, buildRoomLifeState, foldOperations } from './fold.js'
 import {

@@ -3,15 +3,8 @@ import { updateEmptiedLives, getInitialLifecycle } from './emptied-lives.js'
 import type { RecordedFact, RoomEvent, Statistics } from '../events/events.js'
 import { isFact } from '../events/fact-types.js'
 import { provesRoomWasRecreated } from '../time/lost-lives.js'
-import {
-  buildOperations,
-  evolveOperations,
-  getOperationId,
-  isOperationOpen,
-  isRequest,
-  isRequestOrOutcome,
-  type Operation,
-} from './operations.js'
+import { buildOperations, evolveOperations } from '../attribution/fold-operations.js'
+import { getOperationId, isOperationOpen, isRequest, isRequestOrOutcome, type Operation } from '../attribution/operation.js'
 import { extractReviews } from '../events/reviews.js'
 import {
   FullHistoryRequiredError,

@@ -1,5 +1,5 @@
 import type { RecordedFact, RoomEvent, RoomInfo, Statistics } from '../events/events.js'
-import type { Operation } from './operations.js'
+import type { Operation } from '../attribution/operation.js'
 import type { RecordedReview } from '../events/reviews.js'
 import type { LifecycleState } from '../time/timeline.js'
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { decideRequest, foldRoom, type RoomEvent } from '../../src/index.js'
-import { requestTypes } from '../../src/state/operations.js'
+import { requestTypes } from '../../src/attribution/operation.js'
 import {
   accepted,
   at,

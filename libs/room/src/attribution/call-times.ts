@@ -1,8 +1,8 @@
 /** Compares the time of a fact with the time in which the vendor had an operation's request. */
-import type { RoomEventMetadata } from '../events/events.js'
-import type { Operation } from '../state/operations.js'
+import type { RoomEventMetadata, RecordedFact } from '../events/events.js'
+import type { Operation } from './operation.js'
 import { addMilliseconds } from '../time/timeline.js'
-import { estimateErrorMs, getVendorRequestTime, toVendorTime } from '../time/vendor-time.js'
+import { estimateErrorMs, getVendorRequestTime, toVendorTime, clockToleranceMs } from '../time/vendor-time.js'
 
 type FactTimes = Pick<RoomEventMetadata, 'occurredAt' | 'timeSource' | 'clockOffsetMs'>
 
@@ -25,3 +25,21 @@ export const isStrictlyDuringCall = (operation: Operation, vendorTime: string): 
 
 export const isAfterCall = (operation: Operation, vendorTime: string): boolean =>
   operation.answeredAt !== null && vendorTime > addMilliseconds(toVendorTime(operation, operation.answeredAt), estimateErrorMs)
+
+/**
+ * True if a fact certainly happened before an operation was requested. The offset of the clocks is only an estimate, so a fact from the last few
+ * seconds counts only if it was already recorded, or if one of our earlier operations caused it.
+ * @param operations All operations of the room, in request order.
+ */
+export const precedesRequest = ({ metadata, revision }: RecordedFact, operation: Operation, operations: readonly Operation[]): boolean => {
+  const { requestedAt } = operation
+  if (metadata.recordedAt <= requestedAt && revision < operation.revision) {
+    return true
+  }
+  if (metadata.occurredAt <= addMilliseconds(getVendorRequestTime(operation), -clockToleranceMs)) {
+    return true
+  }
+  const causeIndex =
+    metadata.operationId === undefined ? -1 : operations.findIndex(({ operationId }) => operationId === metadata.operationId)
+  return causeIndex >= 0 && causeIndex < operations.indexOf(operation)
+}

@@ -3,14 +3,13 @@ import { isStrictlyDuringCall, wasCallInProgress } from './call-times.js'
 import type { Fact, OperationParameters, RecordedFact, RoomEventMetadata, RoomInfo } from '../events/events.js'
 import {
   getMatchingFields,
-  getParametersToVerify,
   getSharedFields,
   isEmptyValue,
   isSameValue,
   withoutUnknownSeatMode,
-} from '../state/compare-reports.js'
-import { foundExistingRoom, isOperationOpen, type Operation } from '../state/operations.js'
-import type { RoomState } from '../state/room-state.js'
+  type ObservedRoom,
+} from '../events/compare-values.js'
+import { getParametersToVerify, foundExistingRoom, isOperationOpen, type Operation } from './operation.js'
 import { addMilliseconds, getReportedInfo, getReportedOwners } from '../time/timeline.js'
 import { clockToleranceMs, estimateErrorMs, wasRequestedBy } from '../time/vendor-time.js'
 
@@ -20,7 +19,12 @@ export interface FactToMatch extends Pick<RoomEventMetadata, 'source' | 'occurre
   readonly ours: boolean
 }
 
-export type KnownRoom = Pick<RoomState, 'facts' | 'operations' | 'snapshot'>
+/** The part of a room's state that decides who caused a fact. */
+export interface KnownRoom {
+  readonly facts: readonly RecordedFact[]
+  readonly operations: readonly Operation[]
+  readonly snapshot?: { readonly until: string; readonly life: Pick<ObservedRoom, 'owner' | 'info'> | undefined }
+}
 
 export interface Candidate {
   readonly operation: Operation
@@ -143,7 +147,7 @@ export const changesRoom = ({ facts, snapshot }: KnownRoom, { fact, occurredAt }
     case 'RoomUpdated': {
       const info = withoutUnknownSeatMode(fact.data.info)
       return getSharedFields(info, info).some((field) => {
-        const knownValue = findLast((known) => withoutUnknownSeatMode(getReportedInfo(known))[field]) ?? snapshot?.life?.info[field]
+        const knownValue = findLast((known) => withoutUnknownSeatMode(getReportedInfo(known))[field]) ?? snapshot?.life?.info?.[field]
         return knownValue !== undefined && knownValue !== null && !isSameValue(knownValue, info[field])
       })
     }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { areDifferentSeatTemplates } from '../../src/state/seat-templates.js'
+import { areDifferentSeatTemplates } from '../../src/events/seat-templates.js'
 
 it.each([
   ['Karaoke', 'VideoDynamicGrid9Seats'],

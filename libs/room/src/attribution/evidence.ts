@@ -2,103 +2,21 @@
  * Compares an operation's requested values with what the vendor later reported. If a field does not match, the comparison also checks
  * whether a later change could have overwritten the requested value.
  */
-import type { Fact, OperationKind, OperationParameters, RecordedFact, RoomInfo } from '../events/events.js'
+import type { OperationKind, OperationParameters, RecordedFact, RoomInfo } from '../events/events.js'
 import { getReportedInfo, getReportedOwners, withPlausibleTime } from '../time/timeline.js'
 import { getVendorRequestTime, type RequestTimes } from '../time/vendor-time.js'
-
-export interface RequestedChange {
-  readonly kind: OperationKind
-  readonly parameters: OperationParameters
-}
-
-/** A room's state according to a reconciliation check or the ledger. An omitted field was not reported. */
-export interface ObservedRoom {
-  readonly exists: boolean
-  readonly owner?: string | null
-  readonly info?: RoomInfo
-}
-
-/**
- * Returns the names of the requested fields that the vendor's events can confirm. A destroy command has no fields, so the placeholder
- * `destroyed` is returned for it.
- */
-export const getRequestedFields = ({ kind, parameters }: RequestedChange): readonly string[] =>
-  kind === 'destroy-room' ? ['destroyed'] : Object.keys(parameters).filter((field) => field !== 'seatTemplate')
-
-/**
- * Returns the parameters that a room must match for the command to count as successful. `maxSeatCount` is left out for video rooms, because
- * the vendor documents it only for audio rooms.
- */
-export const getParametersToVerify = (parameters: OperationParameters): OperationParameters => {
-  const { maxSeatCount: _, ...withoutSeatCount } = parameters
-  return parameters.seatTemplate?.startsWith('Video') ? withoutSeatCount : parameters
-}
-
-/** Returns the names of the requested fields that an event confirms by reporting the requested value. */
-export const getFieldsConfirmedBy = ({ kind, parameters }: RequestedChange, fact: Fact): readonly string[] => {
-  const { newOwner, owner, ...info } = parameters
-  if (fact.type === 'RoomDestroyed') {
-    return kind === 'destroy-room' ? ['destroyed'] : []
-  }
-  const { to, exists } = getReportedOwners(fact)
-  return [
-    ...getMatchingFields(info, getReportedInfo(fact)),
-    ...(owner !== undefined && owner === to && fact.type !== 'OwnerChanged' ? ['owner'] : []),
-    ...(newOwner !== undefined && newOwner === to ? ['newOwner'] : []),
-    ...(kind === 'destroy-room' && exists === false ? ['destroyed'] : []),
-  ]
-}
-
-/** Returns the fields of `requested` that have the same value in `reported`. */
-export const getMatchingFields = (requested: RoomInfo, reported: RoomInfo): readonly string[] =>
-  getSharedFields(requested, reported).filter((field) => isSameValue(requested[field], reported[field]))
-
-/** Returns the fields that appear in both `requested` and `reported` but cannot be compared, because one of the two values was erased. */
-export const getErasedFields = (requested: RoomInfo, reported: RoomInfo): readonly string[] =>
-  getSharedFields(requested, reported).filter((field) => requested[field] === null || reported[field] === null)
-
-/** Returns the fields that appear in both `requested` and `reported`, whether or not their values match. */
-export const getSharedFields = (requested: RoomInfo, reported: RoomInfo): readonly (keyof RoomInfo)[] =>
-  (Object.keys(requested) as (keyof RoomInfo)[]).filter((field) => reported[field] !== undefined)
-
-/** A callback can say `TakeSeatMode: None`, which no read returns. It does not tell which mode the room has. */
-export const withoutUnknownSeatMode = (info: RoomInfo): RoomInfo => {
-  if (info.takeSeatMode !== 'None') {
-    return info
-  }
-  const { takeSeatMode: _, ...otherFields } = info
-  return otherFields
-}
-
-/** The vendor can omit an empty `Category`, so its absence means that a request to clear it took effect. */
-export const clearsCategory = ({ parameters }: RequestedChange): boolean => parameters.category?.length === 0
-
-/** True for a value that the vendor may leave out instead of sending it. */
-export const isEmptyValue = (value: unknown): boolean => value === '' || value === 0 || (Array.isArray(value) && value.length === 0)
-
-/** Compares two field values, which are scalars or short lists of integers. */
-export const isSameValue = (a: unknown, b: unknown): boolean =>
-  Array.isArray(a) && Array.isArray(b) ? a.length === b.length && a.every((value, i) => value === b[i]) : a === b
-
-/**
- * One piece of evidence about whether a command took effect.
- * - `as-asked`: `field` had the value that the command requested. For create and destroy commands, `field` can also be the pseudo-field
- *   `created` or `destroyed`.
- * - `former-value`: the vendor reported `value` as the previous value of `field`.
- * - `life-ended`: the room that the command targeted no longer exists. Not used for destroy commands.
- * - `end-reported`: a callback reported that the targeted room had ended.
- */
-interface Finding {
-  readonly kind: 'as-asked' | 'former-value' | 'life-ended' | 'end-reported'
-  readonly field?: string
-  readonly value?: unknown
-}
-
-/**
- * Evidence of whether an operation took effect, collected from room events that are not linked to the operation. `at` is the first time
- * after the request at which each finding was true (RFC 3339). The list is sorted, so the arrival order of the events does not matter.
- */
-export type OperationEvidence = readonly (Finding & { readonly at: string })[]
+import {
+  foundExistingRoom,
+  getFieldsConfirmedBy,
+  getParametersToVerify,
+  getRequestedFields,
+  type Finding,
+  type Operation,
+  type OperationEvidence,
+  type RequestedChange,
+} from './operation.js'
+import { getErasedFields, getSharedFields, isSameValue, withoutUnknownSeatMode, type ObservedRoom } from '../events/compare-values.js'
+import { areDifferentSeatTemplates } from '../events/seat-templates.js'
 
 const fieldMatched = (field: string): Finding => ({ kind: 'as-asked', field })
 const lifeEnded: Finding = { kind: 'life-ended' }
@@ -292,23 +210,49 @@ const getValueSetBy = (command: RequestedChange, field: string): unknown => {
   return command.kind === 'update-room' ? getRequestedValue(command, field) : undefined
 }
 
-/** True if the room state that the vendor returned is inconsistent with the event. */
-export const contradicts = ({ exists, owner, info = {} }: ObservedRoom, fact: Fact): boolean => {
-  switch (fact.type) {
-    case 'RoomDestroyed':
-      return exists
-    case 'RoomCreated':
-      return !exists
-    case 'OwnerChanged':
-      return exists && typeof owner === 'string' && owner !== fact.data.to
-    case 'RoomUpdated':
-      return (
-        exists &&
-        getSharedFields(withoutUnknownSeatMode(fact.data.info), withoutUnknownSeatMode(info)).some(
-          (field) => !isSameValue(info[field], fact.data.info[field]),
-        )
-      )
-    default:
-      return false
+/**
+ * True if a reconciliation check shows that an operation was not carried out. Three conditions must hold:
+ * - A requested field has a different value.
+ * - No event since the request has shown the requested value.
+ * - None of our later commands explains the current value.
+ *
+ * Some later events prove that an operation was carried out, regardless of what the check shows:
+ * - `RoomCreated` proves that a destroy command succeeded, and `RoomDestroyed` proves that a create command succeeded.
+ * - `OwnerChanged` proves that the account it reports as the previous owner did own the room.
+ * - `RoomDestroyed` proves that the final values it reports had been set.
+ *
+ * Without such an event or another explanation, the result of the check is final, whether or not the room still exists. The vendor's
+ * success response alone is not enough to confirm an operation.
+ * @param operations All operations of the room, in request order.
+ */
+export const isOperationContradicted = (operation: Operation, observed: ObservedRoom, operations: readonly Operation[]): boolean => {
+  const contradictedFields = getContradictedFields(operation, observed)
+  if (contradictedFields.length === 0) {
+    return false
   }
+  const index = operations.findIndex(({ operationId }) => operationId === operation.operationId)
+  const laterCommands = operations.slice(index + 1).filter(({ status }) => status !== 'rejected')
+  return contradictedFields.some((field) => !isFieldSuperseded(operation, field, observed, laterCommands))
+}
+
+/**
+ * True if a reconciliation check shows that the operation took effect.
+ *
+ * The check must not contradict the request (see `getContradictedFields`). That is enough for a create or destroy command, and for a room
+ * that no longer exists. Otherwise, the check or an event since the request must also have reported at least one requested field.
+ *
+ * The seat template counts only if the room was live before a create. A room that the create made has the requested one.
+ */
+export const matchesRequestedState = (operation: Operation, observed: ObservedRoom): boolean => {
+  if (getContradictedFields(operation, observed).length > 0) {
+    return false
+  }
+  if (foundExistingRoom(operation) && areDifferentSeatTemplates(operation.parameters.seatTemplate, observed.info?.seatTemplate)) {
+    return false
+  }
+  if (!observed.exists || operation.kind === 'create-room' || operation.kind === 'destroy-room') {
+    return true
+  }
+  const reported: Record<string, unknown> = { ...observed.info, newOwner: observed.owner }
+  return getRequestedFields(operation).some((field) => reported[field] !== undefined || operation.seen.includes(field))
 }

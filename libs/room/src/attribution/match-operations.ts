@@ -2,7 +2,7 @@
 import { isAfterCall, isStrictlyDuringCall } from './call-times.js'
 import { changesRoom, findCandidates, wasCheckedAfter, type Candidate, type FactToMatch, type KnownRoom } from './match-candidates.js'
 import type { Fact } from '../events/events.js'
-import type { Operation } from '../state/operations.js'
+import type { Operation } from './operation.js'
 
 interface Situation {
   readonly room: KnownRoom

@@ -1,0 +1,131 @@
+/** Folds requests, their outcomes, and vendor-reported events into the state of a room's operations. */
+import { getOperationId, isOperationOpen, isRequest, notAppliedRejectionCause, kindByRequestType, type Operation } from './operation.js'
+import type { Request, RoomEvent, RoomEventMetadata } from '../events/events.js'
+import { addEvidenceFromAcceptedCommand, addEvidenceFromFact } from './evidence.js'
+import { confirmOperation } from './confirm-operation.js'
+import { isFact } from '../events/fact-types.js'
+
+/** Applies one event to a room's operations. Events must be applied in recording order. */
+export const evolveOperations = (operations: readonly Operation[], event: RoomEvent): readonly Operation[] => {
+  if (isRequest(event)) {
+    const isRepeated = operations.some(({ requestEventId }) => requestEventId === event.id)
+    return isRepeated ? operations : [...operations, createOperation(event)]
+  }
+  const operationId = getOperationId(event)
+  // Fast path: most events arrive when no operation is pending.
+  if (operationId === undefined && !operations.some(isOperationOpen)) {
+    return operations
+  }
+  return operations.map((operation) => {
+    if (operation.operationId === operationId) {
+      return dropEvidenceIfEnded(evolveOperation(operation, event, operations))
+    }
+    return isOperationOpen(operation) ? collectEvidence(operation, event, operations) : operation
+  })
+}
+
+/**
+ * Builds all operations from a stream's events, which must be in recording order. A room may have thousands of operations, so an operation
+ * is built from its own events alone whenever other events cannot affect its result.
+ */
+export const buildOperations = (events: readonly RoomEvent[]): readonly Operation[] => {
+  let fullyFolded: readonly Operation[] | undefined
+  const eventsByOperationId = Map.groupBy(events, getOperationId)
+  eventsByOperationId.delete(undefined)
+  return [...eventsByOperationId].flatMap(([id, ownEvents]) => {
+    const foldedAlone = ownEvents.reduce(evolveOperations, [])
+    // An operation can normally be built from its own events alone. The exception is an operation that is still pending or was resolved by
+    // reconciliation, because its result also depends on the room's other events.
+    if (!foldedAlone.some(isOperationOpen) && !ownEvents.some(({ type }) => type === 'RoomObserved')) {
+      return foldedAlone
+    }
+    fullyFolded ??= events.reduce(evolveOperations, [])
+    return fullyFolded.filter(({ operationId }) => operationId === id)
+  })
+}
+
+/** Drops an operation's `evidence` once it is confirmed or rejected, because the evidence is no longer needed. */
+const dropEvidenceIfEnded = (operation: Operation): Operation => {
+  if (isOperationOpen(operation) || !operation.evidence) {
+    return operation
+  }
+  const { evidence: _, ...ended } = operation
+  return ended
+}
+
+/** Collects evidence from an event that does not belong to the operation, such as a callback or the acceptance of a later command. */
+const collectEvidence = (operation: Operation, event: RoomEvent, operations: readonly Operation[]): Operation => {
+  if (isFact(event)) {
+    return addEvidenceFromFact(operation, event)
+  }
+  if (event.type !== 'RequestAccepted' || event.data.vendor.errorCode !== 0) {
+    return operation
+  }
+  const acceptedIndex = operations.findIndex(({ operationId }) => operationId === event.data.operationId)
+  if (acceptedIndex <= operations.indexOf(operation)) {
+    return operation
+  }
+  return addEvidenceFromAcceptedCommand(operation, operations[acceptedIndex]!.kind, event.metadata.occurredAt)
+}
+
+const readClockOffset = ({ occurredAt, recordedAt }: RoomEventMetadata): Pick<Operation, 'clockOffsetMs'> =>
+  occurredAt === recordedAt ? {} : { clockOffsetMs: Date.parse(occurredAt) - Date.parse(recordedAt) }
+
+const createOperation = ({ id, type, data, metadata, revision }: RoomEvent & Request): Operation => ({
+  operationId: data.operationId,
+  roomId: data.roomId,
+  kind: kindByRequestType.get(type)!,
+  status: 'requested',
+  requestedBy: data.requestedBy,
+  requestedAt: metadata.recordedAt,
+  ...readClockOffset(metadata),
+  reason: data.reason ?? null,
+  ...(data.reason === null && { reasonErased: true }),
+  parameters: data.parameters,
+  vendor: null,
+  confirmation: null,
+  cause: null,
+  answeredAt: null,
+  seen: [],
+  requestEventId: id,
+  revision,
+})
+
+const evolveOperation = (previous: Operation, event: RoomEvent, operations: readonly Operation[]): Operation => {
+  const operation = { ...previous, revision: event.revision }
+  if (isFact(event)) {
+    const updated = isOperationOpen(operation) ? confirmOperation(operation, event, operations) : operation
+    const { source, attribution } = event.metadata
+    if (source !== 'callback' || updated.confirmation?.eventId === event.id) {
+      return updated
+    }
+    return { ...updated, hasCallback: true, ...(attribution === 'ambiguous' && { hasAmbiguousCallback: true }) }
+  }
+  // The vendor's response can be the first sign that the clocks differ.
+  const responded = {
+    ...(operation.answeredAt === null && readClockOffset(event.metadata)),
+    ...operation,
+    answeredAt: event.metadata.recordedAt,
+  }
+  switch (event.type) {
+    case 'RequestAccepted': {
+      const { vendor, statistics } = event.data
+      const status = isOperationOpen(operation) ? 'accepted' : operation.status
+      return { ...responded, status, cause: null, vendor: { ...vendor, ...(statistics && { statistics }) } }
+    }
+    case 'RequestRejected': {
+      const { vendor, cause = null } = event.data
+      // If the ledger itself rejects the operation, keep the vendor's earlier response and statistics.
+      const isRejectedByLedger = cause === notAppliedRejectionCause || Object.keys(vendor).length === 0
+      const response = isRejectedByLedger ? (operation.vendor ?? vendor) : vendor
+      // A rejection overrides an earlier confirmation. If the vendor rejected our request, someone else must have made the matching change.
+      return { ...responded, status: 'rejected', confirmation: null, vendor: response, cause }
+    }
+    case 'RequestUnresolved': {
+      const { cause, vendor = operation.vendor } = event.data
+      return isOperationOpen(operation) ? { ...responded, status: 'unresolved', cause, vendor } : operation
+    }
+    default:
+      return operation
+  }
+}
