@@ -44,6 +44,8 @@ export * from './decisions/reconciliation-needs.js'
 export * from './time/vendor-time.js'
 // Historical queries: the room at a point in time, its change history, and its owners.
 export * from './state/as-of.js'
+export * from './state/life-spans.js'
+export * from './state/value-periods.js'
 export * from './history/history.js'
 export * from './history/owner-trail.js'
 export * from './history/owner-changes.js'

@@ -1,12 +1,13 @@
 /** Computes the warning flags that are shown in room lists. The room index stores them. */
-import { isAfterUnreportedChange, getOwnerPeriodsInLife, groupByRoomLife } from '../state/as-of.js'
-import { getInitialLifecycle } from '../state/emptied-lives.js'
-import type { RecordedFact } from '../events/events.js'
+import { findReconciledOwnerChanges, wasOwnerChangeRequested } from './unreported-changes.js'
 import { isAnomalousOperation } from '../attribution/certainty.js'
 import { needsReconciliation } from '../decisions/reconciliation-needs.js'
+import type { RecordedFact } from '../events/events.js'
+import { getInitialLifecycle } from '../state/emptied-lives.js'
+import { groupByRoomLife } from '../state/life-spans.js'
 import type { RoomState } from '../state/room-state.js'
+import { getOwnerPeriodsInLife, isAfterUnreportedChange } from '../state/value-periods.js'
 import { buildRoomTimeline, summarizeFact } from '../time/timeline.js'
-import { findReconciledOwnerChanges, wasOwnerChangeRequested } from './unreported-changes.js'
 
 export type RoomFlag = 'gap' | 'late' | 'uncertain' | 'anomaly'
 

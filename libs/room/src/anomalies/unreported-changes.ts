@@ -1,15 +1,16 @@
 /** Finds changes that were discovered by reconciliation and never reported by a callback. */
-import { getOwnerPeriodsInLife, groupByRoomLife } from '../state/as-of.js'
-import { getInitialLifecycle } from '../state/emptied-lives.js'
-import type { RecordedFact, RoomInfo } from '../events/events.js'
-import { getErasedFields, getMatchingFields } from '../events/compare-values.js'
 import { foundExistingRoom, type Operation } from '../attribution/operation.js'
+import { getErasedFields, getMatchingFields } from '../events/compare-values.js'
+import type { RecordedFact, RoomInfo } from '../events/events.js'
+import { getInitialLifecycle } from '../state/emptied-lives.js'
+import { groupByRoomLife } from '../state/life-spans.js'
 import type { RoomState, TimeBounds } from '../state/room-state.js'
+import { getOwnerPeriodsInLife } from '../state/value-periods.js'
 import {
+  buildRoomTimeline,
   getReportedInfo,
   maxTimestamp,
   maxVendorClockLeadMs,
-  buildRoomTimeline,
   summarizeFact,
   type RoomTimelineEntry,
 } from '../time/timeline.js'

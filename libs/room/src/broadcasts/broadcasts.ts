@@ -1,22 +1,23 @@
 /** Builds a room's broadcasts. Each runs from creation to destruction, and has a duration, owners, and the vendor's statistics. */
-import { getOwnerPeriodsInLife, groupByRoomLife, type RoomLifeSpan, type FieldValuePeriod } from '../state/as-of.js'
-import { getInitialLifecycle } from '../state/emptied-lives.js'
+import { precedesRequest } from '../attribution/call-times.js'
+import type { Operation } from '../attribution/operation.js'
 import type { RecordedFact, Statistics } from '../events/events.js'
 import { selectFactTypes } from '../events/fact-types.js'
 import type { BroadcastOnAirSummary } from '../on-air/certain-time.js'
 import type { OnAirPeriod } from '../on-air/periods.js'
 import type { OnAirWarning } from '../on-air/warnings.js'
-import type { Operation } from '../attribution/operation.js'
-import { precedesRequest } from '../attribution/call-times.js'
-import type { Life, OwnerTime, RoomSnapshot, RoomState, TimeBounds } from '../state/room-state.js'
+import { getInitialLifecycle } from '../state/emptied-lives.js'
 import { buildRoomLifeState, findDestroyWithStatistics, selectStatistics } from '../state/fold.js'
+import { groupByRoomLife, type RoomLifeSpan } from '../state/life-spans.js'
+import type { Life, OwnerTime, RoomSnapshot, RoomState, TimeBounds } from '../state/room-state.js'
+import { getOwnerPeriodsInLife, type FieldValuePeriod } from '../state/value-periods.js'
 import {
   addMilliseconds,
-  maxEarlyDestroyMs,
-  maxTimestamp,
   buildRoomTimeline,
   isCreateEventWithoutMilliseconds,
   isDestroyEventFromReconciliation,
+  maxEarlyDestroyMs,
+  maxTimestamp,
   summarizeFact,
   type RoomTimelineEntry,
 } from '../time/timeline.js'

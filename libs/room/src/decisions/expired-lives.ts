@@ -2,14 +2,14 @@
  * Selects the events whose content the retention policy must delete. This applies when a room ID has been reused and its oldest broadcasts
  * have expired.
  */
-import { groupByRoomLife, type RoomLifeSpan } from '../state/as-of.js'
-import { getInitialLifecycle, type EmptiedEventData } from '../state/emptied-lives.js'
-import type { RecordedFact, RoomEvent } from '../events/events.js'
-import { isFact } from '../events/fact-types.js'
 import { buildOperations } from '../attribution/fold-operations.js'
 import { getOperationId, isOperationOpen, isRequestOrOutcome } from '../attribution/operation.js'
+import type { RecordedFact, RoomEvent } from '../events/events.js'
+import { isFact } from '../events/fact-types.js'
 import { extractReviews } from '../events/reviews.js'
+import { getInitialLifecycle, type EmptiedEventData } from '../state/emptied-lives.js'
 import { foldRoom } from '../state/fold.js'
+import { groupByRoomLife, type RoomLifeSpan } from '../state/life-spans.js'
 import { buildRoomTimeline, maxTimestamp, summarizeFact, withPlausibleTime } from '../time/timeline.js'
 import { getVendorRequestTime } from '../time/vendor-time.js'
 

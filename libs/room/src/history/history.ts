@@ -1,14 +1,14 @@
 /** Builds a room's change history from the entries of the `room-history` projection. */
-import { matchesKnownAtFilter, type PointInTimeFilter } from '../state/as-of.js'
 import type { RecordedFact } from '../events/events.js'
+import { matchesKnownAtFilter, type PointInTimeFilter } from '../state/as-of.js'
 import {
   buildRoomTimeline,
   getReportedInfo,
   getReportedOwners,
   withPlausibleTime,
-  type RoomProjectionEntry,
   type FactSummary,
   type LifecycleState,
+  type RoomProjectionEntry,
   type RoomTimelineEntry,
 } from '../time/timeline.js'
 

@@ -1,11 +1,13 @@
 /** Determines who owned a room at a given time. */
-import { groupByRoomLife, isWithinBounds, matchesKnownAtFilter, type PointInTimeFilter, type TimeInterval } from '../state/as-of.js'
 import { isImported, type RecordedFact } from '../events/events.js'
 import { readOwnerTrail, toOwnerTrailEntry, wasOwnerAt, type OwnerTrailItem } from './owner-trail.js'
+import { isWithinBounds, matchesKnownAtFilter, type PointInTimeFilter } from '../state/as-of.js'
+import { groupByRoomLife } from '../state/life-spans.js'
 import type { TimeBounds } from '../state/room-state.js'
+import type { TimeInterval } from '../state/value-periods.js'
 import {
-  isDestroyEventFromReconciliation,
   buildRoomTimeline,
+  isDestroyEventFromReconciliation,
   summarizeFact,
   type LifecycleState,
   type RoomTimelineEntry,

@@ -1,25 +1,16 @@
 /** Builds the owner trail, which is the chronological list of a room's owners, from the entries of the `owner-trail` projection. */
-import {
-  isAfterUnreportedChange,
-  getOwnerPeriodsInLife,
-  groupByRoomLife,
-  matchesOccurredAtFilter,
-  isWithinBounds,
-  matchesKnownAtFilter,
-  type PointInTimeFilter,
-  type RoomLifeSpan,
-  type TimeInterval,
-  type FieldValuePeriod,
-} from '../state/as-of.js'
-import { getInitialLifecycle } from '../state/emptied-lives.js'
 import { isImported, type Actor, type RecordedFact, type Requester } from '../events/events.js'
+import { isWithinBounds, matchesKnownAtFilter, matchesOccurredAtFilter, type PointInTimeFilter } from '../state/as-of.js'
+import { getInitialLifecycle } from '../state/emptied-lives.js'
+import { groupByRoomLife, type RoomLifeSpan } from '../state/life-spans.js'
 import type { RoomState, TimeBounds } from '../state/room-state.js'
+import { getOwnerPeriodsInLife, isAfterUnreportedChange, type FieldValuePeriod, type TimeInterval } from '../state/value-periods.js'
 import {
   buildRoomTimeline,
   summarizeFact,
   withPlausibleTime,
-  type RoomProjectionEntry,
   type LifecycleState,
+  type RoomProjectionEntry,
   type RoomTimelineEntry,
 } from '../time/timeline.js'
 

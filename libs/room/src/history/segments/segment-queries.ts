@@ -2,13 +2,9 @@
  * Runs historical queries by reading the events of only one timeline segment. For the other segments, only their summaries are used.
  * Each function returns the same result as replaying the room's full history. `index` is the position of the segment in `segments`.
  */
-import { applyUncertainty, groupByRoomLife, matchesOccurredAtFilter, type RoomStateAsOf } from '../../state/as-of.js'
 import type { RecordedFact } from '../../events/events.js'
 import { readHistory, type HistoryEntry, type HistoryProjectionEntry } from '../history.js'
 import { buildTrailItems, type OwnerTrailEntry, type OwnerTrailItem } from '../owner-trail.js'
-import { initialRoomState } from '../../state/room-state.js'
-import { evolveRoomLife, findLastRecordedFact } from '../../state/fold.js'
-import { buildRoomTimeline, withPlausibleTime } from '../../time/timeline.js'
 import {
   beganBeforeSegment,
   buildSegmentTimeline,
@@ -16,6 +12,11 @@ import {
   type SegmentSnapshot,
   type TimelineSegment,
 } from './segment.js'
+import { applyUncertainty, matchesOccurredAtFilter, type RoomStateAsOf } from '../../state/as-of.js'
+import { evolveRoomLife, findLastRecordedFact } from '../../state/fold.js'
+import { groupByRoomLife } from '../../state/life-spans.js'
+import { initialRoomState } from '../../state/room-state.js'
+import { buildRoomTimeline, withPlausibleTime } from '../../time/timeline.js'
 
 type Segments = readonly TimelineSegment[]
 

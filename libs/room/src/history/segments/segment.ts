@@ -3,7 +3,6 @@
  * store the facts themselves. It stores their revisions, a snapshot of the room at its start, and any information that affects earlier
  * segments. See docs/adr/025-timeline-segments.md.
  */
-import { findUncertainPeriods, getOwnerPeriodsInLife, groupByRoomLife, type TimeInterval, type UncertainPeriod } from '../../state/as-of.js'
 import type { RecordedFact, RoomEvent } from '../../events/events.js'
 import { ownerFactTypes } from '../../events/fact-types.js'
 import { getReportedValues, type HistoryValue, type LowestRevisions } from '../history.js'
@@ -11,11 +10,14 @@ import {
   buildTrailItems,
   findUncertainOwnershipPeriods,
   toOwnerTrailEntry,
-  type UncertainOwnershipPeriod,
   type OwnerTrailItem,
+  type UncertainOwnershipPeriod,
 } from '../owner-trail.js'
-import type { Life, RoomState } from '../../state/room-state.js'
+import { findUncertainPeriods, type UncertainPeriod } from '../../state/as-of.js'
 import { evolveRoomLife, findLastRecordedFact } from '../../state/fold.js'
+import { groupByRoomLife } from '../../state/life-spans.js'
+import type { Life, RoomState } from '../../state/room-state.js'
+import { getOwnerPeriodsInLife, type TimeInterval } from '../../state/value-periods.js'
 import {
   buildRoomTimeline,
   getReportedInfo,

@@ -1,5 +1,14 @@
 /** Decides where one segment of a room's timeline ends and the next begins. */
-import { hasExactChangeTime } from '../../state/as-of.js'
+import {
+  buildSegmentTimeline,
+  createNextSnapshot,
+  createSegment,
+  type SegmentEvents,
+  type SegmentSnapshot,
+  type TimelineFact,
+  type TimelineSegment,
+} from './segment.js'
+import { hasExactChangeTime } from '../../state/value-periods.js'
 import {
   addMilliseconds,
   isCreateEventWithoutMilliseconds,
@@ -8,15 +17,6 @@ import {
   mayMoveAfterDestroy,
   type FactSummary,
 } from '../../time/timeline.js'
-import {
-  createNextSnapshot,
-  createSegment,
-  buildSegmentTimeline,
-  type TimelineFact,
-  type SegmentEvents,
-  type SegmentSnapshot,
-  type TimelineSegment,
-} from './segment.js'
 
 /** The events after the last complete segment. */
 export interface TimelineTail extends SegmentEvents {
