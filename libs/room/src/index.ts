@@ -2,19 +2,21 @@
  * The domain model of a room: pure functions over plain data, with no I/O and no dependencies.
  *
  * Start with `events/events.ts` (what a room's stream contains), then read `time/timeline.ts` (how facts are ordered), `state/fold.ts`
- * (how events are folded into state), and `decisions/decide-vendor-event.ts` (which events to append).
+ * (how events are folded into state), `decisions/decide-vendor-event.ts` (which events to append), and `attribution/` (who did it).
  *
  * Terms used throughout:
  * - A *fact* is an event that records a room's state or a change to it. Only facts change a room.
  * - A *life* is one use of a room ID, from creation to destruction. It is also called a *broadcast*.
  * - An *operation* is a command sent through this service, tracked until it is confirmed or rejected.
  * - A *reconciliation check*, or *check*, reads a room from the vendor and compares it with the ledger.
+ * - A *finding* is a fact that a check stores. An *OK finding* rests on the vendor's OK to a command instead of on a read.
  * - *Event-time order* is the order in which facts occurred. *Recording order* is the order in which they were appended to the stream.
  */
 
 // The events in a room's stream.
 export * from './events/events.js'
 export * from './events/fact-types.js'
+export * from './events/ok-finding.js'
 export { findEventRules, listAccountsOfFact, roomInfoRules } from './validation/event-rules.js'
 export type { FieldRule, FieldRules, StringKind } from './validation/field-rules.js'
 export * from './on-air/per-room-streams.js'
@@ -37,7 +39,10 @@ export * from './attribution/certainty.js'
 // Deciding which events to append for a callback, a command, a vendor response, or a reconciliation check.
 export * from './decisions/decide-vendor-event.js'
 export * from './decisions/decide-request.js'
+export * from './decisions/room-read.js'
 export * from './decisions/observation.js'
+export * from './decisions/decide-resolution.js'
+export * from './decisions/recent-callbacks.js'
 export type { UnchangedRoomObservation } from './decisions/occurred-after.js'
 export * from './decisions/drift.js'
 export * from './decisions/reconciliation-needs.js'
@@ -78,6 +83,7 @@ export * from './state/emptied-lives.js'
 export * from './events/erased-values.js'
 export * from './decisions/recreated-room.js'
 export * from './decisions/reopened-room.js'
+export * from './decisions/life-between-destroys.js'
 export * from './decisions/expired-lives.js'
 // Recognizing callbacks that ask for permission instead of reporting an event.
 export { isBeforeHook, isBeforeHookCommand } from './events/before-hooks.js'

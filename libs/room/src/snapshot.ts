@@ -2,12 +2,12 @@
 import { computeFlagsFromVendorEvents } from './anomalies/flags.js'
 import { collectRoomActors } from './anomalies/operators-new-to-room.js'
 import { toAnomalySearchInput } from './anomalies/search-input.js'
-import { wasOwnerChangeRequested } from './anomalies/unreported-changes.js'
-import { isAnomalousOperation } from './attribution/certainty.js'
+import { isAnomalousOperation, wasOwnerChangeRequested } from './attribution/certainty.js'
 import { isOperationOpen, type Operation } from './attribution/operation.js'
 import { getFormerOwners, getLastBroadcastChangeTime } from './broadcasts/broadcasts.js'
 import { needsReconciliation } from './decisions/reconciliation-needs.js'
 import type { RecordedFact } from './events/events.js'
+import { isOkFinding } from './events/ok-finding.js'
 import { getInitialLifecycle } from './state/emptied-lives.js'
 import { buildRoomLifeState, findLastRecordedFact, isBackfilled } from './state/fold.js'
 import { groupByRoomLife } from './state/life-spans.js'
@@ -154,6 +154,7 @@ const findFactsToRetain = (oldFacts: readonly RoomTimelineEntry<RecordedFact>[])
     ownerReports.at(-1),
     ...effective.slice(-2),
     checks.at(-1),
+    lifeFacts.find(({ summary }) => summary.exists === false && isOkFinding(summary)),
     ...findEndFacts(lifeFacts),
   ])
   return oldFacts.filter((placed) => retained.has(placed))

@@ -1,12 +1,12 @@
-import { getInitialLifecycle } from '../state/emptied-lives.js'
-import type { RecordedFact } from '../events/events.js'
-import { lacksCallback } from '../attribution/certainty.js'
-import { notAppliedRejectionCause } from '../attribution/operation.js'
-import { readOwnerTrail, toOwnerTrailEntry } from '../history/owner-trail.js'
-import { maxTimestamp, type RoomTimelineEntry } from '../time/timeline.js'
-import { findReconciledOwnerChanges, wasOwnerChangeRequested } from './unreported-changes.js'
 import { findFirstTimeOperators } from './operators-new-to-room.js'
 import { getAnomalyTimes, type AnomalySearchInput } from './search-input.js'
+import { findReconciledOwnerChanges } from './unreported-changes.js'
+import { lacksCallback, wasOwnerChangeRequested } from '../attribution/certainty.js'
+import { notAppliedRejectionCause } from '../attribution/operation.js'
+import type { RecordedFact } from '../events/events.js'
+import { readOwnerTrail, toOwnerTrailEntry } from '../history/owner-trail.js'
+import { getInitialLifecycle } from '../state/emptied-lives.js'
+import { maxTimestamp, type RoomTimelineEntry } from '../time/timeline.js'
 
 export interface AnomalyOptions {
   /** A callback is late if it arrives more than this many milliseconds after the event that it reports. */

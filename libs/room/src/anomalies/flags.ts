@@ -1,6 +1,6 @@
 /** Computes the warning flags that are shown in room lists. The room index stores them. */
-import { findReconciledOwnerChanges, wasOwnerChangeRequested } from './unreported-changes.js'
-import { isAnomalousOperation } from '../attribution/certainty.js'
+import { findReconciledOwnerChanges } from './unreported-changes.js'
+import { isAnomalousOperation, wasOwnerChangeRequested } from '../attribution/certainty.js'
 import { needsReconciliation } from '../decisions/reconciliation-needs.js'
 import type { RecordedFact } from '../events/events.js'
 import { getInitialLifecycle } from '../state/emptied-lives.js'

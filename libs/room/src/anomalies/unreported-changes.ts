@@ -1,4 +1,5 @@
 /** Finds changes that were discovered by reconciliation and never reported by a callback. */
+import { isUnprovenOk, wasOwnerChangeRequested } from '../attribution/certainty.js'
 import { foundExistingRoom, type Operation } from '../attribution/operation.js'
 import { getErasedFields, getMatchingFields } from '../events/compare-values.js'
 import type { RecordedFact, RoomInfo } from '../events/events.js'
@@ -14,7 +15,7 @@ import {
   summarizeFact,
   type RoomTimelineEntry,
 } from '../time/timeline.js'
-import { clockToleranceMs, wasRequestedBy } from '../time/vendor-time.js'
+import { clockToleranceMs } from '../time/vendor-time.js'
 
 /** An owner change that a reconciliation check discovered. The last known owner was `expected`, but the check returned `found`. */
 export interface ReconciledOwnerChange {
@@ -31,45 +32,31 @@ export interface ReconciledOwnerChange {
   readonly knownAt: string
 }
 
-/** Returns the owner changes that only reconciliation discovered. A change is no longer included once a late callback reports it. */
+/**
+ * Returns the owner changes that only reconciliation discovered, until a late callback reports them. A transfer that the vendor seems to have
+ * ignored is none.
+ */
 export const findReconciledOwnerChanges = (placed: readonly RoomTimelineEntry<RecordedFact>[]): readonly ReconciledOwnerChange[] => {
   if (!placed.some(({ fact }) => fact.type === 'RoomObserved' || isFromReconciliation(fact))) {
     return []
   }
   return groupByRoomLife(placed).flatMap((life) =>
-    getOwnerPeriodsInLife(life).flatMap(({ value, link, sinceWithin, reportedBy: { fact, at } }, index, spans) => {
-      const previous = spans[index - 1]
-      // A change that a callback reported has an exact time, and therefore no `sinceWithin`.
-      if (!previous || link === 'inferred' || !sinceWithin) {
-        return []
-      }
-      const { recordedAt } = fact.metadata
-      const knownAt = maxTimestamp(recordedAt, previous.reportedBy.fact.metadata.recordedAt)
-      const eventIds = [previous.reportedBy.fact.id, fact.id] as const
-      const times = { occurredAt: at, recordedAt, knownAt }
-      return [{ life: life.life, expected: previous.value, found: value, within: sinceWithin, eventIds, ...times }]
-    }),
+    getOwnerPeriodsInLife(life)
+      .filter(({ reportedBy }) => !isUnprovenOk(reportedBy.summary))
+      .flatMap(({ value, link, sinceWithin, reportedBy: { fact, at } }, index, spans) => {
+        const previous = spans[index - 1]
+        // A change that a callback reported has an exact time, and therefore no `sinceWithin`.
+        if (!previous || previous.value === value || link === 'inferred' || !sinceWithin) {
+          return []
+        }
+        const { recordedAt } = fact.metadata
+        const knownAt = maxTimestamp(recordedAt, previous.reportedBy.fact.metadata.recordedAt)
+        const eventIds = [previous.reportedBy.fact.id, fact.id] as const
+        const times = { occurredAt: at, recordedAt, knownAt }
+        return [{ life: life.life, expected: previous.value, found: value, within: sinceWithin, eventIds, ...times }]
+      }),
   )
 }
-
-/**
- * True if an owner change that a reconciliation check found was requested through this service. An operation counts only if it requested
- * the same owner, was not rejected, and had not been confirmed before the check. A create for a live room changes no owner.
- */
-export const wasOwnerChangeRequested = (
-  operations: readonly Operation[],
-  { found, occurredAt, recordedAt }: ReconciledOwnerChange,
-): boolean =>
-  operations.some((operation) => {
-    if (foundExistingRoom(operation)) {
-      return false
-    }
-    const { kind, status, parameters, confirmation } = operation
-    // A create command that does not specify an owner matches any owner.
-    const requestedOwner = kind === 'create-room' ? (parameters.owner ?? found) : parameters.newOwner
-    const wasConfirmedEarlier = confirmation !== null && confirmation.recordedAt < recordedAt
-    return requestedOwner === found && status !== 'rejected' && wasRequestedBy(operation, occurredAt) && !wasConfirmedEarlier
-  })
 
 /** A change that a reconciliation check found, and whose callback has not arrived. */
 export interface UnreportedChange {
@@ -107,8 +94,7 @@ export const findUnreportedChanges = ({
     if (fact.type === 'RoomObserved') {
       return beginsLife && (life > 1 || isCreatedByUs(operations, fact))
     }
-    const isCallbackExpected =
-      fact.type === 'RoomDestroyed' || (fact.type === 'RoomUpdated' && updateCallbackFields.some((field) => field in fact.data.info))
+    const isCallbackExpected = fact.type === 'RoomDestroyed' || (fact.type === 'RoomUpdated' && expectsUpdateCallback(fact.data.info))
     return (
       isCallbackExpected && !isReportedByOperation(operations, fact) && !callbacks.some((callback) => reportsSameChange(callback, finding))
     )
@@ -133,6 +119,10 @@ const updateCallbackFields: readonly (keyof RoomInfo)[] = [
   'takeSeatMode',
   'customInfo',
 ]
+
+/** A callback omits an empty `Category`, so it does not report that the categories were cleared. */
+const expectsUpdateCallback = (changes: RoomInfo): boolean =>
+  updateCallbackFields.some((field) => field in changes && !(field === 'category' && changes.category?.length === 0))
 
 /**
  * True if the finding's operation has a callback, and requested all of the finding's values. That callback can omit a value, such as an

@@ -39,7 +39,7 @@ export const precedesRequest = ({ metadata, revision }: RecordedFact, operation:
   if (metadata.occurredAt <= addMilliseconds(getVendorRequestTime(operation), -clockToleranceMs)) {
     return true
   }
-  const causeIndex =
-    metadata.operationId === undefined ? -1 : operations.findIndex(({ operationId }) => operationId === metadata.operationId)
-  return causeIndex >= 0 && causeIndex < operations.indexOf(operation)
+  const findIndex = (id: string | undefined): number => operations.findIndex(({ operationId }) => operationId === id)
+  const causeIndex = findIndex(metadata.operationId)
+  return causeIndex >= 0 && causeIndex < findIndex(operation.operationId)
 }

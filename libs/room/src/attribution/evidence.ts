@@ -2,9 +2,6 @@
  * Compares an operation's requested values with what the vendor later reported. If a field does not match, the comparison also checks
  * whether a later change could have overwritten the requested value.
  */
-import type { OperationKind, OperationParameters, RecordedFact, RoomInfo } from '../events/events.js'
-import { getReportedInfo, getReportedOwners, withPlausibleTime } from '../time/timeline.js'
-import { getVendorRequestTime, type RequestTimes } from '../time/vendor-time.js'
 import {
   foundExistingRoom,
   getFieldsConfirmedBy,
@@ -16,7 +13,10 @@ import {
   type RequestedChange,
 } from './operation.js'
 import { getErasedFields, getSharedFields, isSameValue, withoutUnknownSeatMode, type ObservedRoom } from '../events/compare-values.js'
+import type { OperationKind, OperationParameters, RecordedFact, RoomInfo } from '../events/events.js'
 import { areDifferentSeatTemplates } from '../events/seat-templates.js'
+import { getReportedInfo, getReportedOwners, withPlausibleTime } from '../time/timeline.js'
+import { getVendorRequestTime, type RequestTimes } from '../time/vendor-time.js'
 
 const fieldMatched = (field: string): Finding => ({ kind: 'as-asked', field })
 const lifeEnded: Finding = { kind: 'life-ended' }
@@ -29,8 +29,8 @@ interface PendingOperation extends RequestedChange, RequestTimes {
 }
 
 /** Adds evidence from an event that was recorded after the request but is not attributed to the operation. */
-export const addEvidenceFromFact = <Operation extends PendingOperation>(operation: Operation, fact: RecordedFact): Operation => {
-  // Only `RoomObserved` contains what the vendor returned. Other reconciliation events are inferred from it, so they are not evidence.
+export const addEvidenceFromFact = <Pending extends PendingOperation>(operation: Pending, fact: RecordedFact): Pending => {
+  // Only a read's `RoomObserved` contains what the vendor returned. Other reconciliation events are inferred, so they are not evidence.
   if (fact.metadata.source === 'reconciliation' && fact.type !== 'RoomObserved') {
     return operation
   }
@@ -45,11 +45,11 @@ export const addEvidenceFromFact = <Operation extends PendingOperation>(operatio
  * that an earlier create command succeeded, and an accepted create command proves that an earlier destroy command succeeded.
  * @param at When the vendor's acceptance was recorded, by the vendor's clock (RFC 3339).
  */
-export const addEvidenceFromAcceptedCommand = <Operation extends PendingOperation>(
-  operation: Operation,
+export const addEvidenceFromAcceptedCommand = <Pending extends PendingOperation>(
+  operation: Pending,
   laterKind: OperationKind,
   at: string,
-): Operation => {
+): Pending => {
   if (operation.kind === 'destroy-room') {
     return addFindings(operation, laterKind === 'create-room' ? [fieldMatched('destroyed')] : [], at)
   }
@@ -62,7 +62,7 @@ const getFindingKey = ({ kind, field, value }: Finding): string => JSON.stringif
 const getFindingTime = ({ evidence }: PendingOperation, finding: Finding): string | undefined =>
   evidence?.find((known) => getFindingKey(known) === getFindingKey(finding))?.at
 
-const addFindings = <Operation extends PendingOperation>(operation: Operation, findings: readonly Finding[], at: string): Operation => {
+const addFindings = <Pending extends PendingOperation>(operation: Pending, findings: readonly Finding[], at: string): Pending => {
   const newFindings = findings.filter((finding) => {
     const knownTime = getFindingTime(operation, finding)
     return knownTime === undefined || at < knownTime
@@ -148,7 +148,7 @@ const getMismatchedFields = (operation: PendingOperation, { exists, owner, info 
   const reported: Record<string, unknown> = { ...info, owner, newOwner: owner }
   const isMismatch = (field: string): boolean =>
     !exists || (reported[field] !== undefined && !isSameValue(reported[field], getRequestedValue(operation, field)))
-  const bindingFields = getRequestedFields({ kind, parameters: getParametersToVerify(operation.parameters) })
+  const bindingFields = getRequestedFields({ kind, parameters: getParametersToVerify(operation) })
   const erasedFields = getErasedFields(operation.parameters, info ?? {})
   return bindingFields.filter((field) => !seen.includes(field) && !erasedFields.includes(field) && isMismatch(field))
 }
@@ -186,7 +186,11 @@ export const isFieldSuperseded = (
  * requested Ben as the owner, and a later command requested Carla. If the callback reports a change from Anna to Carla, then Ben never
  * became the owner.
  */
-const hasUnexplainedPreviousValue = (operation: PendingOperation, field: string, laterCommands: readonly RequestedChange[]): boolean =>
+export const hasUnexplainedPreviousValue = (
+  operation: PendingOperation,
+  field: string,
+  laterCommands: readonly RequestedChange[],
+): boolean =>
   (operation.evidence ?? [])
     .filter((finding) => finding.kind === 'former-value' && finding.field === field && isDuringTargetLife(operation, finding.at))
     .some(({ value }) => !laterCommands.some((command) => isSameValue(getValueSetBy(command, field), value)))
@@ -225,15 +229,18 @@ const getValueSetBy = (command: RequestedChange, field: string): unknown => {
  * success response alone is not enough to confirm an operation.
  * @param operations All operations of the room, in request order.
  */
-export const isOperationContradicted = (operation: Operation, observed: ObservedRoom, operations: readonly Operation[]): boolean => {
-  const contradictedFields = getContradictedFields(operation, observed)
-  if (contradictedFields.length === 0) {
-    return false
-  }
-  const index = operations.findIndex(({ operationId }) => operationId === operation.operationId)
-  const laterCommands = operations.slice(index + 1).filter(({ status }) => status !== 'rejected')
-  return contradictedFields.some((field) => !isFieldSuperseded(operation, field, observed, laterCommands))
+export const isOperationContradicted = (operation: Operation, observed: ObservedRoom, operations: readonly Operation[]): boolean =>
+  getUnexplainedFields(operation, observed, operations).length > 0
+
+/** Returns the contradicted fields that no later change explains. */
+export const getUnexplainedFields = (operation: Operation, observed: ObservedRoom, operations: readonly Operation[]): readonly string[] => {
+  const laterCommands = getLaterCommands(operation, operations)
+  return getContradictedFields(operation, observed).filter((field) => !isFieldSuperseded(operation, field, observed, laterCommands))
 }
+
+/** Returns the commands that were requested after the operation and were not rejected. */
+export const getLaterCommands = ({ operationId }: Operation, operations: readonly Operation[]): readonly Operation[] =>
+  operations.slice(operations.findIndex((other) => other.operationId === operationId) + 1).filter(({ status }) => status !== 'rejected')
 
 /**
  * True if a reconciliation check shows that the operation took effect.

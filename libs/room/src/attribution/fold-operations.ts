@@ -1,9 +1,18 @@
 /** Folds requests, their outcomes, and vendor-reported events into the state of a room's operations. */
-import { getOperationId, isOperationOpen, isRequest, notAppliedRejectionCause, kindByRequestType, type Operation } from './operation.js'
-import type { Request, RoomEvent, RoomEventMetadata } from '../events/events.js'
+import { addCallback, confirmOperation } from './confirm-operation.js'
 import { addEvidenceFromAcceptedCommand, addEvidenceFromFact } from './evidence.js'
-import { confirmOperation } from './confirm-operation.js'
+import {
+  getOperationId,
+  isOperationOpen,
+  isRequest,
+  kindByRequestType,
+  notAppliedRejectionCause,
+  wasRejectedByCheck,
+  type Operation,
+} from './operation.js'
+import type { RecordedFact, Request, RoomEvent, RoomEventMetadata } from '../events/events.js'
 import { isFact } from '../events/fact-types.js'
+import { isOkFinding } from '../events/ok-finding.js'
 
 /** Applies one event to a room's operations. Events must be applied in recording order. */
 export const evolveOperations = (operations: readonly Operation[], event: RoomEvent): readonly Operation[] => {
@@ -91,15 +100,21 @@ const createOperation = ({ id, type, data, metadata, revision }: RoomEvent & Req
   revision,
 })
 
+const applyLinkedFact = (operation: Operation, fact: RecordedFact, operations: readonly Operation[]): Operation => {
+  // The OK proves nothing that the operation does not know already. The check that follows it confirms the operation.
+  if (isOkFinding(fact.metadata)) {
+    return { ...operation, hasOkFinding: true }
+  }
+  const isCallback = fact.metadata.source === 'callback'
+  const mayConfirm = isOperationOpen(operation) || (isCallback && wasRejectedByCheck(operation))
+  const updated = mayConfirm ? confirmOperation(operation, fact, operations) : operation
+  return isCallback && updated.confirmation?.eventId !== fact.id ? addCallback(updated, fact) : updated
+}
+
 const evolveOperation = (previous: Operation, event: RoomEvent, operations: readonly Operation[]): Operation => {
   const operation = { ...previous, revision: event.revision }
   if (isFact(event)) {
-    const updated = isOperationOpen(operation) ? confirmOperation(operation, event, operations) : operation
-    const { source, attribution } = event.metadata
-    if (source !== 'callback' || updated.confirmation?.eventId === event.id) {
-      return updated
-    }
-    return { ...updated, hasCallback: true, ...(attribution === 'ambiguous' && { hasAmbiguousCallback: true }) }
+    return applyLinkedFact(operation, event, operations)
   }
   // The vendor's response can be the first sign that the clocks differ.
   const responded = {
@@ -119,7 +134,9 @@ const evolveOperation = (previous: Operation, event: RoomEvent, operations: read
       const isRejectedByLedger = cause === notAppliedRejectionCause || Object.keys(vendor).length === 0
       const response = isRejectedByLedger ? (operation.vendor ?? vendor) : vendor
       // A rejection overrides an earlier confirmation. If the vendor rejected our request, someone else must have made the matching change.
-      return { ...responded, status: 'rejected', confirmation: null, vendor: response, cause }
+      const rejected = { ...responded, status: 'rejected', confirmation: null, vendor: response, cause } as const
+      // The end of the call still decides whether a late callback is the operation's own.
+      return wasRejectedByCheck(rejected) ? { ...rejected, answeredAt: operation.answeredAt ?? rejected.answeredAt } : rejected
     }
     case 'RequestUnresolved': {
       const { cause, vendor = operation.vendor } = event.data

@@ -1,6 +1,6 @@
 /** Finds the operations that may have caused a fact. `match-operations.ts` chooses among them. */
 import { isStrictlyDuringCall, wasCallInProgress } from './call-times.js'
-import type { Fact, OperationParameters, RecordedFact, RoomEventMetadata, RoomInfo } from '../events/events.js'
+import { foundExistingRoom, getParametersToVerify, isOperationOpen, wasRejectedByCheck, type Operation } from './operation.js'
 import {
   getMatchingFields,
   getSharedFields,
@@ -9,7 +9,7 @@ import {
   withoutUnknownSeatMode,
   type ObservedRoom,
 } from '../events/compare-values.js'
-import { getParametersToVerify, foundExistingRoom, isOperationOpen, type Operation } from './operation.js'
+import type { Fact, OperationParameters, RecordedFact, RoomEventMetadata, RoomInfo } from '../events/events.js'
 import { addMilliseconds, getReportedInfo, getReportedOwners } from '../time/timeline.js'
 import { clockToleranceMs, estimateErrorMs, wasRequestedBy } from '../time/vendor-time.js'
 
@@ -32,9 +32,10 @@ export interface Candidate {
    * - `open`: The operation is open, and the fact is as requested.
    * - `overdue`: The same, but a check has already found the change and confirmed the operation.
    * - `confirmed`: The same, but the operation was confirmed in another way, such as by a check that found nothing new.
+   * - `rejected`: The same, but a check has rejected the operation. The fact is a callback from the time of its call.
    * - `unreported`: The operation is an update, and the callback has none of its fields.
    */
-  readonly match: 'open' | 'overdue' | 'confirmed' | 'unreported'
+  readonly match: 'open' | 'overdue' | 'confirmed' | 'rejected' | 'unreported'
   /** True if the fact is a callback that the vendor dated during the operation's call. */
   readonly isInProgress: boolean
 }
@@ -59,6 +60,9 @@ const findMatch = (room: KnownRoom, operation: Operation, incoming: FactToMatch)
   }
   if (source !== 'callback') {
     return undefined
+  }
+  if (wasRejectedByCheck(operation)) {
+    return wasCallInProgress(operation, incoming) && fulfills(fact, operation, operation.seen) ? 'rejected' : undefined
   }
   if (mayHaveLateCallback(operation, incoming, clockToleranceMs) && fulfills(fact, operation)) {
     return wasCheckedAfter(operation, occurredAt) && !operation.changedNothing ? 'overdue' : 'confirmed'
@@ -91,8 +95,9 @@ const mayHaveLateCallback = (operation: Operation, { occurredAt, timeSource }: F
 }
 
 /** @param seen The fields that earlier facts have confirmed. An update must confirm another one. */
-const fulfills = (fact: Fact, { kind, parameters }: Operation, seen: readonly string[] = []): boolean => {
-  const { owner, newOwner, ...requested } = getParametersToVerify(parameters)
+const fulfills = (fact: Fact, operation: Operation, seen: readonly string[] = []): boolean => {
+  const { kind } = operation
+  const { owner, newOwner, ...requested } = getParametersToVerify(operation)
   switch (fact.type) {
     case 'RoomCreated':
       return kind === 'create-room' && (owner ?? fact.data.owner) === fact.data.owner && isConsistent(requested, fact.data.info)

@@ -1,8 +1,7 @@
 /** Infers which operation caused a fact. The vendor echoes none of our IDs, so only the values and the times can tell. */
 import { isAfterCall, isStrictlyDuringCall } from './call-times.js'
 import { changesRoom, findCandidates, wasCheckedAfter, type Candidate, type FactToMatch, type KnownRoom } from './match-candidates.js'
-import type { Fact } from '../events/events.js'
-import type { Operation } from './operation.js'
+import { sharesField, type Operation } from './operation.js'
 
 interface Situation {
   readonly room: KnownRoom
@@ -14,7 +13,7 @@ interface Situation {
 interface MatchingCase {
   readonly name: string
   readonly appliesTo: (candidate: Candidate, situation: Situation) => boolean
-  /** Whether the case rules out the candidates to which it does not apply. Otherwise, any that awaits a callback makes it ambiguous. */
+  /** Whether the case rules out the candidates to which it does not apply. Otherwise, any rival makes it ambiguous. */
   readonly isConclusive?: true
 }
 
@@ -30,13 +29,13 @@ export const matchingCases: readonly MatchingCase[] = [
     isConclusive: true,
   },
   {
-    // The vendor may report a command that changed nothing. The change is then the work of the earlier command.
-    name: 'Repetition of an accepted command',
-    appliesTo: (candidate, { incoming, candidates }) =>
+    // An update callback can list every field, so it also matches the updates just before its own.
+    name: 'Update in progress',
+    appliesTo: (candidate, { incoming: { fact, occurredAt }, candidates }) =>
+      fact.type === 'RoomUpdated' &&
       awaitsCallback(candidate) &&
-      candidate.operation.vendor?.errorCode === 0 &&
-      mayBeRepetition(incoming.fact) &&
-      candidates.findIndex(({ isInProgress }) => isInProgress) > candidates.indexOf(candidate),
+      isStrictlyDuringCall(candidate.operation, occurredAt) &&
+      !candidates.some((other) => other !== candidate && sharesField(other.operation, candidate.operation)),
   },
   { name: 'Call in progress', appliesTo: (candidate) => awaitsCallback(candidate) && candidate.isInProgress },
   {
@@ -45,6 +44,7 @@ export const matchingCases: readonly MatchingCase[] = [
     appliesTo: ({ operation, match, isInProgress }, { incoming }) =>
       match === 'confirmed' && isInProgress && wasCheckedAfter(operation, incoming.occurredAt),
   },
+  { name: 'Call in progress, rejected since', appliesTo: ({ match }) => match === 'rejected' },
   { name: 'Overdue callback', appliesTo: ({ match }) => match === 'overdue' },
   { name: 'Open operation', appliesTo: ({ match }) => match === 'open' },
   {
@@ -68,8 +68,8 @@ export const findMatchingOperation = (room: KnownRoom, incoming: FactToMatch): A
   for (const { appliesTo, isConclusive } of matchingCases) {
     const [oldest, ...newer] = candidates.filter((candidate) => appliesTo(candidate, situation))
     if (oldest) {
-      const isAnotherWaiting = !isConclusive && candidates.some((other) => other !== oldest && awaitsCallback(other))
-      return { operation: oldest.operation, isAmbiguous: newer.length > 0 || isAnotherWaiting }
+      const hasRival = !isConclusive && candidates.some((other) => other !== oldest && isRival(other, oldest))
+      return { operation: oldest.operation, isAmbiguous: newer.length > 0 || hasRival }
     }
   }
   return undefined
@@ -77,6 +77,6 @@ export const findMatchingOperation = (room: KnownRoom, incoming: FactToMatch): A
 
 const awaitsCallback = ({ match }: Candidate): boolean => match === 'open' || match === 'overdue'
 
-/** An update's callback has no previous values, so it does not tell whether anything changed. */
-const mayBeRepetition = (fact: Fact): boolean =>
-  fact.type === 'RoomUpdated' || (fact.type === 'OwnerChanged' && fact.data.from === fact.data.to)
+/** A call for the same change that was in progress may have caused the callback, whatever a check has concluded about it since. */
+const isRival = (candidate: Candidate, { operation }: Candidate): boolean =>
+  awaitsCallback(candidate) || (candidate.isInProgress && (operation.kind !== 'update-room' || sharesField(candidate.operation, operation)))

@@ -1,4 +1,5 @@
 /** An operation, and what it requests. */
+import { getMatchingFields } from '../events/compare-values.js'
 import type {
   Fact,
   Notice,
@@ -14,12 +15,12 @@ import type {
 } from '../events/events.js'
 import { factTypes } from '../events/fact-types.js'
 import { getReportedInfo, getReportedOwners } from '../time/timeline.js'
-import { getMatchingFields } from '../events/compare-values.js'
 
 export type OperationStatus = 'requested' | 'accepted' | 'confirmed' | 'rejected' | 'unresolved'
 
 export interface Confirmation extends Pick<RoomEventMetadata, 'source' | 'occurredAt' | 'recordedAt'> {
   readonly eventId: string
+  /** `ambiguous` if the operation is only the probable cause: another one may have caused its callback, or its callback is missing. */
   readonly attribution: 'unique' | 'ambiguous'
   /** The requested fields that were not confirmed by a callback or a reconciliation check. */
   readonly unverified?: readonly string[]
@@ -78,6 +79,8 @@ export interface Operation {
   readonly hasCallback?: true
   /** Set if another operation may have caused such a callback. */
   readonly hasAmbiguousCallback?: true
+  /** Set if the vendor's OK is stored as a finding, because the operation's callback was missing. */
+  readonly hasOkFinding?: true
   readonly requestEventId: string
   /** The revision of the last event that belongs to this operation. */
   readonly revision: number
@@ -108,6 +111,16 @@ export const isRequestOrOutcome = ({ type }: { readonly type: string }): boolean
 /** The rejection cause for a request that the vendor accepted but did not carry out. */
 export const notAppliedRejectionCause = 'accepted-but-not-done'
 
+/** The rejection cause for a request without a clear response, if the room does not show its effect. */
+export const notAsRequestedRejectionCause = 'not-as-requested'
+
+/** True if the operation was rejected only because a read did not show its effect. Its callback can still prove the read misleading. */
+export const wasRejectedByCheck = ({ status, cause }: Operation): boolean =>
+  status === 'rejected' && (cause === notAppliedRejectionCause || cause === notAsRequestedRejectionCause)
+
+/** True for a transfer or an edit. */
+export const setsValues = ({ kind }: Pick<Operation, 'kind'>): boolean => kind === 'change-owner' || kind === 'update-room'
+
 /** True if the operation is still pending, meaning that it has not been confirmed or rejected yet. */
 export const isOperationOpen = ({ status }: Pick<Operation, 'status'>): boolean => status !== 'confirmed' && status !== 'rejected'
 
@@ -137,12 +150,15 @@ export const getRequestedFields = ({ kind, parameters }: RequestedChange): reado
   kind === 'destroy-room' ? ['destroyed'] : Object.keys(parameters).filter((field) => field !== 'seatTemplate')
 
 /**
- * Returns the parameters that a room must match for the command to count as successful. `maxSeatCount` is left out for video rooms, because
- * the vendor documents it only for audio rooms.
+ * Returns the parameters that a room must match for the command to count as successful. The vendor does not document `maxMemberCount` for
+ * a create, and documents `maxSeatCount` only for audio rooms, so it may ignore them.
  */
-export const getParametersToVerify = (parameters: OperationParameters): OperationParameters => {
-  const { maxSeatCount: _, ...withoutSeatCount } = parameters
-  return parameters.seatTemplate?.startsWith('Video') ? withoutSeatCount : parameters
+export const getParametersToVerify = ({ kind, parameters }: RequestedChange): OperationParameters => {
+  if (kind !== 'create-room') {
+    return parameters
+  }
+  const { maxMemberCount: _, maxSeatCount, ...documented } = parameters
+  return maxSeatCount === undefined || parameters.seatTemplate?.startsWith('Video') ? documented : { ...documented, maxSeatCount }
 }
 
 /** Returns the names of the requested fields that an event confirms by reporting the requested value. */
@@ -162,3 +178,7 @@ export const getFieldsConfirmedBy = ({ kind, parameters }: RequestedChange, fact
 
 /** The vendor can omit an empty `Category`, so its absence means that a request to clear it took effect. */
 export const clearsCategory = ({ parameters }: RequestedChange): boolean => parameters.category?.length === 0
+
+/** True if both commands request a value for the same field. */
+export const sharesField = (command: RequestedChange, other: RequestedChange): boolean =>
+  getRequestedFields(command).some((field) => field in other.parameters)

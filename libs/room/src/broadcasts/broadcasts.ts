@@ -16,7 +16,7 @@ import {
   buildRoomTimeline,
   isCreateEventWithoutMilliseconds,
   isDestroyEventFromReconciliation,
-  maxEarlyDestroyMs,
+  maxEarlyFindingMs,
   maxTimestamp,
   summarizeFact,
   type RoomTimelineEntry,
@@ -42,7 +42,7 @@ interface BroadcastFields {
   readonly owners: readonly OwnerTime[]
   readonly statistics: Statistics | null
   readonly statisticsSource: 'callback' | 'command' | null
-  /** True if the exact time of the start, the end, or an owner change is unknown. */
+  /** True if the exact time of the start, the end, or an owner change is unknown, or if the broadcast may have had a break. */
   readonly uncertain: boolean
   /** When the most recent event that may affect this broadcast was recorded. */
   readonly recordedAt: string
@@ -129,7 +129,10 @@ export const buildBroadcasts = (
       owners,
       ...selectStatistics(life, destroys[index]),
       uncertain:
-        'startedWithin' in start || 'endedWithin' in end || owners.some(({ account, since }) => account === null || since === null),
+        'startedWithin' in start ||
+        'endedWithin' in end ||
+        span.possibleBreaks.length > 0 ||
+        owners.some(({ account, since }) => account === null || since === null),
       recordedAt: maxTimestamp(recordedAt, statisticsRecordedAt ?? ''),
     }
   })
@@ -192,7 +195,7 @@ const findFactsThatMoveDestroy = (
     return []
   }
   const endOfSecond = addMilliseconds(create.occurredAt, 999)
-  const limit = addMilliseconds(endOfSecond, maxEarlyDestroyMs)
+  const limit = addMilliseconds(endOfSecond, maxEarlyFindingMs)
   const nearby: RoomTimelineEntry<RecordedFact>[] = []
   for (let next = life; factsByLife.has(next) && factsByLife.get(next)![0]!.at <= limit; next += 1) {
     nearby.push(

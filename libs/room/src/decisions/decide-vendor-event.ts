@@ -1,15 +1,19 @@
 /** Decides which events to append when the vendor reports a change or responds to a command. */
-import { getInitialLifecycle, isRemovedByRetention } from '../state/emptied-lives.js'
+import { getCheckAttribution } from '../attribution/certainty.js'
+import { hasChangedNothing } from '../attribution/confirm-operation.js'
+import { isOperationContradicted } from '../attribution/evidence.js'
+import { evolveOperations } from '../attribution/fold-operations.js'
+import { findMatchingOperation } from '../attribution/match-operations.js'
+import type { Confirmation, Operation } from '../attribution/operation.js'
 import type { Actor, Fact, Outcome, RecordedFact, Request, RoomEventMetadata } from '../events/events.js'
 import { isFact } from '../events/fact-types.js'
-import { findMatchingOperation } from '../attribution/match-operations.js'
-import { evolveOperations } from '../attribution/fold-operations.js'
-import { FullHistoryRequiredError, type RoomState } from '../state/room-state.js'
+import { getInitialLifecycle, isRemovedByRetention } from '../state/emptied-lives.js'
 import { evolveRoomLife, getFactContentKey, tryAppendToTimeline } from '../state/fold.js'
+import { FullHistoryRequiredError, type RoomState } from '../state/room-state.js'
 import {
+  buildRoomTimeline,
   compareFacts,
   getFactSortKey,
-  buildRoomTimeline,
   summarizeFact,
   type FactSortKey,
   type RoomTimelineEntry,
@@ -63,7 +67,7 @@ export const decideVendorEvent = (
   const { id, fact, occurredAt, timeSource, occurredAfter, claimedAt, ignored = [], source, actor, operationId, callback } = incoming
   const match = operationId === undefined ? findMatchingOperation(state, incoming) : undefined
   const cause = operationId === undefined ? match?.operation : state.operations.find((operation) => operation.operationId === operationId)
-  const metadata = {
+  const metadata: UncommittedRoomEvent['metadata'] = {
     occurredAt,
     timeSource,
     ...(occurredAfter !== undefined && { occurredAfter }),
@@ -75,13 +79,34 @@ export const decideVendorEvent = (
     actor,
     ...(cause && {
       operationId: cause.operationId,
-      attribution: match?.isAmbiguous ? ('ambiguous' as const) : ('unique' as const),
+      attribution: match?.isAmbiguous ? 'ambiguous' : getLinkAttribution(cause, incoming, state.operations),
       $causationId: cause.requestEventId,
     }),
     $correlationId: cause?.operationId ?? id,
     ...(callback && { callback }),
   }
   return [{ id, event: fact, metadata }]
+}
+
+const getLinkAttribution = (
+  operation: Operation,
+  incoming: IncomingFact,
+  operations: readonly Operation[],
+): Confirmation['attribution'] => {
+  const { fact, source, timeSource, occurredAfter } = incoming
+  if (source === 'callback') {
+    return 'unique'
+  }
+  if (fact.type !== 'RoomObserved' || timeSource !== 'observed') {
+    return getCheckAttribution(operation)
+  }
+  // The read does not show the operation's effect, but a later change may hide it.
+  if (isOperationContradicted(operation, fact.data, operations)) {
+    return 'ambiguous'
+  }
+  return getCheckAttribution(
+    hasChangedNothing(operation, { ...fact, metadata: { occurredAfter } }) ? { ...operation, changedNothing: true } : operation,
+  )
 }
 
 /**

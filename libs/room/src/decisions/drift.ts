@@ -3,22 +3,14 @@
  * that a fact reports within that time before or after the read is therefore not compared.
  */
 import type { UncommittedRoomEvent } from './decide-vendor-event.js'
-import type { Fact, RecordedFact, RoomEventMetadata, RoomInfo } from '../events/events.js'
-import { contradicts, isEmptyValue } from '../events/compare-values.js'
-import {
-  decideObservation,
-  findMissedChanges,
-  getEarliestReadTime,
-  isNewerRoom,
-  isRecordedSinceRead,
-  withoutFalseDifferences,
-  type Observation,
-  type ReadTimes,
-} from './observation.js'
+import { decideObservation, findMissedChanges, withoutFalseDifferences } from './observation.js'
 import { needsReconciliation } from './reconciliation-needs.js'
 import { findFirstFactOfOpenLife } from './recreated-room.js'
-import type { Life, RoomState } from '../state/room-state.js'
+import { getEarliestReadTime, isNewerRoom, isRecordedSinceRead, type Observation, type ReadTimes } from './room-read.js'
+import { contradicts, isEmptyValue } from '../events/compare-values.js'
+import type { Fact, RecordedFact, RoomEventMetadata, RoomInfo } from '../events/events.js'
 import { getOpenOperations } from '../state/fold.js'
+import type { Life, RoomState } from '../state/room-state.js'
 import { addMilliseconds, getReportedInfo, getReportedOwners } from '../time/timeline.js'
 
 export interface Drift {
@@ -148,7 +140,7 @@ const withoutRecentValues = (state: RoomState, read: Observation, graceMs: numbe
 const selectNewValues = (life: Life, read: Observation): Observation =>
   selectValues(read, life.owner === null, (field) => life.info[field] === undefined)
 
-const selectValues = (
+export const selectValues = (
   { owner, info, ...read }: Observation,
   keepsOwner: boolean,
   keepsField: (field: keyof RoomInfo) => boolean,

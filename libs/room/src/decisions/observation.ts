@@ -1,15 +1,17 @@
 /** Decides what to record after a reconciliation check. */
-import { decideVendorEvent, ledgerActor, toProvisionalFact, type UncommittedRoomEvent } from './decide-vendor-event.js'
-import { matchesErasedValue } from '../events/erased-values.js'
-import type { Fact, RecordedFact, RoomInfo } from '../events/events.js'
-import { contradicts, getSharedFields, isSameValue, withoutUnknownSeatMode, type ObservedRoom } from '../events/compare-values.js'
+import { evolveOperations } from '../attribution/fold-operations.js'
 import { getFieldsConfirmedBy, isOperationOpen, type Operation } from '../attribution/operation.js'
+import { decideOkFindings, selectOperationsWithOk } from './decide-ok-findings.js'
+import { decideVendorEvent, ledgerActor, toProvisionalFact, type UncommittedRoomEvent } from './decide-vendor-event.js'
 import { computeOccurredAfter, type UnchangedRoomObservation } from './occurred-after.js'
 import { needsReconciliation } from './reconciliation-needs.js'
-import { wasRecreated, type CreateTimes } from './recreated-room.js'
 import { decideEarlierLifeStart } from './reopened-room.js'
-import { FullHistoryRequiredError, type Life, type RoomState } from '../state/room-state.js'
+import { getEarliestReadTime, getLatestReadTime, isKnownBeforeRead, isNewerRoom, isReadOvertaken, type Observation } from './room-read.js'
+import { contradicts, getSharedFields, isSameValue, withoutUnknownSeatMode } from '../events/compare-values.js'
+import { matchesErasedValue } from '../events/erased-values.js'
+import type { Fact, RecordedFact, RoomInfo } from '../events/events.js'
 import { foldFacts } from '../state/fold.js'
+import { FullHistoryRequiredError, type Life, type RoomState } from '../state/room-state.js'
 import {
   addMilliseconds,
   getReportedInfo,
@@ -20,51 +22,9 @@ import {
 } from '../time/timeline.js'
 import { estimateErrorMs, getVendorRequestTime } from '../time/vendor-time.js'
 
-/** When the vendor was read. */
-export interface ReadTimes {
-  /** When the request was sent to the vendor, according to our clock. */
-  readonly sentAt: string
-  /** The earliest and the latest time that the vendor's clock can have shown during the read. Default: `sentAt`. */
-  readonly vendorTime?: { readonly earliest: string; readonly latest: string } | undefined
-  /** The revision of the last event that was known before the request. Without it, recording times decide, which instances can differ on. */
-  readonly knownRevision?: number | undefined
-}
-
-export const getEarliestReadTime = ({ sentAt, vendorTime }: ReadTimes): string => vendorTime?.earliest ?? sentAt
-export const getLatestReadTime = ({ sentAt, vendorTime }: ReadTimes): string => vendorTime?.latest ?? sentAt
-
-/** True if an event was recorded after the request began, so that it may be newer than the response. */
-export const isRecordedSinceRead = ({ sentAt, knownRevision }: ReadTimes, revision: number, recordedAt: string): boolean =>
-  knownRevision === undefined ? recordedAt >= sentAt : revision > knownRevision
-
-/** True if any fact was recorded after the request began. */
-export const isReadOvertaken = (read: ReadTimes, { factRevision, heardAt }: RoomState): boolean =>
-  isRecordedSinceRead(read, factRevision, heardAt)
-
-const isKnownBeforeRead = (read: ReadTimes, { revision, metadata }: RecordedFact): boolean =>
-  !isRecordedSinceRead(read, revision, metadata.recordedAt)
-
-/** The result of reading a room from the vendor in a reconciliation check. */
-export interface Observation extends ObservedRoom, CreateTimes, ReadTimes {
-  readonly roomId: string
-  readonly owner?: string
-  /**
-   * True once the drift scan has waited for callbacks, and removed the values that they may have outdated. Facts that were recorded since
-   * the read then do not overrule it.
-   */
-  readonly hasPassedGracePeriod?: boolean
-  /** How old the responses to earlier checks may have been, which widens the bounds of a finding. Default: 0. */
-  readonly maxReadLagMs?: number
-  /** The operation that this reconciliation check is meant to resolve, if any. */
-  readonly operationId?: string
-  /** The most recent reconciliation check that found no change. Any change found now must have happened after that check. */
-  readonly previousCheck?: UnchangedRoomObservation | undefined
-  /** Returns a deterministic event ID for `name`. Each event from the same reconciliation check must use a different name. */
-  readonly eventId: (name: string) => string
-}
-
 /**
- * Decides what to store for a reconciliation check: an event for each change that no callback reported, followed by `RoomObserved`.
+ * Decides what to store for a reconciliation check: the OKs of commands whose callbacks are missing, an event for each other change that no
+ * callback reported, and finally `RoomObserved`.
  *
  * An event may be recorded while the request to the vendor is in flight. If the check contradicts that event and would sort after it,
  * nothing is stored. The vendor's response may be stale, so the caller should check again.
@@ -77,14 +37,30 @@ export interface Observation extends ObservedRoom, CreateTimes, ReadTimes {
  */
 export const decideObservation = (state: RoomState, observation: Observation): readonly UncommittedRoomEvent[] => {
   const lostEvents = decideLostLifeChange(state, observation)
-  const current = lostEvents.length > 0 ? withEarlierEvents(state, lostEvents) : state
-  const decided = [...lostEvents, ...decideCheckFacts(current, withoutFalseDifferences(current, observation))]
+  const decided = [...lostEvents, ...decideWithOkFindings(withEarlierEvents(state, lostEvents, observation), observation)]
   // Computing the earliest possible time of a change requires the full history, because compaction may have removed the last event that
   // reported the old value.
   if (state.snapshot && (decided.length > 0 || !state.facts.some((fact) => isKnownBeforeRead(observation, fact)))) {
     throw new FullHistoryRequiredError()
   }
   return [...decideEarlierLifeStart(state, decided, () => observation.eventId('life start')), ...decided]
+}
+
+/** Compares the read with the room as the vendor's OKs have left it. An OK is stored only together with a read that follows it. */
+const decideWithOkFindings = (state: RoomState, observation: Observation): readonly UncommittedRoomEvent[] => {
+  const operations = selectOperationsWithOk(state, observation)
+  let current = state
+  const okFindings = operations.flatMap((operation) => {
+    const findings = decideOkFindings(current, operation, observation)
+    current = withEarlierEvents(current, findings, observation)
+    return findings
+  })
+  if (okFindings.length === 0) {
+    return decideCheckFacts(state, withoutFalseDifferences(state, observation))
+  }
+  const { operationId = operations.at(-1)!.operationId } = observation
+  const checkFacts = decideCheckFacts(current, withoutFalseDifferences(current, { ...observation, operationId }))
+  return checkFacts.length === 0 ? [] : [...okFindings, ...checkFacts]
 }
 
 /**
@@ -132,12 +108,6 @@ export const isDestroyProvenBy = (state: RoomState, operation: Operation, observ
   return getVendorRequestTime(operation) < addMilliseconds(createdAt, 1000) && isNewerRoom(state, observation)
 }
 
-/** True if the vendor's room has a plausible `CreateTime`, and is not the open life. */
-export const isNewerRoom = (state: RoomState, observation: Observation): boolean => {
-  const { createdAt } = observation
-  return createdAt !== undefined && isPlausibleTime(createdAt, getEarliestReadTime(observation)) && wasRecreated(state, observation)
-}
-
 /** `CreateTime` is rounded down, so a check in that second can still have seen the previous life. It counts from just before that life's end. */
 const moveBeforeCreateTime = (check: UnchangedRoomObservation | undefined, createdAt: string): UnchangedRoomObservation | undefined => {
   const beforeEnd = addMilliseconds(createdAt, -2)
@@ -145,10 +115,18 @@ const moveBeforeCreateTime = (check: UnchangedRoomObservation | undefined, creat
   return isInThatSecond ? { ...check, observedAt: beforeEnd } : check
 }
 
-/** Returns the state as if the events had been recorded before the check began. */
-const withEarlierEvents = (state: RoomState, events: readonly UncommittedRoomEvent[]): RoomState => {
-  const facts = events.map(toProvisionalFact).map((fact) => ({ ...fact, metadata: { ...fact.metadata, recordedAt: state.heardAt } }))
-  return { ...state, ...foldFacts([...state.facts, ...facts], undefined, state.emptied) }
+/** Returns the state as if the events had been recorded just before the check began. */
+const withEarlierEvents = (state: RoomState, events: readonly UncommittedRoomEvent[], { sentAt }: Observation): RoomState => {
+  if (events.length === 0) {
+    return state
+  }
+  const recordedAt = addMilliseconds(sentAt, -1)
+  const facts = events.map(toProvisionalFact).map((fact) => ({ ...fact, metadata: { ...fact.metadata, recordedAt } }))
+  return {
+    ...state,
+    ...foldFacts([...state.facts, ...facts], undefined, state.emptied),
+    operations: facts.reduce(evolveOperations, state.operations),
+  }
 }
 
 /**
@@ -230,14 +208,14 @@ const getCheckEventTime = ({ facts, life }: RoomState, observation: Observation)
  * so the check never overrides them.
  */
 const deriveFacts = (state: RoomState, observation: Observation, concurrentFacts: readonly RecordedFact[]): readonly Fact[] => {
-  const { roomId, exists, owner, info, operationId } = observation
+  const { roomId, exists, owner, info, operationId, isRequired } = observation
   const life = state.life?.status === 'active' ? state.life : undefined
   const isSuperseded = concurrentFacts.some(({ type }) => type === 'RoomCreated' || type === 'RoomDestroyed' || type === 'RoomObserved')
   const missedChanges = isSuperseded || !life ? [] : findMissedChanges(life, observation, concurrentFacts)
   const hasNewInformation =
     missedChanges.length > 0 || needsReconciliation(state) || (exists && (!life || revealsUnknownValue(life, observation)))
   // If the reconciliation check found nothing new, store the observation only when an operation is waiting for the result.
-  if (operationId === undefined && (isSuperseded || !hasNewInformation)) {
+  if (operationId === undefined && !isRequired && (isSuperseded || !hasNewInformation)) {
     return []
   }
   return [

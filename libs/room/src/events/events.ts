@@ -287,9 +287,9 @@ export interface RoomEventMetadata {
    */
   readonly recordedAt: string
   readonly source: Source
-  /** Where the value of `occurredAt` came from. */
+  /** Where the value of `occurredAt` came from. With the source `reconciliation`, `received` is the time of the vendor's OK to a command. */
   readonly timeSource: TimeSource
-  /** The last time at which the previous value was known to be current. Set only if `timeSource` is `observed`. */
+  /** The last time at which the previous value was known to be current. Set only for the facts of a reconciliation check. */
   readonly occurredAfter?: string
   /** The vendor's timestamp, if it was implausible and was not used for `occurredAt`. A time after the year 9999 is shown as the last millisecond of that year. */
   readonly claimedAt?: string
@@ -312,7 +312,7 @@ export interface RoomEventMetadata {
   readonly sdkAppId: Integer
   /** The operation that this event confirms. The link is inferred; see `attribution`. */
   readonly operationId?: string
-  /** `ambiguous` if another pending operation also matched this event, otherwise `unique`. */
+  /** `ambiguous` if the operation is only the probable cause: another one also matched, or the event is a finding and not its callback. */
   readonly attribution?: 'unique' | 'ambiguous'
   /**
    * The number of the broadcast (from the room's creation to its destruction) that the event belonged to when it was recorded. It is 0 for

@@ -1,4 +1,5 @@
 /** Builds a room's change history from the entries of the `room-history` projection. */
+import { getFactAttribution } from '../attribution/certainty.js'
 import type { RecordedFact } from '../events/events.js'
 import { matchesKnownAtFilter, type PointInTimeFilter } from '../state/as-of.js'
 import {
@@ -151,10 +152,19 @@ export const readHistory = (
         entry,
         { occurredAt: at, life, changes, omitted, late: isLate, afterDestroy },
         erasedFields.length > 0 ? { erasedFields } : undefined,
+        fact.attribution && { attribution: getFactAttribution(fact, listClaimedFields(fact, changes)) },
       )
     })
     .filter(({ occurredAt }) => asOf.at === undefined || occurredAt <= asOf.at)
     .toSorted((a, b) => a.revision - b.revision)
+}
+
+/** Returns the fields that a fact says were changed. A `RoomObserved` also repeats values, and adds those that were unknown. */
+const listClaimedFields = ({ type, values }: HistoryProjectionEntry, changes: readonly FieldChange[]): readonly string[] => {
+  if (type === 'RoomObserved') {
+    return changes.filter(({ before }) => before !== null).map(({ field }) => field)
+  }
+  return type === 'RoomDestroyed' ? ['status'] : values.map(([field]) => field)
 }
 
 const summarizeHistoryFact = (fact: HistoryProjectionEntry): FactSummary => {

@@ -75,6 +75,13 @@ export const findOwnerInTrail = (
 
 const determineOwner = (items: readonly OwnerTrailItem[], nearbyFacts: readonly PlacedRecordedFact[], at: string): OwnerLookupResult => {
   const owner = items.findLast((item) => wasOwnerAt(item, at) === 'yes')
+  const possibleBreak = groupByRoomLife(nearbyFacts)
+    .flatMap(({ possibleBreaks }) => possibleBreaks)
+    .find((bounds) => isWithinBounds(at, bounds))
+  if (owner && possibleBreak) {
+    const { after, by, eventId } = possibleBreak
+    return { is: 'perhaps-gone', candidates: [owner.to], after, by, evidence: [owner.eventId, eventId] }
+  }
   if (owner) {
     return { is: 'owned', owner: owner.to, ...toInterval(owner), evidence: [owner.eventId] }
   }

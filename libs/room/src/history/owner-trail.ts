@@ -1,4 +1,5 @@
 /** Builds the owner trail, which is the chronological list of a room's owners, from the entries of the `owner-trail` projection. */
+import { getFactAttribution } from '../attribution/certainty.js'
 import { isImported, type Actor, type RecordedFact, type Requester } from '../events/events.js'
 import { isWithinBounds, matchesKnownAtFilter, matchesOccurredAtFilter, type PointInTimeFilter } from '../state/as-of.js'
 import { getInitialLifecycle } from '../state/emptied-lives.js'
@@ -166,7 +167,8 @@ const toTrailItem = (life: number, span: FieldValuePeriod<string, OwnerTrailEntr
   const { value: to, from, since, sinceWithin, until, untilWithin, link, reportedBy } = span
   const { timeSource, occurredAfter, claimedAt, source, imported, eventId, recordedAt, clockOffsetMs, revision } = reportedBy.fact
   const isInferred = link === 'inferred'
-  const { actor, operationId, attribution } = isInferred ? { actor: unknownActor } : reportedBy.fact
+  const { actor, operationId } = isInferred ? { actor: unknownActor } : reportedBy.fact
+  const attribution = isInferred ? undefined : getFactAttribution(reportedBy.fact, ['owner'])
   return {
     life,
     from,

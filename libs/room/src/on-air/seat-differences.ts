@@ -1,10 +1,10 @@
 /** Compares the seats that the ledger has recorded for a broadcast with the seats that a reconciliation check read from the vendor. */
 import { isNearRead } from '../decisions/drift.js'
+import { getLatestReadTime, type ReadTimes } from '../decisions/room-read.js'
 import { matchesErasedText } from '../events/erased-values.js'
-import { getLatestReadTime, type ReadTimes } from '../decisions/observation.js'
-import { maxTimestamp } from '../time/timeline.js'
 import type { OnAirEvent, Seat } from './events.js'
 import { getOccupiedSeats, type RoomLifeBounds } from './periods.js'
+import { maxTimestamp } from '../time/timeline.js'
 
 export interface SeatObservation extends ReadTimes {
   /** The room's complete seat list. Any seat that is missing from the list is free or no longer exists. */

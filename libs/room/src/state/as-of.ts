@@ -134,20 +134,29 @@ export const findUncertainPeriods = (lives: Lives): readonly UncertainPeriod[] =
     return fields.map((field) => ({ ...field, life: span.life }))
   })
 
-/** Returns the periods in which a field's value is uncertain. Each change whose exact time is unknown produces one period. */
+/**
+ * Returns the periods in which a field's value is uncertain. Each change whose exact time is unknown produces one period. If only an OK has
+ * shown the new value, that period lasts for as long as the value does.
+ */
 const findUncertainValues = <V, T>(field: string, spans: readonly FieldValuePeriod<V, T>[]): readonly UncertainField[] =>
-  spans.flatMap(({ value, sinceWithin }, index) => {
+  spans.flatMap(({ value, sinceWithin, until, untilWithin, restsOnOk }, index) => {
+    if (!sinceWithin) {
+      return []
+    }
     const previous = spans[index - 1]
-    return sinceWithin ? [{ field, candidates: previous ? [previous.value, value] : [value], ...sinceWithin }] : []
+    const by = (restsOnOk && (until ?? untilWithin?.after)) || sinceWithin.by
+    return [{ field, candidates: previous ? [previous.value, value] : [value], after: sinceWithin.after, by }]
   })
 
 /** Returns the periods in which the room's status is uncertain, because it was re-created or destroyed at an unknown time. */
 const findUncertainStatus = (span: RoomLifeSpan<RecordedFact>): readonly UncertainField[] => {
-  const { end, earliestStart, placed } = span
+  const { end, earliestStart, placed, possibleBreaks } = span
   const atStart = isReusedWithoutCreate(span)
     ? [{ field: 'status', candidates: ['destroyed', 'active'], after: earliestStart, by: placed[0]!.at }]
     : []
-  return end && 'untilWithin' in end ? [...atStart, { field: 'status', candidates: ['active', 'destroyed'], ...end.untilWithin }] : atStart
+  const breaks = possibleBreaks.map(({ after, by }) => ({ field: 'status', candidates: ['destroyed', 'active'], after, by }))
+  const atEnd = end && 'untilWithin' in end ? [{ field: 'status', candidates: ['active', 'destroyed'], ...end.untilWithin }] : []
+  return [...atStart, ...breaks, ...atEnd]
 }
 
 /**

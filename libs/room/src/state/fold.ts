@@ -21,8 +21,8 @@ import {
   getReportedInfo,
   isDestroyEventFromReconciliation,
   addMilliseconds,
-  maxEarlyDestroyMs,
-  mayMoveAfterDestroy,
+  maxEarlyFindingMs,
+  mayMoveAfterCallback,
   isCreateEventWithoutMilliseconds,
   buildRoomTimeline,
   createNextTimelineEntry,
@@ -255,10 +255,10 @@ export const tryAppendToTimeline = (
     // The room must have been re-created, so the events since it was last destroyed have to be reassigned to the new broadcast.
     return undefined
   }
-  if (type === 'RoomDestroyed') {
-    // Rebuild the timeline if a recent event may belong after this `RoomDestroyed` event. The search stops at the first older event.
-    const earliest = addMilliseconds(occurredAt, -maxEarlyDestroyMs)
-    const last = facts.findLast((known) => known.metadata.occurredAt < earliest || mayMoveAfterDestroy(summarizeFact(known)))
+  if (type === 'RoomDestroyed' || summary.operationId !== undefined) {
+    // Rebuild the timeline if a recent event may belong after this one. The search stops at the first older event.
+    const earliest = addMilliseconds(occurredAt, -maxEarlyFindingMs)
+    const last = facts.findLast((known) => known.metadata.occurredAt < earliest || mayMoveAfterCallback(summarizeFact(known)))
     if (last && last.metadata.occurredAt >= earliest) {
       return undefined
     }

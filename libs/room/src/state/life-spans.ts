@@ -1,4 +1,5 @@
 /** Groups a room's timeline by broadcast, and finds what is known about the start and the end of each. */
+import { isOkFinding } from '../events/ok-finding.js'
 import type { TimeBounds } from './room-state.js'
 import { getEarliestChangeTime, isDestroyEventFromReconciliation, type RoomTimelineEntry } from '../time/timeline.js'
 
@@ -10,6 +11,16 @@ export interface RoomLifeSpan<T> {
   /** The earliest time at which the room could have been created, or `null` if there is no known lower bound. */
   readonly earliestStart: string | null
   readonly end: SpanEnd
+  /** The periods in which the room may have been ended: the vendor had accepted a destroy, but the life seems to have gone on. */
+  readonly possibleBreaks: readonly PossibleBreak[]
+}
+
+/** It lasts from the vendor's OK to the next fact. */
+export interface PossibleBreak {
+  readonly after: string
+  readonly by: string
+  /** The ID of the OK finding. */
+  readonly eventId: string
 }
 
 /**
@@ -34,11 +45,23 @@ export const groupByRoomLife = <T>(placed: readonly RoomTimelineEntry<T>[]): rea
     if (previous && !previous.end) {
       lives[lives.length - 1] = { ...previous, end: endBetween(previous.placed.at(-1)!.at, at) }
     }
-    lives.push({ life, placed: effective, earliestStart: summary.type === 'RoomCreated' ? at : lastAbsentAt, end: getLifeEnd(effective) })
+    const earliestStart = summary.type === 'RoomCreated' ? at : lastAbsentAt
+    lives.push({ life, placed: effective, earliestStart, end: getLifeEnd(effective), possibleBreaks: findPossibleBreaks(facts, effective) })
     lastAbsentAt = facts.findLast((fact) => fact.summary.type === 'RoomDestroyed' || fact.summary.exists === false)?.at ?? null
   }
   return lives
 }
+
+const findPossibleBreaks = <T>(
+  facts: readonly RoomTimelineEntry<T>[],
+  effective: readonly RoomTimelineEntry<T>[],
+): readonly PossibleBreak[] =>
+  facts.length === effective.length
+    ? []
+    : facts.flatMap(({ summary, at }) => {
+        const next = summary.exists === false && isOkFinding(summary) ? effective.find((entry) => entry.at > at) : undefined
+        return next ? [{ after: at, by: next.at, eventId: summary.eventId }] : []
+      })
 
 const endBetween = (after: string, by: string): SpanEnd => (after < by ? { untilWithin: { after, by } } : { until: by })
 

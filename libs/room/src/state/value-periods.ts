@@ -1,5 +1,6 @@
 /** Divides a broadcast into the periods in which a field had one value. */
 import { isSameValue } from '../events/compare-values.js'
+import { isOkFinding } from '../events/ok-finding.js'
 import type { RoomLifeSpan, SpanEnd } from './life-spans.js'
 import type { TimeBounds } from './room-state.js'
 import { getEarliestChangeTime, maxVendorClockLeadMs, type FactSummary, type RoomTimelineEntry } from '../time/timeline.js'
@@ -31,6 +32,8 @@ export interface FieldValuePeriod<V, T> extends TimeInterval {
   readonly link: 'first' | 'continuous' | 'gap' | 'inferred'
   /** The event that reports the value. */
   readonly reportedBy: RoomTimelineEntry<T>
+  /** True if only the vendor's OK has shown the value. The vendor may have ignored that command. */
+  readonly restsOnOk?: boolean
 }
 
 /** Returns the known owners of a room during one broadcast, each with the interval in which they owned it. */
@@ -59,6 +62,10 @@ export const buildFieldValuePeriods = <V, T>(
     // assumption.
     const reportedFrom = isChange ? (summary.from as V | undefined) : undefined
     const latest = spans.at(-1)
+    const isShownAgain = latest && !isOkFinding(summary) && isSameValue(isChange ? reportedFrom : value, latest.value)
+    if (latest?.restsOnOk && isShownAgain) {
+      Object.assign(latest, { restsOnOk: false })
+    }
     if (latest && !isChange && isSameValue(value, latest.value)) {
       lastKnownAt = at
       continue
@@ -104,6 +111,7 @@ export const buildFieldValuePeriods = <V, T>(
       untilWithin: undefined,
       link: getLink(summary, previous === undefined, isChangeMissing),
       reportedBy,
+      restsOnOk: isOkFinding(summary),
     })
     lastKnownAt = at
   }
@@ -147,16 +155,17 @@ const isReconciledChangeFrom = ({ type, source, from }: FactSummary, value: unkn
 
 /**
  * True if a callback reports a change that a reconciliation check has just found. For example, if the vendor's clock is ahead of ours, a
- * check at 10:00:00 can see a new owner whose callback is timestamped 10:00:02.
+ * check at 10:00:00 can see a new owner whose callback is timestamped 10:00:02. Only a command's own callback replaces its OK.
  */
 const explainsCheck = <V, T>(
-  { at }: RoomTimelineEntry<T>,
+  { at, summary }: RoomTimelineEntry<T>,
   reportedFrom: V,
   { reportedBy: check }: FieldValuePeriod<V, T>,
   spanBeforeCheck: FieldValuePeriod<V, T> | undefined,
 ): boolean =>
   !hasExactChangeTime(check.summary) &&
   check.summary.type !== 'RoomDestroyed' &&
+  (!isOkFinding(check.summary) || check.summary.operationId === summary.operationId) &&
   (!spanBeforeCheck || isSameValue(reportedFrom, spanBeforeCheck.value)) &&
   Date.parse(at) - Date.parse(check.at) <= maxVendorClockLeadMs
 

@@ -8,7 +8,7 @@ interface LifeEvidence extends Pick<RoomEventMetadata, 'occurredAt' | 'timeSourc
 }
 
 /** Two reports that a room ended count as the same event if they are at most this far apart. The tolerance allows for clock skew. */
-const sameEndToleranceMs = 60_000
+export const sameEndToleranceMs = 60_000
 
 const isMuchLater = (time: string, earlier: string): boolean => Date.parse(time) - Date.parse(earlier) > sameEndToleranceMs
 

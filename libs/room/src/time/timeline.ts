@@ -4,6 +4,7 @@
  */
 import type { Fact, RecordedFact, RoomEvent, RoomEventMetadata, RoomInfo } from '../events/events.js'
 import { getFactRank } from '../events/fact-types.js'
+import { isOkFinding } from '../events/ok-finding.js'
 import { findStartOfUnreportedLife } from './lost-lives.js'
 import { orderAsChain } from './owner-chain.js'
 
@@ -11,7 +12,7 @@ import { orderAsChain } from './owner-chain.js'
  * The fields that determine an event's position in the timeline. Projection entries include these fields, and `summarizeFact` extracts them
  * from a stored event.
  */
-export interface FactSummary extends Pick<RoomEventMetadata, 'occurredAt' | 'occurredAfter' | 'timeSource' | 'source'> {
+export interface FactSummary extends Pick<RoomEventMetadata, 'occurredAt' | 'occurredAfter' | 'timeSource' | 'source' | 'operationId'> {
   readonly eventId: string
   readonly type: string
   /** For `RoomObserved`, whether the room exists at the vendor. */
@@ -24,7 +25,7 @@ export interface FactSummary extends Pick<RoomEventMetadata, 'occurredAt' | 'occ
 
 /** The fields that the `room-history` and `owner-trail` projections both emit for every event. */
 export interface RoomProjectionEntry
-  extends FactSummary, Pick<RoomEventMetadata, 'claimedAt' | 'recordedAt' | 'clockOffsetMs' | 'actor' | 'operationId' | 'attribution'> {
+  extends FactSummary, Pick<RoomEventMetadata, 'claimedAt' | 'recordedAt' | 'clockOffsetMs' | 'actor' | 'attribution'> {
   readonly revision: number
   /** Present if the event came from an imported file. An import is only as trustworthy as its file. */
   readonly imported?: true
@@ -88,9 +89,9 @@ export const getReportedInfo = ({ data }: Fact): RoomInfo => {
 }
 
 export const summarizeFact = (fact: RecordedFact): FactSummary => {
-  const { occurredAt, occurredAfter, timeSource, source } = fact.metadata
+  const { occurredAt, occurredAfter, timeSource, source, operationId } = fact.metadata
   const { from, to, exists } = getReportedOwners(fact)
-  return { eventId: fact.id, type: fact.type, occurredAt, occurredAfter, timeSource, source, from, to, exists }
+  return { eventId: fact.id, type: fact.type, occurredAt, occurredAfter, timeSource, source, operationId, from, to, exists }
 }
 
 export type FactSortKey = Pick<FactSummary, 'eventId' | 'type' | 'occurredAt'>
@@ -142,7 +143,7 @@ export const createNextTimelineEntry = <T>(
 type Entry<T> = Pick<RoomTimelineEntry<T>, 'fact' | 'summary'>
 
 /**
- * Sorts events chronologically and assigns each event to a broadcast (from the room's creation to its destruction). Four cases need
+ * Sorts events chronologically and assigns each event to a broadcast (from the room's creation to its destruction). Five cases need
  * special handling:
  *
  * - Owner changes in the same millisecond are chained together. For example, "Anna to Ben" comes before "Ben to Carla".
@@ -150,6 +151,7 @@ type Entry<T> = Pick<RoomTimelineEntry<T>, 'fact' | 'summary'>
  *   10:00:05.300, the room ID was reused immediately. `RoomCreated` is moved after `RoomDestroyed` and gets the same timestamp.
  * - A check dates its own `RoomDestroyed` as early as possible, such as 10:00:04.999 if the room was re-created at 10:00:05. If the
  *   callback then reports 10:00:05.300, the check's event is moved after the callback's, so that the exact time ends the broadcast.
+ * - The time of an OK finding is an estimate. If the command's own callback arrives after all, the finding is moved after that callback.
  * - If a room is destroyed a second time long after the first, a create callback was lost. The events in between belong to the re-created
  *   room.
  *
@@ -166,7 +168,7 @@ export const buildRoomTimeline = <T>(
 
 /** Yields the entries of `buildRoomTimeline` one at a time, so that the caller can pause during a long timeline. */
 export function* iterateRoomTimeline<T>(facts: readonly Entry<T>[], initial = initialLifecycle): Generator<RoomTimelineEntry<T>> {
-  const { sorted, replacedDestroys } = setAsideReplacedDestroys(facts.toSorted((a, b) => compareFacts(a.summary, b.summary)))
+  const { sorted, replacedFindings } = setAsideReplacedFindings(facts.toSorted((a, b) => compareFacts(a.summary, b.summary)))
   const deferredCreates: Entry<T>[] = []
   let lifecycle = initial
   let { owner } = initial
@@ -193,11 +195,11 @@ export function* iterateRoomTimeline<T>(facts: readonly Entry<T>[], initial = in
     }
     const placed = place(next, occurredAt, index === lostLifeStart)
     yield placed
+    for (const finding of replacedFindings.get(next) ?? []) {
+      yield place(finding, occurredAt)
+    }
     if (type !== 'RoomDestroyed') {
       continue
-    }
-    if (replacedDestroys.has(next)) {
-      yield place(replacedDestroys.get(next)!, occurredAt)
     }
     while (deferredCreates[0] && !mustDefer(index, deferredCreates[0])) {
       yield place(deferredCreates.shift()!, occurredAt)
@@ -220,37 +222,61 @@ export const isCreateEventWithoutMilliseconds = ({ type, timeSource, occurredAt 
 export const isDestroyEventFromReconciliation = ({ type, source }: FactSummary): boolean =>
   type === 'RoomDestroyed' && source === 'reconciliation'
 
+/** True if the event's time may be too early, so that it can move after a callback of the next few seconds. */
+export const mayMoveAfterCallback = (summary: FactSummary): boolean =>
+  isCreateEventWithoutMilliseconds(summary) || isDestroyEventFromReconciliation(summary) || isOkFinding(summary)
+
 /** True for the `RoomDestroyed` event that a check dates just before the next life's `CreateTime`. It can be up to a second too early. */
 const isDestroyBeforeWholeSecond = (summary: FactSummary): boolean =>
   isDestroyEventFromReconciliation(summary) && summary.occurredAt.endsWith('.999Z')
 
-/** True if the event's time may be too early, so that it can move after a destroy callback of the next few seconds. */
-export const mayMoveAfterDestroy = (summary: FactSummary): boolean =>
-  isCreateEventWithoutMilliseconds(summary) || isDestroyEventFromReconciliation(summary)
-
-/** Removes each destroy of a check that a destroy callback replaces. `replacedDestroys` has it under that callback. */
-const setAsideReplacedDestroys = <T>(entries: readonly Entry<T>[]) => {
+/** Removes each finding that a slightly later callback replaces. `replacedFindings` has it under that callback. */
+const setAsideReplacedFindings = <T>(entries: readonly Entry<T>[]) => {
   const sorted: Entry<T>[] = []
-  const replacedDestroys = new Map<Entry<T>, Entry<T>>()
+  const replacedFindings = new Map<Entry<T>, readonly Entry<T>[]>()
   for (const [index, entry] of entries.entries()) {
-    const callback = isDestroyEventFromReconciliation(entry.summary) ? findDestroyCallbackAfter(entries, index) : undefined
+    const callback = entry.summary.source === 'reconciliation' ? findReplacingCallback(entries, index) : undefined
     if (callback) {
-      replacedDestroys.set(callback, entry)
+      replacedFindings.set(callback, [...(replacedFindings.get(callback) ?? []), entry])
     } else {
       sorted.push(entry)
     }
   }
-  return { sorted, replacedDestroys }
+  return { sorted, replacedFindings }
 }
 
-/** How much too early a check can date a destroy: the vendor can take 3 s to respond, and its clock is known to about a second. */
-export const maxEarlyDestroyMs = 4_000
+const findReplacingCallback = <T>(sorted: readonly Entry<T>[], index: number): Entry<T> | undefined => {
+  const { summary } = sorted[index]!
+  if (isOkFinding(summary)) {
+    return summary.operationId === undefined ? undefined : findOwnCallbackAfter(sorted, index)
+  }
+  return summary.type === 'RoomDestroyed' ? findDestroyCallbackAfter(sorted, index) : undefined
+}
+
+/** Returns the callback that closely follows the OK finding at `index`, if both belong to one command and one life. */
+const findOwnCallbackAfter = <T>(sorted: readonly Entry<T>[], index: number): Entry<T> | undefined => {
+  const finding = sorted[index]!.summary
+  const limit = addMilliseconds(finding.occurredAt, maxEarlyFindingMs)
+  for (let next = index + 1; sorted[next] && sorted[next]!.summary.occurredAt <= limit; next += 1) {
+    const { type, source, timeSource, operationId } = sorted[next]!.summary
+    if (source === 'callback' && operationId === finding.operationId && timeSource === 'eventTime' && type !== 'RoomCreated') {
+      return sorted[next]
+    }
+    if (type === 'RoomCreated' || type === 'RoomDestroyed') {
+      return undefined
+    }
+  }
+  return undefined
+}
+
+/** How much too early a check can date a destroy or an OK: the vendor can take 3 s to respond, and its clock is known to about a second. */
+export const maxEarlyFindingMs = 4_000
 
 /** Returns the destroy callback that closely follows a check's destroy at `index`, unless the next life is known to have begun first. */
 const findDestroyCallbackAfter = <T>(sorted: readonly Entry<T>[], index: number): Entry<T> | undefined => {
   const finding = sorted[index]!.summary
   const isBeforeCreateTime = isDestroyBeforeWholeSecond(finding)
-  const limit = addMilliseconds(finding.occurredAt, isBeforeCreateTime ? 1000 : maxEarlyDestroyMs)
+  const limit = addMilliseconds(finding.occurredAt, isBeforeCreateTime ? 1000 : maxEarlyFindingMs)
   for (let next = index + 1; sorted[next] && sorted[next]!.summary.occurredAt <= limit; next += 1) {
     const { summary } = sorted[next]!
     if (summary.type === 'RoomDestroyed') {

@@ -69,12 +69,12 @@ describe('a callback during the repetition of an accepted command', () => {
     expect(findLink(listEvents(kind), commands[kind][2], 14_100)).toEqual(['second', 'ambiguous'])
   })
 
-  it('stays with the first edit', () => {
-    expect(findLink(listEvents('edit'), updated({ roomName: 'b' }), 14_100)).toEqual(['first', 'ambiguous'])
+  it('belongs to the repeated edit, whose call was in progress', () => {
+    expect(findLink(listEvents('edit'), updated({ roomName: 'b' }), 14_100)).toEqual(['second', 'ambiguous'])
   })
 
-  it('stays with the first transfer if it is from and to the same account', () => {
-    expect(findLink(listEvents('transfer'), ownerChanged('ben', 'ben'), 14_100)).toEqual(['first', 'ambiguous'])
+  it('belongs to the repeated transfer also if it is from and to the same account', () => {
+    expect(findLink(listEvents('transfer'), ownerChanged('ben', 'ben'), 14_100)).toEqual(['second', 'ambiguous'])
   })
 })
 

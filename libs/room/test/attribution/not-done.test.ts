@@ -89,14 +89,14 @@ describe('verifying that the vendor carried out an operation', () => {
     expect(isContradictedBy(events, observed(true, 'anna', { roomName: 'c', category: [2] }))).toBe(true)
   })
 
-  it('leaves an operation rejected even if a later callback or reconciliation check matches the request', () => {
-    const events = [...acceptedOperationEvents('OwnerChangeRequested'), rejectedAsNotDone()]
-    for (const lateEvent of [recordedCheck(observed(true, 'ben')), ownerChanged('anna', 'ben').at(12_000, { operationId: 'op' })]) {
-      expect(foldOperation([...events, lateEvent])).toMatchObject({
-        status: 'rejected',
-        cause: 'accepted-but-not-done',
-        confirmation: null,
-      })
-    }
+  it('leaves an operation rejected if a later check matches the request', () => {
+    const events = [...acceptedOperationEvents('OwnerChangeRequested'), rejectedAsNotDone(), recordedCheck(observed(true, 'ben'))]
+    expect(foldOperation(events)).toMatchObject({ status: 'rejected', cause: 'accepted-but-not-done', confirmation: null })
+  })
+
+  it('confirms a rejected operation if its own callback arrives after all', () => {
+    const callback = ownerChanged('anna', 'ben').at(12_000, { operationId: 'op' })
+    const events = [...acceptedOperationEvents('OwnerChangeRequested'), rejectedAsNotDone(), callback]
+    expect(foldOperation(events)).toMatchObject({ status: 'confirmed', cause: null, confirmation: { eventId: callback.id } })
   })
 })

@@ -30,13 +30,13 @@ const findLinks = (room, callbacks: [number, object][]) => {
 }
 
 describe('update callbacks that overtake each other', () => {
-  it('go to an open operation before one that is confirmed', () => {
+  it('each go to the update whose call was in progress', () => {
     const room = withUpdates({ roomName: 'b' }, { coverUrl: 'c' }, { backgroundUrl: 'd' })
     const links = findLinks(room, [
       [22_100, { roomName: 'b', coverUrl: 'c', backgroundUrl: 'd' }],
       [21_100, { roomName: 'b', coverUrl: 'c' }],
     ])
-    expect(links).toEqual(['op1', 'op2'])
+    expect(links).toEqual(['op3', 'op2'])
   })
 
   it("link a confirmed operation's own callback, but not another program's later change", () => {

@@ -71,7 +71,7 @@ describe('a callback that arrives while a reconciliation check is in flight', ()
     const request = requested('OwnerChangeRequested', 'op', { newOwner: 'ben' }, 500)
     const events = [roomCreated, request, accepted('op', 600), receivedFact(ownerChanged('ben', 'carla'), 1050, 1090)]
     const newEvents = decide(events, { owner: 'ben', operationId: 'op' }, checkStartMs)
-    expect(toEvents(newEvents)).toEqual([observed(true, 'ben')])
+    expect(toEvents(newEvents)).toEqual([ownerChanged('anna', 'ben'), observed(true, 'ben')])
     const state = append(foldRoom(events), newEvents, 1100)
     expect(state.life?.owner).toBe('carla')
     expect(getOperation(state, 'op').status).toBe('confirmed')

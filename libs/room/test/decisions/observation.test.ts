@@ -159,15 +159,16 @@ describe('a reconciliation check that resolves an operation', () => {
     expect(operation).toMatchObject({ status: 'confirmed', confirmation: { eventId: 'check-900000-OwnerChanged' } })
   })
 
-  it('rejects an accepted owner change if the room is gone, and does not link RoomDestroyed to the operation', () => {
+  it('confirms an accepted owner change as unverified if the room is gone, and does not link RoomDestroyed to the operation', () => {
     const { decided, operation } = resolveOperation([buildRequest('OwnerChangeRequested', { newOwner: 'ben' }), accepted('op')], {
       exists: false,
     })
     expect(decided).toEqual([
+      ['OwnerChanged', 'op'],
       ['RoomDestroyed', undefined],
       ['RoomObserved', 'op'],
     ])
-    expect(operation).toMatchObject({ status: 'rejected', cause: 'accepted-but-not-done', seen: [], confirmation: null })
+    expect(operation).toMatchObject({ status: 'confirmed', seen: [], confirmation: { attribution: 'ambiguous', unverified: ['newOwner'] } })
   })
 
   it('confirms a create command and starts tracking the room', () => {

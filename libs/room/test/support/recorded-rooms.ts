@@ -32,7 +32,9 @@ export const arbitraryRecordedRooms = fc
       // Timestamps after the year 9999 do not compare correctly as strings, so recording times are capped.
       const recordedMs = Math.min(latestMs, Math.max(0, Date.parse(fact.metadata.occurredAt) - Date.parse(at(0))) + delayMs)
       const recordedAt = isInOrder ? at(recordedMs) : fact.metadata.recordedAt
-      return { ...fact, metadata: { ...fact.metadata, recordedAt, actor, ...(operationId && { operationId }) } }
+      const isOkFinding = fact.metadata.source === 'reconciliation' && fact.type !== 'RoomDestroyed' && delayMs % 2 === 1
+      const timeSource = isOkFinding ? 'received' : fact.metadata.timeSource
+      return { ...fact, metadata: { ...fact.metadata, recordedAt, timeSource, actor, ...(operationId && { operationId }) } }
     })
     const requestedIds = new Set<string>()
     for (const [index, [operationId, actor, kind]] of generatedCalls.entries()) {

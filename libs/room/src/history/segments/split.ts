@@ -1,4 +1,7 @@
 /** Decides where one segment of a room's timeline ends and the next begins. */
+import type { RecordedFact } from '../../events/events.js'
+import { isOkFinding } from '../../events/ok-finding.js'
+import { getReportedValues } from '../history.js'
 import {
   buildSegmentTimeline,
   createNextSnapshot,
@@ -12,9 +15,9 @@ import { hasExactChangeTime } from '../../state/value-periods.js'
 import {
   addMilliseconds,
   isCreateEventWithoutMilliseconds,
-  maxEarlyDestroyMs,
+  maxEarlyFindingMs,
   maxVendorClockLeadMs,
-  mayMoveAfterDestroy,
+  mayMoveAfterCallback,
   type FactSummary,
 } from '../../time/timeline.js'
 
@@ -57,7 +60,7 @@ export const splitIntoSegments = (
 const getSecond = (time: string): string => time.slice(0, 'yyyy-mm-ddThh:mm:ss'.length)
 
 const listPossibleSeconds = (summary: FactSummary): readonly string[] => {
-  const count = isCreateEventWithoutMilliseconds(summary) ? 1 : 1 + maxEarlyDestroyMs / 1000
+  const count = isCreateEventWithoutMilliseconds(summary) ? 1 : 1 + maxEarlyFindingMs / 1000
   return Array.from({ length: count }, (_, index) => getSecond(addMilliseconds(summary.occurredAt, index * 1000)))
 }
 
@@ -67,8 +70,8 @@ const listPossibleSeconds = (summary: FactSummary): readonly string[] => {
  */
 function* findSafeBoundaries({ lifecycle }: SegmentSnapshot, placed: readonly TimelineFact[]): Generator<number> {
   // Never split within a second that contains a `RoomCreated` event whose timestamp has no milliseconds. That event may have to be moved
-  // after a `RoomDestroyed` event in the same second. A destroy that a check has dated may move by a few seconds.
-  const unsafeSeconds = new Set(placed.flatMap(({ summary }) => (mayMoveAfterDestroy(summary) ? listPossibleSeconds(summary) : [])))
+  // after a `RoomDestroyed` event in the same second. A destroy or an OK that a check has dated may move by a few seconds.
+  const unsafeSeconds = new Set(placed.flatMap(({ summary }) => (mayMoveAfterCallback(summary) ? listPossibleSeconds(summary) : [])))
   /** Whether the room is known to be open. False does not mean closed: a later fact may show that a destroyed room was re-created. */
   let isKnownOpen = lifecycle.isOpen
   /** True while the order of simultaneous owner changes is undecided. The next fact that reports an owner decides the order. */
@@ -78,16 +81,19 @@ function* findSafeBoundaries({ lifecycle }: SegmentSnapshot, placed: readonly Ti
    * minute after the check can still supply the exact start time.
    */
   let ownerSettlesAtMs = -Infinity
+  /** The fields that only an OK finding has reported last. The next report of each decides how certain that OK is. */
+  const unprovenFields = new Set<string>()
   let { owner } = lifecycle
 
   for (const [index, current] of placed.entries()) {
     const { summary, at, beginsLife } = current
     const previous = placed[index - 1]
     const isNewTime = previous !== undefined && previous.at < at && !unsafeSeconds.has(getSecond(at))
-    if (isNewTime && isKnownOpen && !hasUnresolvedTie && Date.parse(at) > ownerSettlesAtMs) {
+    if (isNewTime && isKnownOpen && !hasUnresolvedTie && unprovenFields.size === 0 && Date.parse(at) > ownerSettlesAtMs) {
       yield index
     }
 
+    trackUnprovenFields(unprovenFields, current)
     if (beginsLife) {
       isKnownOpen = isCertainStart(current)
       hasUnresolvedTie = false
@@ -109,6 +115,23 @@ function* findSafeBoundaries({ lifecycle }: SegmentSnapshot, placed: readonly Ti
     owner = summary.to
   }
 }
+
+const trackUnprovenFields = (fields: Set<string>, { fact, summary, beginsLife }: TimelineFact): void => {
+  if (beginsLife) {
+    fields.clear()
+  }
+  if (isOkFinding(summary)) {
+    for (const field of summary.exists === false ? ['status'] : listReportedFields(fact)) {
+      fields.add(field)
+    }
+  } else if (fields.size > 0 && summary.exists !== false) {
+    for (const field of ['status', ...listReportedFields(fact)]) {
+      fields.delete(field)
+    }
+  }
+}
+
+const listReportedFields = (fact: RecordedFact): readonly string[] => getReportedValues(fact).map(([field]) => field)
 
 /**
  * True if this fact, the first of its broadcast, proves that the broadcast has started, regardless of any later facts. For a re-created

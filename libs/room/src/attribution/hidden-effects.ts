@@ -1,0 +1,40 @@
+/** Tells a command that the vendor accepted and ignored from one whose effect a later change hides. */
+import { precedesRequest } from './call-times.js'
+import { getLaterCommands, getUnexplainedFields, hasUnexplainedPreviousValue } from './evidence.js'
+import type { KnownRoom } from './match-candidates.js'
+import { setsValues, type Operation } from './operation.js'
+import type { ObservedRoom } from '../events/compare-values.js'
+import type { RecordedFact } from '../events/events.js'
+import { addMilliseconds, getReportedInfo } from '../time/timeline.js'
+import { estimateErrorMs, getVendorRequestTime } from '../time/vendor-time.js'
+
+/** A read of the room, and what the ledger knows beside it. */
+interface Situation extends Pick<KnownRoom, 'facts' | 'operations'> {
+  readonly observed: ObservedRoom
+  /** True if the read shows that the room which the ledger has open is gone. */
+  readonly hasEnded: boolean
+}
+
+/**
+ * True if the room is not as an accepted operation requested, and nothing hides its effect. An update callback hides it, because it has no
+ * previous values. So does an end of the room that shows no other value.
+ */
+export const seemsIgnored = (operation: Operation, { facts, operations, observed, hasEnded }: Situation): boolean => {
+  const fields = getUnexplainedFields(operation, observed, operations)
+  if (!setsValues(operation)) {
+    return fields.length > 0
+  }
+  const laterFacts = facts.filter((fact) => !precedesRequest(fact, operation, operations) && mayFollowRequest(fact, operation))
+  const end = laterFacts.findIndex(({ type }) => type === 'RoomDestroyed' || type === 'RoomCreated')
+  const isSetSince = (field: string): boolean =>
+    laterFacts.slice(0, end < 0 ? undefined : end).some((fact) => isUpdateByOthers(fact, operation) && field in getReportedInfo(fact))
+  const hasEndedUnseen = (field: string): boolean =>
+    (hasEnded || end >= 0) && !hasUnexplainedPreviousValue(operation, field, getLaterCommands(operation, operations))
+  return fields.some((field) => !isSetSince(field) && !hasEndedUnseen(field))
+}
+
+const mayFollowRequest = ({ metadata }: RecordedFact, operation: Operation): boolean =>
+  metadata.occurredAt >= addMilliseconds(getVendorRequestTime(operation), -estimateErrorMs)
+
+const isUpdateByOthers = ({ type, metadata }: RecordedFact, { operationId }: Operation): boolean =>
+  type === 'RoomUpdated' && metadata.source === 'callback' && metadata.operationId !== operationId

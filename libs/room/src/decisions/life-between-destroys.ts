@@ -1,0 +1,97 @@
+/**
+ * Two destroy callbacks that are over 5 s apart enclose a life whose create callback is missing. The timeline finds such a life by itself
+ * only beyond 60 s, because stored lives must keep their numbers. A shorter one gets a `RoomObserved` when its callbacks are appended.
+ */
+import { decideVendorEvent, ledgerActor, toProvisionalFact, type UncommittedRoomEvent } from './decide-vendor-event.js'
+import type { RecordedFact } from '../events/events.js'
+import { isFact } from '../events/fact-types.js'
+import { getInitialLifecycle } from '../state/emptied-lives.js'
+import { FullHistoryRequiredError, type RoomState } from '../state/room-state.js'
+import { sameEndToleranceMs } from '../time/lost-lives.js'
+import { addMilliseconds, buildRoomTimeline, summarizeFact, type FactSummary, type RoomTimelineEntry } from '../time/timeline.js'
+import { clockToleranceMs } from '../time/vendor-time.js'
+
+const isTimedDestroy = ({ type, source, timeSource }: FactSummary): boolean =>
+  type === 'RoomDestroyed' && source === 'callback' && timeSource === 'eventTime'
+
+/** True for a `RoomObserved` that only says that a life had begun. */
+const isLifeStart = ({ type, data }: RecordedFact): boolean =>
+  type === 'RoomObserved' && data.exists && !data.info && data.owner === undefined
+
+/**
+ * Decides to begin each such life just before its first fact.
+ * @param events The callbacks that are about to be appended. Append the result before them.
+ * @param createEventId Its result must not depend on the callbacks, because an erasure keeps the ID.
+ * @throws FullHistoryRequiredError if the state is compacted and there is such a life
+ */
+export const decideLivesBetweenDestroys = (
+  state: RoomState,
+  events: readonly UncommittedRoomEvent[],
+  createEventId: () => string,
+): readonly UncommittedRoomEvent[] => {
+  if (!mayRevealLife(state, events)) {
+    return []
+  }
+  const newFacts = new Set(events.filter(({ event }) => isFact(event)).map(toProvisionalFact))
+  const firstFacts = findFirstFacts(buildRoomTimeline([...state.facts, ...newFacts], summarizeFact, getInitialLifecycle(state)), newFacts)
+  if (firstFacts.length > 0 && state.snapshot) {
+    throw new FullHistoryRequiredError()
+  }
+  return firstFacts.flatMap(({ first, endedAt }) =>
+    decideVendorEvent(state, {
+      id: createEventId(),
+      fact: { type: 'RoomObserved', data: { roomId: first.fact.data.roomId, exists: true } },
+      occurredAt: addMilliseconds(first.at, -1),
+      timeSource: 'observed',
+      occurredAfter: endedAt,
+      source: 'reconciliation',
+      actor: ledgerActor,
+      ours: false,
+    }),
+  )
+}
+
+/** A cheap test, because every callback passes through here. It fails for a callback that is in order and finds the room open. */
+const mayRevealLife = ({ facts, life }: RoomState, events: readonly UncommittedRoomEvent[]): boolean => {
+  const destroyCount = events.filter(({ event }) => event.type === 'RoomDestroyed').length
+  const newestTime = facts.at(-1)?.metadata.occurredAt ?? ''
+  const isLate = events.some(({ metadata }) => metadata.occurredAt! <= newestTime)
+  return destroyCount > (life?.status === 'destroyed' ? 0 : 1) || (isLate && facts.some(({ type }) => type === 'RoomDestroyed'))
+}
+
+type Entry = RoomTimelineEntry<RecordedFact>
+
+/** Returns the first fact of each life that needs a start. Two destroys that were both stored before are left as they are. */
+const findFirstFacts = (timeline: readonly Entry[], newFacts: ReadonlySet<RecordedFact>) => {
+  const firstFacts: { readonly first: Entry; readonly endedAt: string }[] = []
+  let end: Entry | undefined
+  let factsSinceEnd: Entry[] = []
+  for (const entry of timeline) {
+    const { fact, summary, at, afterDestroy } = entry
+    if (end && isTimedDestroy(summary) && isShortLife(end.at, at)) {
+      const [first = entry] = factsSinceEnd
+      const hasLaterStart = factsSinceEnd.some((other) => isLifeStart(other.fact)) && newFacts.has(first.fact)
+      const needsStart = hasLaterStart || newFacts.has(end.fact) || newFacts.has(fact)
+      if (needsStart && first.afterDestroy && addMilliseconds(first.at, -1) > end.at) {
+        firstFacts.push({ first, endedAt: end.at })
+      }
+      end = entry
+      factsSinceEnd = []
+    } else if (summary.type === 'RoomDestroyed' && !afterDestroy) {
+      end = isTimedDestroy(summary) ? entry : undefined
+      factsSinceEnd = []
+    } else if (summary.type === 'RoomCreated' || (summary.exists === true && !isLifeStart(fact))) {
+      end = undefined
+    } else if (summary.type === 'RoomDestroyed' || summary.exists === false) {
+      factsSinceEnd = []
+    } else {
+      factsSinceEnd.push(entry)
+    }
+  }
+  return firstFacts
+}
+
+const isShortLife = (endedAt: string, endedAgainAt: string): boolean => {
+  const ms = Date.parse(endedAgainAt) - Date.parse(endedAt)
+  return ms > clockToleranceMs && ms <= sameEndToleranceMs
+}

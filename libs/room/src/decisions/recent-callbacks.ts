@@ -1,0 +1,41 @@
+/** Finds the values of a read that would reverse a callback of the last grace period. A read that lags looks just the same. */
+import { isNearRead, selectValues } from './drift.js'
+import type { Observation } from './room-read.js'
+import { isSameValue } from '../events/compare-values.js'
+import type { Fact, RecordedFact, RoomInfo } from '../events/events.js'
+import type { RoomState } from '../state/room-state.js'
+import { getReportedInfo, getReportedOwners } from '../time/timeline.js'
+
+export type RoomField = 'owner' | keyof RoomInfo
+
+const getReportedValue = (fact: Fact, field: RoomField): unknown =>
+  field === 'owner' ? getReportedOwners(fact).to : getReportedInfo(fact)[field]
+
+/** Returns the fields for which the read has a value that a recent callback has replaced. */
+export const findReversedFields = (state: RoomState, read: Observation, graceMs: number): readonly RoomField[] => {
+  const { life, facts, snapshot } = state
+  if (life?.status !== 'active' || !read.exists) {
+    return []
+  }
+  const known: Partial<Record<RoomField, unknown>> = { ...life.info, owner: life.owner }
+  const shown: Partial<Record<RoomField, unknown>> = { ...read.info, owner: read.owner }
+  const isRecentChange = (fact: RecordedFact): boolean =>
+    fact.metadata.source === 'callback' && (fact.type === 'OwnerChanged' || fact.type === 'RoomUpdated') && isNearRead(read, graceMs, fact)
+  const isReversed = (field: RoomField): boolean => {
+    const reports = facts.filter((fact) => getReportedValue(fact, field) !== undefined)
+    return reports.some((fact, index) => {
+      const previous = reports[index - 1]
+      const replacedValue = getReportedOwners(fact).from ?? (previous && getReportedValue(previous, field))
+      // Compaction may have removed the fact with the replaced value.
+      const mayBeCompacted = snapshot !== undefined && (previous?.metadata.occurredAt ?? '') <= snapshot.until
+      return isRecentChange(fact) && (mayBeCompacted || isSameValue(replacedValue, shown[field]))
+    })
+  }
+  return (Object.keys(shown) as RoomField[]).filter(
+    (field) => shown[field] !== undefined && !isSameValue(shown[field], known[field]) && isReversed(field),
+  )
+}
+
+/** Returns the read without some of its values. */
+export const withoutFields = (read: Observation, fields: readonly RoomField[]): Observation =>
+  fields.length === 0 ? read : selectValues(read, !fields.includes('owner'), (field) => !fields.includes(field))
