@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { KeyedMutex } from '#async'
-import { reconcileRoom } from '#ledger'
+import { getGraceMs, reconcileRoom } from '#ledger'
 import { createLiveEngine, getProblemTypeForVendorCode, VendorClock, type VendorFailure } from '#live-engine'
 import { loadSettings, type Environment } from '#platform/settings'
 import { UserError } from '../common/run-command.js'
@@ -46,7 +46,7 @@ export const createLocalAdopter = async (env: Environment): Promise<RoomAdopter>
   )
   const vendorClock = new VendorClock()
   const live = createLiveEngine({ ...settings.live, vendorClock })
-  const deps = { live, now, vendorClock, ledger, roomMutex: new KeyedMutex() }
+  const deps = { live, now, vendorClock, ledger, roomMutex: new KeyedMutex(), graceMs: getGraceMs(settings.confirmationTimeoutMs) }
   return {
     adopt: async (roomId) => {
       const result = await reconcileRoom(deps, roomId)

@@ -33,7 +33,7 @@ export class ReconciliationController {
   @ApiOperation({
     summary: 'Reconcile a room with the vendor now',
     description:
-      'Fetches the room from the vendor and records any differences. A room that is not in the ledger yet is added. Returns the updated room. `reconciliation` has the outcome (`adopted`, `changed`, or `unchanged`) and any newly recorded events.',
+      'Fetches the room from the vendor and records any differences. A room that is not in the ledger yet is added. If the read would reverse a callback of the last 10 s, it is repeated after 10 s. Returns the updated room. `reconciliation` has the outcome (`adopted`, `changed`, or `unchanged`) and any newly recorded events.',
   })
   async reconcileRoom(@RoomIdParam() roomId: string, @Res({ passthrough: true }) reply: FastifyReply): Promise<ReconciledRoom> {
     const room = unwrapOrThrow(await this.commandBus.execute(new ReconcileRoomCommand(roomId)))

@@ -3,6 +3,7 @@ import type { EventStore } from '#store'
 import type { CallbackRoomEvent } from '#live-engine'
 import {
   decideEarlierLifeStart,
+  decideLivesBetweenDestroys,
   decideVendorEvents,
   getRequestedFields,
   isRemovedByRetention,
@@ -61,7 +62,10 @@ export const appendFacts = async (
       const events = decideVendorEvents(current, newFacts)
       const callbackEvents = events.flat()
       // A random ID is safe, because the event is appended together with its callback, which a retry recognizes.
-      const lifeStarts = decideEarlierLifeStart(current, callbackEvents, () => deriveId('life start', randomUUID()))
+      const createEventId = (): string => deriveId('life start', randomUUID())
+      const lifeStarts = [decideEarlierLifeStart, decideLivesBetweenDestroys].flatMap((decide) =>
+        decide(current, callbackEvents, createEventId),
+      )
       return { events: [...lifeStarts, ...callbackEvents], result: new Map(newFacts.map((fact, index) => [fact, events[index]!])) }
     },
     {

@@ -1,5 +1,5 @@
 /** The two halves of a check by the drift scan: the read, and the recording of its finding once the grace period has passed. */
-import { decideDrift, findDrift, isBackfilled, type Observation, type RecordedFact, type RoomState } from '#room'
+import { decideDrift, findDrift, getOpenOperations, isBackfilled, type Observation, type RecordedFact, type RoomState } from '#room'
 import { isClockFarAhead } from '../common/vendor-time.js'
 import type { GracePeriod } from './grace-period.js'
 import { fetchRoomObservation, recordDecision, rememberUnchanged, type BackgroundReconciliationDeps } from './reconcile-room.js'
@@ -36,7 +36,8 @@ export const readDrift = (deps: DriftCheckDeps, roomId: string, isEligible: (roo
     }
     const room = await ledger.loadCurrent(roomId)
     const drift = findDrift(room, read, gracePeriod.ms)
-    if (read.exists && (drift?.kind === 'same' || drift?.kind === 'new-values')) {
+    // A check from before an open command is the better bound, should that command's callback be lost.
+    if (read.exists && getOpenOperations(room).length === 0 && (drift?.kind === 'same' || drift?.kind === 'new-values')) {
       await rememberUnchanged(ledger, drift.observation, gracePeriod.ms)
     }
     return { outcome: 'read', read, drift, room } as const

@@ -1,6 +1,16 @@
 import { backoffDelay, PeriodicTask } from '#async'
 import type { RoomIndex } from '#index'
-import { clearsCategory, getRequestedFields, type Life, type Operation, type RoomInfo, isSameValue } from '#room'
+import {
+  clearsCategory,
+  getOpenOperations,
+  getRequestedFields,
+  isSameValue,
+  sharesField,
+  type Life,
+  type Operation,
+  type RoomInfo,
+  type RoomState,
+} from '#room'
 import { getClockOffsetMs } from '../common/vendor-time.js'
 import { reconcileInBackground } from './reconcile-room.js'
 import { resolveOperation, type ResolveOperationDeps } from './resolve-operation.js'
@@ -22,6 +32,13 @@ const expectsCallback = (operation: Operation, life: Life | undefined): boolean 
   return missing.some(
     (field) => !isOmitted(field) && !isSameValue(parameters[field as keyof RoomInfo], life?.info[field as keyof RoomInfo]),
   )
+}
+
+/** True if an earlier command for the same field is open. Until it ends, the ledger cannot tell whether the operation changed anything. */
+const followsOpenCommand = (operation: Operation, room: RoomState): boolean => {
+  const open = getOpenOperations(room)
+  const index = open.findIndex(({ operationId }) => operationId === operation.operationId)
+  return open.slice(0, Math.max(0, index)).some((earlier) => earlier.status === 'accepted' && sharesField(earlier, operation))
 }
 
 /** True if another fact has shown the operation's effect first, so that its own callback may still be on its way. */
@@ -116,9 +133,11 @@ export const createOperationReconciler = (deps: OperationReconcilerDeps) => {
   }
 
   /** Returns how long an accepted operation waits for its callback, in milliseconds. */
-  const getCallbackWaitMs = async (operation: Operation): Promise<number> => {
-    const { life } = await ledger.loadCurrent(operation.roomId)
-    if (expectsCallback(operation, life)) {
+  const getCallbackWaitMs = async (indexed: Operation): Promise<number> => {
+    const room = await ledger.loadCurrent(indexed.roomId)
+    // The room index can lag behind the room.
+    const operation = room.operations.find(({ operationId }) => operationId === indexed.operationId) ?? indexed
+    if (expectsCallback(operation, room.life) || followsOpenCommand(operation, room)) {
       return confirmationMs
     }
     return isCallbackOvertaken(operation) ? deps.graceMs : promptMs

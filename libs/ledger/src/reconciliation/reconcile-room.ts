@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { KeyedMutex } from '#async'
 import { isRoomNotFound, type LiveEngineClient, type VendorFailure } from '#live-engine'
 import {
@@ -6,13 +7,17 @@ import {
   decideNewValues,
   decideObservation,
   findFirstFactOfOpenLife,
+  findReversedFields,
   getEarliestReadTime,
+  getOpenOperations,
   hasOpenConflict,
   isBackfilled,
   isReadOvertaken,
   mayLagBehindCallbacks,
   needsReconciliation,
+  withoutFields,
   type Observation,
+  type RoomInfo,
   type RoomState,
   type UncommittedRoomEvent,
 } from '#room'
@@ -58,12 +63,18 @@ export const fetchRoomObservation = async (
   if (response.outcome === 'ok') {
     const { owner, info, createdAt } = response.room
     const recordedCreateTime = createdAt && (await readRecordedCreateTime(ledger, roomId, createdAt))
-    return { ...base, exists: true, ...(owner !== undefined && { owner }), info, createdAt, recordedCreateTime }
+    return { ...base, exists: true, ...(owner !== undefined && { owner }), info: withCategory(room, info), createdAt, recordedCreateTime }
   }
   if (response.outcome === 'refused' && isRoomNotFound(response.vendor)) {
     return { ...base, exists: false }
   }
   return { outcome: 'unanswered', failure: response }
+}
+
+/** The vendor omits an empty `Category`. Its absence is recorded only where the ledger has or awaits a value. */
+const withCategory = (room: RoomState, info: RoomInfo): RoomInfo => {
+  const isExpected = room.life?.info.category !== undefined || getOpenOperations(room).some(({ parameters }) => 'category' in parameters)
+  return isExpected ? { category: [], ...info } : info
 }
 
 /** Reads the open life's own `CreateTime`, but only if the vendor's room appears to be newer than that life. */
@@ -72,22 +83,54 @@ const readRecordedCreateTime = async (ledger: RoomLedger, roomId: string, create
   return firstFact ? ledger.readCreateTime(roomId, firstFact.revision) : undefined
 }
 
-/** Runs a reconciliation check: reads the room from the vendor and records any change that no callback reported. */
-export const reconcileRoom = (deps: RoomReconciliationDeps, roomId: string) =>
-  deps.roomMutex.runExclusive(roomId, async () => {
-    const observation = await fetchRoomObservation(deps, roomId, await deps.ledger.loadCurrent(roomId))
-    return 'failure' in observation ? observation : recordObservation(deps, observation)
-  })
+type RoomRead = Observation | UnansweredCheck
 
-export interface BackgroundReconciliationDeps extends RoomReconciliationDeps {
+/**
+ * Reads the room again if the vendor did not find an open room, because one "not found" can be wrong. If the vendor has rejected a command
+ * because the room is gone, the first read is already the second witness.
+ */
+export const confirmAbsence = async (room: RoomState, read: RoomRead, readAgain: () => Promise<RoomRead>): Promise<RoomRead> =>
+  'failure' in read || read.exists || room.life?.status !== 'active' || needsReconciliation(room) ? read : readAgain()
+
+export interface RequestedCheckDeps extends RoomReconciliationDeps {
+  /** How far a read may lag, and how long a callback may take, in milliseconds. */
+  readonly graceMs: number
+}
+
+/**
+ * Runs a reconciliation check: reads the room from the vendor and records any change that no callback reported. A read that would reverse a
+ * recent callback may only lag, so it is repeated after the grace period. The second read leaves the callbacks of that wait alone.
+ */
+export const reconcileRoom = async (deps: RequestedCheckDeps, roomId: string) => {
+  const { ledger, roomMutex, graceMs } = deps
+  const check = (isFirst: boolean) =>
+    roomMutex.runExclusive(roomId, async () => {
+      const roomBefore = await ledger.loadCurrent(roomId)
+      const readRoom = () => fetchRoomObservation(deps, roomId, roomBefore)
+      const read = await confirmAbsence(roomBefore, await readRoom(), readRoom)
+      if ('failure' in read) {
+        return read
+      }
+      const mayLag = mayLagBehindCallbacks(roomBefore, read, graceMs)
+      const reversedFields = findReversedFields(roomBefore, read, graceMs)
+      if (isFirst && (mayLag || reversedFields.length > 0)) {
+        return undefined
+      }
+      const exists = roomBefore.life?.status === 'active'
+      return mayLag
+        ? ({ outcome: 'checked', exists, adopted: false, found: [], state: roomBefore } as const)
+        : recordObservation(deps, withoutFields(read, reversedFields))
+    })
+  return (await check(true)) ?? (await sleep(graceMs).then(() => check(false)))!
+}
+
+export interface BackgroundReconciliationDeps extends RequestedCheckDeps {
   /** Returns true while callbacks are being imported. Rooms with imported events are not reconciled until the import ends. */
   readonly isImporting: () => Promise<boolean>
   /** Returns true while callbacks wait in the inbox. A check would report their changes as missing, so none starts. */
   readonly hasBacklog?: () => boolean
   /** Called if the room is active in the ledger but missing at the vendor. Returns true if it may be marked as destroyed. */
   readonly mayRecordAsGone: () => Promise<boolean>
-  /** How far a read may lag, and how long a callback may take, in milliseconds. */
-  readonly graceMs: number
 }
 
 /**
@@ -117,20 +160,14 @@ export const reconcileInBackground = (deps: BackgroundReconciliationDeps, roomId
       return true
     }
     if (!observation.exists && room.life?.status === 'active') {
-      // If the vendor has rejected a command because the room is gone, this read was already its second "not found".
-      const isGone = needsReconciliation(room) || (await isStillMissing(deps, roomId, room))
-      if (!isGone || !(await mayRecordAsGone())) {
+      const read = await confirmAbsence(room, observation, () => fetchRoomObservation(deps, roomId, room))
+      if ('failure' in read || read.exists || !(await mayRecordAsGone())) {
         return false
       }
     }
     await recordObservation(deps, observation)
     return true
   })
-
-const isStillMissing = async (deps: RoomReconciliationDeps, roomId: string, room: RoomState): Promise<boolean> => {
-  const read = await fetchRoomObservation(deps, roomId, room)
-  return !('failure' in read) && !read.exists
-}
 
 /** Stores the differences between the ledger and the room state that the vendor returned. */
 const recordObservation = async ({ ledger }: RoomReconciliationDeps, observation: Observation) => {

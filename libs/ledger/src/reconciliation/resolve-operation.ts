@@ -1,24 +1,16 @@
 import {
-  addMilliseconds,
-  clearsCategory,
-  getEarliestReadTime,
-  isReadOvertaken,
-  toVendorTime,
-  notAppliedRejectionCause,
-  decideObservation,
-  decideOutcome,
-  matchesRequestedState,
-  isDestroyProvenBy,
-  isOperationContradicted,
+  decideResolution,
+  findReversedFields,
   isOperationOpen,
-  type UncommittedRoomEvent,
+  mayLagBehindCallbacks,
+  withoutFields,
   type Observation,
   type Operation,
+  type RoomField,
   type RoomState,
-  type VendorAnswer,
 } from '#room'
 import { deriveId } from '../common/envelope.js'
-import { fetchRoomObservation, type BackgroundReconciliationDeps } from './reconcile-room.js'
+import { confirmAbsence, fetchRoomObservation, type BackgroundReconciliationDeps } from './reconcile-room.js'
 
 export interface ResolveOperationDeps extends BackgroundReconciliationDeps {
   /** How long the vendor might still execute a call after the call ended without a clear outcome, in milliseconds. */
@@ -27,9 +19,6 @@ export interface ResolveOperationDeps extends BackgroundReconciliationDeps {
 
 /**
  * Resolves an operation that no callback has confirmed, by reading the room from the vendor.
- *
- * The operation is confirmed if the room matches the request, or if the vendor accepted the request and the room does not contradict it.
- * Otherwise, it is rejected. A request that the vendor accepted is rejected only if two separate reconciliation checks contradict it.
  * @param wasContradictedBefore is true if this function returned `contradicted` at least `secondCheckMs` ago
  * @returns `ended`, `contradicted` if a second check must confirm the contradiction, or `open` if the check must be repeated
  */
@@ -44,15 +33,15 @@ export const resolveOperation = (deps: ResolveOperationDeps, { roomId, operation
     if (!request) {
       return 'ended'
     }
-    const response = await fetchRoomObservation(deps, roomId, room, operationId)
-    if ('failure' in response) {
+    const observation = await readForOperation(deps, request, room)
+    if (!observation) {
       return 'open'
     }
-    const observation = response.exists && clearsCategory(request) ? { ...response, info: { category: [], ...response.info } } : response
+    const options = { lateExecutionMs, wasContradictedBefore, rejectionEventId: deriveId('RequestRejected', operationId) }
     const isTrusted = observation.exists || kind === 'destroy-room' || (await mayRecordAsGone())
     const { result, state } = await ledger.record(roomId, (current) => {
       const operation = findOpenOperation(current)
-      const events = operation ? decideResolution(current, operation, observation, lateExecutionMs, wasContradictedBefore) : []
+      const events = operation ? decideResolution(current, operation, observation, options) : []
       if (events === 'contradicted') {
         return { events: [], result: { isContradicted: true } }
       }
@@ -67,51 +56,29 @@ export const resolveOperation = (deps: ResolveOperationDeps, { roomId, operation
   })
 
 /**
- * Decides whether the room state from the vendor confirms or rejects an open operation. Returns no events if the room must be checked
- * again. Returns `contradicted` the first time the room state contradicts an accepted operation, because rejecting it takes a second check.
+ * Reads the room for an operation's check. One read never reverses a recent callback: such a value is left out, or read again if the
+ * operation needs it.
+ * @returns undefined if the check must be repeated
  */
-const decideResolution = (
-  state: RoomState,
-  operation: Operation,
-  observation: Observation,
-  lateExecutionMs: number,
-  wasContradictedBefore: boolean,
-): readonly UncommittedRoomEvent[] | 'contradicted' => {
-  const { operationId, status, answeredAt, requestedAt } = operation
-  /** Rejects the operation. Any other observed changes are stored without being attributed to the operation. */
-  const reject = (vendor: VendorAnswer, cause: string): readonly UncommittedRoomEvent[] => {
-    const { operationId: _, ...unattributed } = observation
-    const rejected = { type: 'RequestRejected', data: { operationId, vendor, cause } } as const
-    const stateWithoutOperation = { ...state, operations: state.operations.filter((other) => other.operationId !== operationId) }
-    return [
-      ...decideOutcome(state, deriveId('RequestRejected', operationId), rejected),
-      ...decideObservation(stateWithoutOperation, unattributed),
-    ]
+const readForOperation = async (deps: ResolveOperationDeps, operation: Operation, room: RoomState): Promise<Observation | undefined> => {
+  const { roomId, operationId, kind, status, parameters } = operation
+  const isRequested = (field: RoomField): boolean => (field === 'owner' ? 'newOwner' : field) in parameters
+  const readRoom = () => fetchRoomObservation(deps, roomId, room, operationId)
+  const first = await readRoom()
+  if ('failure' in first || mayLagBehindCallbacks(room, first, deps.graceMs)) {
+    return undefined
   }
-  if (status !== 'accepted') {
-    // A missing room shows that a destroy took effect only if the room is known to have existed.
-    const wasAbsent = !state.life || (state.life.status === 'destroyed' && state.heardAt <= requestedAt)
-    if (matchesRequestedState(operation, observation) && !(operation.kind === 'destroy-room' && wasAbsent)) {
-      return decideObservation(state, observation)
-    }
-    const mayStillExecute =
-      getEarliestReadTime(observation) < addMilliseconds(toVendorTime(operation, answeredAt ?? requestedAt), lateExecutionMs)
-    return mayStillExecute ? [] : reject({}, 'not-as-requested')
+  // The vendor's OK to a destroy is a witness that the room is gone.
+  const isAcceptedDestroy = kind === 'destroy-room' && status === 'accepted'
+  const isNeededAgain = findReversedFields(room, first, deps.graceMs).some(isRequested)
+  const latest = isNeededAgain ? await readRoom() : first
+  const read = isAcceptedDestroy ? latest : await confirmAbsence(room, latest, readRoom)
+  if ('failure' in read) {
+    return undefined
   }
-  if (isDestroyProvenBy(state, operation, observation)) {
-    const { operationId: _, ...unattributed } = observation
-    return decideObservation(state, unattributed)
-  }
-  if (!isOperationContradicted(operation, observation, state.operations)) {
-    return decideObservation(state, observation)
-  }
-  // Events that were recorded during the vendor call may be newer than its response.
-  if (isReadOvertaken(observation, state)) {
-    return []
-  }
-  if (!wasContradictedBefore) {
-    return 'contradicted'
-  }
-  const { statistics: _, ...vendor } = operation.vendor ?? {}
-  return reject(vendor, notAppliedRejectionCause)
+  const reversedFields = findReversedFields(room, read, deps.graceMs)
+  return withoutFields(
+    read,
+    reversedFields.filter((field) => !isRequested(field)),
+  )
 }

@@ -15,6 +15,7 @@ import {
   type Operation,
   type RecordedFact,
   type RoomStateAsOf,
+  type Source,
 } from '#room'
 import type { RoomLedger } from './room-ledger.js'
 import type { RoomTimeline } from './timeline/room-timeline.js'
@@ -71,7 +72,7 @@ const readRoomBeforeOperation = async (timeline: RoomTimeline, operation: Operat
   const callbackTime = await findCallbackTime(timeline, operation)
   const { at, latestAt, concurrentFacts } =
     callbackTime === undefined
-      ? await findMomentOfRequest(timeline, operation, requestRevision)
+      ? await moveBeforeOwnFindings(timeline, operation, await findMomentOfRequest(timeline, operation, requestRevision))
       : await findMomentBeforeCallback(timeline, operation, callbackTime)
 
   const { state, uncertain: uncertainAtFirst } = await readStateAt(timeline, at)
@@ -107,10 +108,8 @@ const readStateAt = async ({ roomId, segments, reader }: RoomTimeline, at: strin
 }
 
 /** Returns the time of the operation's first callback. That callback can arrive after a check has confirmed the operation. */
-const findCallbackTime = async (
-  { roomId, operations, reader, revision: lastRevision }: RoomTimeline,
-  { operationId, status, confirmation, hasCallback }: Operation,
-): Promise<string | undefined> => {
+const findCallbackTime = async (timeline: RoomTimeline, operation: Operation): Promise<string | undefined> => {
+  const { status, confirmation, hasCallback } = operation
   // If the vendor rejected the request, someone else made the matching change.
   if (status === 'rejected') {
     return undefined
@@ -118,10 +117,29 @@ const findCallbackTime = async (
   if (!hasCallback) {
     return confirmation?.source === 'callback' ? confirmation.occurredAt : undefined
   }
+  return findFirstOwnFactTime(timeline, operation, 'callback')
+}
+
+const findFirstOwnFactTime = async (
+  { roomId, operations, reader, revision: lastRevision }: RoomTimeline,
+  { operationId }: Operation,
+  source: Source,
+): Promise<string | undefined> => {
   const revisions = operations.get(operationId)!.revisions.filter((revision) => revision <= lastRevision)
   const events = await reader.readRevisions(roomId, revisions)
-  const callbacks = events.filter((event) => isFact(event) && event.metadata.source === 'callback')
-  return callbacks.map(({ metadata }) => withPlausibleTime(metadata).occurredAt).toSorted()[0]
+  const facts = events.filter((event) => isFact(event) && event.metadata.source === source)
+  return facts.map(({ metadata }) => withPlausibleTime(metadata).occurredAt).toSorted()[0]
+}
+
+/** The estimate of the vendor's clock can drop between a request and its check, which then seems to precede the request. */
+const moveBeforeOwnFindings = async (timeline: RoomTimeline, operation: Operation, moment: Moment): Promise<Moment> => {
+  const hasFindings = operation.confirmation?.source === 'reconciliation' || operation.hasOkFinding
+  const foundAt = hasFindings ? await findFirstOwnFactTime(timeline, operation, 'reconciliation') : undefined
+  if (foundAt === undefined || foundAt > moment.at) {
+    return moment
+  }
+  const at = addMilliseconds(foundAt, -1)
+  return { at, latestAt: at, concurrentFacts: [] }
 }
 
 const findMomentBeforeCallback = async (timeline: RoomTimeline, { operationId }: Operation, callbackTime: string): Promise<Moment> => {

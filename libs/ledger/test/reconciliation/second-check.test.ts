@@ -117,8 +117,8 @@ describe("reconciling an accepted operation that the vendor's state does not ref
     expect(checks).toHaveLength(2)
     expect(checks[1]! - checks[0]!).toBeGreaterThanOrEqual(secondCheckMs - 1)
     expect(checks[1]! - checks[0]!).toBeLessThan(secondCheckMs + 2 * tickMs)
-    // The vendor's state matches the ledger, so reconciliation stores no room events.
-    expect(sorted.map(({ type }) => type)).toEqual(['RoomCreated'])
+    // The OK and the read are stored, but no change is.
+    expect(sorted.map(({ type }) => type)).toEqual(['RoomCreated', 'RoomObserved', 'RoomObserved'])
   })
 
   it('stores an unrelated change once, without attributing it to the operation', async () => {
@@ -126,6 +126,7 @@ describe("reconciling an accepted operation that the vendor's state does not ref
     expect(ended).toMatchObject(notDoneRejection)
     const reconciledFacts = sorted.slice(1).map(({ type, metadata: { source, operationId } }) => [type, source, operationId])
     expect(reconciledFacts).toEqual([
+      ['RoomObserved', 'reconciliation', 'op'],
       ['OwnerChanged', 'reconciliation', undefined],
       ['RoomObserved', 'reconciliation', undefined],
     ])

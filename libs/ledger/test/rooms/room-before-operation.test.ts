@@ -16,7 +16,7 @@ import { createTimelineFixture } from './timeline-fixture.js'
 
 const opening = created('anna', { roomName: 'First' }).at(1)
 const ours = { operationId: 'op' }
-const byCheck = { source: 'reconciliation', timeSource: 'received' }
+const byCheck = { source: 'reconciliation', timeSource: 'observed' }
 const requestDestroy = (ms: number) => requested('RoomDestructionRequested', 'op', {}, ms)
 const rejection = recorded({ type: 'RequestRejected', data: { operationId: 'op', vendor: { errorCode: 100006 } } }, { source: 'command' })
 /** Our clock is 30 s ahead, and `ms` is the estimate of the vendor's time. */
@@ -55,6 +55,16 @@ const cases: Record<string, [events: RoomEvent[], owner: string | null, roomName
     ],
     'anna',
     'Second',
+  ],
+  'a check that is dated before its own request, because the estimate of the clock has dropped': [
+    [
+      opening,
+      requested('RoomUpdateRequested', 'op', { roomName: 'Second' }, 5_000),
+      updated({ roomName: 'Second' }).at(4_500, { ...ours, ...byCheck, recordedAt: at(5_300) }),
+      observed(true, 'anna', { roomName: 'Second' }).at(4_500, { ...ours, ...byCheck, recordedAt: at(5_300) }),
+    ],
+    'anna',
+    null,
   ],
   'a rejected request after the end': [[opening, destroyed().at(2_000), requestDestroy(5_000), rejection], 'anna', 'First'],
   'an accepted request after the end': [[opening, destroyed().at(2_000), requestDestroy(5_000), accepted('op', 5_100)], null, null],

@@ -1,12 +1,13 @@
 import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import type { KeyedMutex } from '#async'
-import { reconcileRoom, type RoomLedger, type SeatCheck, type SeatCheckOutcome } from '#ledger'
+import { getGraceMs, reconcileRoom, type RoomLedger, type SeatCheck, type SeatCheckOutcome } from '#ledger'
 import type { LiveEngineClient } from '#live-engine'
+import type { Settings } from '#platform/settings'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { presentRoom, type PresentedRoom } from '../../common/room.presenter.js'
 import { Clock } from '../../infrastructure/clock.js'
-import { LIVE_ENGINE, ROOM_LEDGER, ROOM_MUTEX } from '../../infrastructure/tokens.js'
+import { LIVE_ENGINE, ROOM_LEDGER, ROOM_MUTEX, SETTINGS } from '../../infrastructure/tokens.js'
 import { SEAT_CHECK } from '../tokens.js'
 
 /** A room after it has been compared with the vendor's current state, together with the result of the comparison. */
@@ -39,12 +40,14 @@ export class ReconcileRoomHandler implements ICommandHandler<ReconcileRoomComman
     @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
     @Inject(ROOM_MUTEX) private readonly roomMutex: KeyedMutex,
     private readonly clock: Clock,
+    @Inject(SETTINGS) private readonly settings: Settings,
     @Inject(SEAT_CHECK) private readonly seatCheck?: SeatCheck,
   ) {}
 
   async execute({ roomId }: ReconcileRoomCommand): Promise<ReconciledRoom | ApiErrorResult> {
     const { liveEngine: live, ledger, roomMutex, clock } = this
-    const result = await reconcileRoom({ live, ledger, roomMutex, now: clock.now, vendorClock: clock.vendor }, roomId)
+    const graceMs = getGraceMs(this.settings.confirmationTimeoutMs)
+    const result = await reconcileRoom({ live, ledger, roomMutex, graceMs, now: clock.now, vendorClock: clock.vendor }, roomId)
     if (result.outcome !== 'checked') {
       return { refused: 'by-vendor', failure: result.failure }
     }
