@@ -1488,6 +1488,12 @@ var getFactRank = (type) => traitsByType.get(type)?.rank ?? 9;
 var selectFactTypes = (...subjects) => new Set(factTypes.filter((type) => subjects.includes(factTraits[type].subject)));
 /** The facts that can name an owner. */
 var ownerFactTypes = selectFactTypes("ownership");
+// libs/room/src/events/ok-finding.ts
+/**
+* True for a fact that records the vendor's OK to a command whose callback is missing. It is dated by that response, whereas the other facts
+* of a reconciliation check are dated by a read.
+*/
+var isOkFinding = ({ source, timeSource }) => source === "reconciliation" && timeSource === "received";
 // libs/room/src/validation/field-checks.ts
 var isObject$1 = (value) => typeof value === "object" && value !== null && !Array.isArray(value);
 var isString$1 = (value) => typeof value === "string";
@@ -1736,6 +1742,57 @@ var findFirstFact = (sorted, start, destroyIndex) => {
 	}
 	return first;
 };
+// libs/room/src/time/owner-chain.ts
+/**
+* The maximum number of simultaneous owner changes for which all permutations are tried. In practice, the vendor never reaches this limit.
+*/
+var maxExhaustiveChainLength = 8;
+/**
+* Orders simultaneous owner changes into a chain with as few gaps as possible. For example, "Anna to Ben" followed by "Ben to Carla" has no
+* gap. If several orderings have the same number of gaps, the one whose gaps come latest is chosen. Remaining ties keep the input order.
+* @param owner The owner before the changes, if known.
+* @param finalOwners The possible owners after the last change, according to later events. The list is empty if they are unknown.
+*/
+var orderAsChain = (tied, owner, finalOwners) => {
+	if (tied.length > maxExhaustiveChainLength) return orderAsChainGreedily(tied, owner);
+	const cache = /* @__PURE__ */ new Map();
+	const findBestChain = (remaining, previousOwner) => {
+		if (remaining.length === 0) return {
+			order: [],
+			gaps: finalOwners.length > 0 && finalOwners.every((from) => isGap(previousOwner, from)) ? 1 : 0
+		};
+		const key = JSON.stringify([remaining, previousOwner]);
+		const cached = cache.get(key);
+		if (cached) return cached;
+		const [best] = remaining.map((next) => {
+			const { from, to } = tied[next].summary;
+			const leadingGap = isGap(previousOwner, from) ? 1 : 0;
+			const others = remaining.filter((index) => index !== next);
+			const rest = findBestChain(others, to);
+			return {
+				order: [next, ...rest.order],
+				leadingGap,
+				gaps: leadingGap + rest.gaps
+			};
+		}).toSorted((a, b) => a.gaps - b.gaps || a.leadingGap - b.leadingGap);
+		cache.set(key, best);
+		return best;
+	};
+	return findBestChain([...tied.keys()], owner).order.map((index) => tied[index]);
+};
+/** Orders simultaneous owner changes by always taking the first change that starts from the current owner, without looking ahead. */
+var orderAsChainGreedily = (tied, owner) => {
+	const remaining = [...tied];
+	const ordered = [];
+	while (remaining.length > 0) {
+		const previousOwner = ordered.length === 0 ? owner : ordered.at(-1).summary.to;
+		const next = remaining.findIndex(({ summary }) => !isGap(previousOwner, summary.from));
+		ordered.push(...remaining.splice(Math.max(0, next), 1));
+	}
+	return ordered;
+};
+/** True if a change reports a previous owner other than the known owner. If either is unknown, there is no gap. */
+var isGap = (owner, from) => owner !== void 0 && from !== void 0 && owner !== from;
 /** True if a vendor timestamp is not too old and not too far in the future. Both arguments are RFC 3339 UTC with milliseconds. */
 var isPlausibleTime = (claimedAt, receivedAt) => claimedAt >= "2015-01-01T00:00:00.000Z" && (claimedAt <= receivedAt || Date.parse(claimedAt) - Date.parse(receivedAt) <= 6e4);
 /** Replaces an implausible vendor timestamp with the event's recording time, and preserves the original in `claimedAt`. */
@@ -1758,8 +1815,14 @@ var getReportedOwners = ({ data }) => {
 		exists
 	};
 };
+/** Returns the room attributes that an event reports. */
+var getReportedInfo = ({ data }) => {
+	if ("info" in data) return data.info ?? {};
+	const { owner: _owner, viewCount: _viewCount, ...info } = "lastInfo" in data && data.lastInfo || {};
+	return info;
+};
 var summarizeFact = (fact) => {
-	const { occurredAt, occurredAfter, timeSource, source } = fact.metadata;
+	const { occurredAt, occurredAfter, timeSource, source, operationId } = fact.metadata;
 	const { from, to, exists } = getReportedOwners(fact);
 	return {
 		eventId: fact.id,
@@ -1768,6 +1831,7 @@ var summarizeFact = (fact) => {
 		occurredAfter,
 		timeSource,
 		source,
+		operationId,
 		from,
 		to,
 		exists
@@ -1808,7 +1872,7 @@ var createNextTimelineEntry = ({ life, isOpen }, fact, summary, at = summary.occ
 	};
 };
 /**
-* Sorts events chronologically and assigns each event to a broadcast (from the room's creation to its destruction). Four cases need
+* Sorts events chronologically and assigns each event to a broadcast (from the room's creation to its destruction). Five cases need
 * special handling:
 *
 * - Owner changes in the same millisecond are chained together. For example, "Anna to Ben" comes before "Ben to Carla".
@@ -1816,6 +1880,7 @@ var createNextTimelineEntry = ({ life, isOpen }, fact, summary, at = summary.occ
 *   10:00:05.300, the room ID was reused immediately. `RoomCreated` is moved after `RoomDestroyed` and gets the same timestamp.
 * - A check dates its own `RoomDestroyed` as early as possible, such as 10:00:04.999 if the room was re-created at 10:00:05. If the
 *   callback then reports 10:00:05.300, the check's event is moved after the callback's, so that the exact time ends the broadcast.
+* - The time of an OK finding is an estimate. If the command's own callback arrives after all, the finding is moved after that callback.
 * - If a room is destroyed a second time long after the first, a create callback was lost. The events in between belong to the re-created
 *   room.
 *
@@ -1829,7 +1894,7 @@ var buildRoomTimeline = (facts, summarize, initial = initialLifecycle) => {
 };
 /** Yields the entries of `buildRoomTimeline` one at a time, so that the caller can pause during a long timeline. */
 function* iterateRoomTimeline(facts, initial = initialLifecycle) {
-	const { sorted, replacedDestroys } = setAsideReplacedDestroys(facts.toSorted((a, b) => compareFacts(a.summary, b.summary)));
+	const { sorted, replacedFindings } = setAsideReplacedFindings(facts.toSorted((a, b) => compareFacts(a.summary, b.summary)));
 	const deferredCreates = [];
 	let lifecycle = initial;
 	let { owner } = initial;
@@ -1863,8 +1928,8 @@ function* iterateRoomTimeline(facts, initial = initialLifecycle) {
 		}
 		const placed = place(next, occurredAt, index === lostLifeStart);
 		yield placed;
+		for (const finding of replacedFindings.get(next) ?? []) yield place(finding, occurredAt);
 		if (type !== "RoomDestroyed") continue;
-		if (replacedDestroys.has(next)) yield place(replacedDestroys.get(next), occurredAt);
 		while (deferredCreates[0] && !mustDefer(index, deferredCreates[0])) yield place(deferredCreates.shift(), occurredAt);
 		if (!lifecycle.isOpen && !placed.afterDestroy) lostLifeStart = findStartOfUnreportedLife(sorted, index + 1, occurredAt);
 	}
@@ -1878,27 +1943,42 @@ var isCreateEventWithoutMilliseconds = ({ type, timeSource, occurredAt }) => typ
 var isDestroyEventFromReconciliation = ({ type, source }) => type === "RoomDestroyed" && source === "reconciliation";
 /** True for the `RoomDestroyed` event that a check dates just before the next life's `CreateTime`. It can be up to a second too early. */
 var isDestroyBeforeWholeSecond = (summary) => isDestroyEventFromReconciliation(summary) && summary.occurredAt.endsWith(".999Z");
-/** Removes each destroy of a check that a destroy callback replaces. `replacedDestroys` has it under that callback. */
-var setAsideReplacedDestroys = (entries) => {
+/** Removes each finding that a slightly later callback replaces. `replacedFindings` has it under that callback. */
+var setAsideReplacedFindings = (entries) => {
 	const sorted = [];
-	const replacedDestroys = /* @__PURE__ */ new Map();
+	const replacedFindings = /* @__PURE__ */ new Map();
 	for (const [index, entry] of entries.entries()) {
-		const callback = isDestroyEventFromReconciliation(entry.summary) ? findDestroyCallbackAfter(entries, index) : void 0;
-		if (callback) replacedDestroys.set(callback, entry);
+		const callback = entry.summary.source === "reconciliation" ? findReplacingCallback(entries, index) : void 0;
+		if (callback) replacedFindings.set(callback, [...replacedFindings.get(callback) ?? [], entry]);
 		else sorted.push(entry);
 	}
 	return {
 		sorted,
-		replacedDestroys
+		replacedFindings
 	};
 };
-/** How much too early a check can date a destroy: the vendor can take 3 s to respond, and its clock is known to about a second. */
-var maxEarlyDestroyMs = 4e3;
+var findReplacingCallback = (sorted, index) => {
+	const { summary } = sorted[index];
+	if (isOkFinding(summary)) return summary.operationId === void 0 ? void 0 : findOwnCallbackAfter(sorted, index);
+	return summary.type === "RoomDestroyed" ? findDestroyCallbackAfter(sorted, index) : void 0;
+};
+/** Returns the callback that closely follows the OK finding at `index`, if both belong to one command and one life. */
+var findOwnCallbackAfter = (sorted, index) => {
+	const finding = sorted[index].summary;
+	const limit = addMilliseconds(finding.occurredAt, maxEarlyFindingMs);
+	for (let next = index + 1; sorted[next] && sorted[next].summary.occurredAt <= limit; next += 1) {
+		const { type, source, timeSource, operationId } = sorted[next].summary;
+		if (source === "callback" && operationId === finding.operationId && timeSource === "eventTime" && type !== "RoomCreated") return sorted[next];
+		if (type === "RoomCreated" || type === "RoomDestroyed") return;
+	}
+};
+/** How much too early a check can date a destroy or an OK: the vendor can take 3 s to respond, and its clock is known to about a second. */
+var maxEarlyFindingMs = 4e3;
 /** Returns the destroy callback that closely follows a check's destroy at `index`, unless the next life is known to have begun first. */
 var findDestroyCallbackAfter = (sorted, index) => {
 	const finding = sorted[index].summary;
 	const isBeforeCreateTime = isDestroyBeforeWholeSecond(finding);
-	const limit = addMilliseconds(finding.occurredAt, isBeforeCreateTime ? 1e3 : maxEarlyDestroyMs);
+	const limit = addMilliseconds(finding.occurredAt, isBeforeCreateTime ? 1e3 : maxEarlyFindingMs);
 	for (let next = index + 1; sorted[next] && sorted[next].summary.occurredAt <= limit; next += 1) {
 		const { summary } = sorted[next];
 		if (summary.type === "RoomDestroyed") return !isDestroyEventFromReconciliation(summary) && (isBeforeCreateTime || summary.timeSource !== "received") ? sorted[next] : void 0;
@@ -1953,56 +2033,6 @@ var findExpectedFinalOwners = (sorted, start, isOpen) => {
 	for (let index = nextIndex; sorted[index]?.summary.type === next.type && sorted[index]?.summary.occurredAt === next.occurredAt; index += 1) owners.push(sorted[index].summary.from);
 	return owners;
 };
-/**
-* The maximum number of simultaneous owner changes for which all permutations are tried. In practice, the vendor never reaches this limit.
-*/
-var maxExhaustiveChainLength = 8;
-/**
-* Orders simultaneous owner changes into a chain with as few gaps as possible. For example, "Anna to Ben" followed by "Ben to Carla" has no
-* gap. If several orderings have the same number of gaps, the one whose gaps come latest is chosen. Remaining ties keep the input order.
-* @param owner The owner before the changes, if known.
-* @param finalOwners The possible owners after the last change, according to later events. The list is empty if they are unknown.
-*/
-var orderAsChain = (tied, owner, finalOwners) => {
-	if (tied.length > maxExhaustiveChainLength) return orderAsChainGreedily(tied, owner);
-	const cache = /* @__PURE__ */ new Map();
-	const findBestChain = (remaining, previousOwner) => {
-		if (remaining.length === 0) return {
-			order: [],
-			gaps: finalOwners.length > 0 && finalOwners.every((from) => isGap(previousOwner, from)) ? 1 : 0
-		};
-		const key = JSON.stringify([remaining, previousOwner]);
-		const cached = cache.get(key);
-		if (cached) return cached;
-		const [best] = remaining.map((next) => {
-			const { from, to } = tied[next].summary;
-			const leadingGap = isGap(previousOwner, from) ? 1 : 0;
-			const others = remaining.filter((index) => index !== next);
-			const rest = findBestChain(others, to);
-			return {
-				order: [next, ...rest.order],
-				leadingGap,
-				gaps: leadingGap + rest.gaps
-			};
-		}).toSorted((a, b) => a.gaps - b.gaps || a.leadingGap - b.leadingGap);
-		cache.set(key, best);
-		return best;
-	};
-	return findBestChain([...tied.keys()], owner).order.map((index) => tied[index]);
-};
-/** Orders simultaneous owner changes by always taking the first change that starts from the current owner, without looking ahead. */
-var orderAsChainGreedily = (tied, owner) => {
-	const remaining = [...tied];
-	const ordered = [];
-	while (remaining.length > 0) {
-		const previousOwner = ordered.length === 0 ? owner : ordered.at(-1).summary.to;
-		const next = remaining.findIndex(({ summary }) => !isGap(previousOwner, summary.from));
-		ordered.push(...remaining.splice(Math.max(0, next), 1));
-	}
-	return ordered;
-};
-/** True if a change reports a previous owner other than the known owner. If either is unknown, there is no gap. */
-var isGap = (owner, from) => owner !== void 0 && from !== void 0 && owner !== from;
 // libs/room/src/on-air/events.ts
 var onAirEventTypes = ["SeatsChanged", "PresenceChanged"];
 var isOnAirEventType = (type) => onAirEventTypes.some((name) => name === type);
@@ -2085,7 +2115,7 @@ var findDefect = (roomId, event, dataChecksByType) => {
 	const isRenamed = erasure !== void 0 && [roomId, String(roomIdInData)].some((id) => id.includes("erased:"));
 	return roomIdInData !== roomId && !isRenamed ? "data.roomId names another room" : void 0;
 };
-// libs/room/src/state/compare-reports.ts
+// libs/room/src/events/compare-values.ts
 /** Compares two field values, which are scalars or short lists of integers. */
 var isSameValue = (a, b) => Array.isArray(a) && Array.isArray(b) ? a.length === b.length && a.every((value, i) => value === b[i]) : a === b;
 // libs/room/src/state/fold.ts
@@ -2152,11 +2182,20 @@ var getFactContentKey = ({ type, data, metadata }) => JSON.stringify([
 	data,
 	metadata.actor
 ]);
-// libs/room/src/state/as-of.ts
-/** True if an event that was recorded at `recordedAt` passes the `knownAt` filter. */
-var matchesKnownAtFilter = (recordedAt, { knownAt }) => knownAt === void 0 || recordedAt <= knownAt;
-/** True if an event that occurred at `time` passes the `at` filter. */
-var matchesOccurredAtFilter = (time, { at }) => at === void 0 || time <= at;
+// libs/room/src/attribution/certainty.ts
+/** A command's callback can omit these fields, so a check completes them although nothing is lost. */
+var omittableFields = /* @__PURE__ */ new Set([
+	"notice",
+	"category",
+	"takeSeatMode"
+]);
+/**
+* Returns how certain the link of a stored fact is. Facts that earlier releases stored call every finding `unique`.
+* @param changedFields The fields that the fact changed.
+*/
+var getFactAttribution = ({ source, attribution }, changedFields) => attribution && source === "reconciliation" && changedFields.some((field) => !omittableFields.has(field)) ? "ambiguous" : attribution;
+// libs/room/src/state/life-spans.ts
+/** Groups a room's timeline by broadcast, and finds what is known about the start and the end of each. */
 /** Groups sorted events by broadcast (from the room's creation to its destruction), and determines when each broadcast began and ended. */
 var groupByRoomLife = (placed) => {
 	const lives = [];
@@ -2170,16 +2209,26 @@ var groupByRoomLife = (placed) => {
 			...previous,
 			end: endBetween(previous.placed.at(-1).at, at)
 		};
+		const earliestStart = summary.type === "RoomCreated" ? at : lastAbsentAt;
 		lives.push({
 			life,
 			placed: effective,
-			earliestStart: summary.type === "RoomCreated" ? at : lastAbsentAt,
-			end: getLifeEnd(effective)
+			earliestStart,
+			end: getLifeEnd(effective),
+			possibleBreaks: findPossibleBreaks(facts, effective)
 		});
 		lastAbsentAt = facts.findLast((fact) => fact.summary.type === "RoomDestroyed" || fact.summary.exists === false)?.at ?? null;
 	}
 	return lives;
 };
+var findPossibleBreaks = (facts, effective) => facts.length === effective.length ? [] : facts.flatMap(({ summary, at }) => {
+	const next = summary.exists === false && isOkFinding(summary) ? effective.find((entry) => entry.at > at) : void 0;
+	return next ? [{
+		after: at,
+		by: next.at,
+		eventId: summary.eventId
+	}] : [];
+});
 var endBetween = (after, by) => after < by ? { untilWithin: {
 	after,
 	by
@@ -2194,6 +2243,8 @@ var getLifeEnd = (effective) => {
 		by: at
 	} };
 };
+// libs/room/src/state/value-periods.ts
+/** Divides a broadcast into the periods in which a field had one value. */
 /** Returns the known owners of a room during one broadcast, each with the interval in which they owned it. */
 var getOwnerPeriodsInLife = (life) => buildFieldValuePeriods(life, ({ summary }) => summary.to);
 /**
@@ -2211,6 +2262,8 @@ var buildFieldValuePeriods = ({ placed, earliestStart, end }, getValue) => {
 		const isChange = hasExactChangeTime(summary);
 		const reportedFrom = isChange ? summary.from : void 0;
 		const latest = spans.at(-1);
+		const isShownAgain = latest && !isOkFinding(summary) && isSameValue(isChange ? reportedFrom : value, latest.value);
+		if (latest?.restsOnOk && isShownAgain) Object.assign(latest, { restsOnOk: false });
 		if (latest && !isChange && isSameValue(value, latest.value)) {
 			lastKnownAt = at;
 			continue;
@@ -2246,7 +2299,8 @@ var buildFieldValuePeriods = ({ placed, earliestStart, end }, getValue) => {
 			until: null,
 			untilWithin: void 0,
 			link: getLink(summary, previous === void 0, isChangeMissing),
-			reportedBy
+			reportedBy,
+			restsOnOk: isOkFinding(summary)
 		});
 		lastKnownAt = at;
 	}
@@ -2274,14 +2328,19 @@ var hasExactChangeTime = ({ type, source }) => type !== "RoomDestroyed" && type 
 var isReconciledChangeFrom = ({ type, source, from }, value) => source === "reconciliation" && (type === "RoomUpdated" || type === "OwnerChanged" && from === value);
 /**
 * True if a callback reports a change that a reconciliation check has just found. For example, if the vendor's clock is ahead of ours, a
-* check at 10:00:00 can see a new owner whose callback is timestamped 10:00:02.
+* check at 10:00:00 can see a new owner whose callback is timestamped 10:00:02. Only a command's own callback replaces its OK.
 */
-var explainsCheck = ({ at }, reportedFrom, { reportedBy: check }, spanBeforeCheck) => !hasExactChangeTime(check.summary) && check.summary.type !== "RoomDestroyed" && (!spanBeforeCheck || isSameValue(reportedFrom, spanBeforeCheck.value)) && Date.parse(at) - Date.parse(check.at) <= 6e4;
+var explainsCheck = ({ at, summary }, reportedFrom, { reportedBy: check }, spanBeforeCheck) => !hasExactChangeTime(check.summary) && check.summary.type !== "RoomDestroyed" && (!isOkFinding(check.summary) || check.summary.operationId === summary.operationId) && (!spanBeforeCheck || isSameValue(reportedFrom, spanBeforeCheck.value)) && Date.parse(at) - Date.parse(check.at) <= 6e4;
 /** Sets the end of a span in place, overwriting the existing end if there is one. */
 var setSpanEnd = (span, end) => {
 	span.until = "until" in end ? end.until : null;
 	span.untilWithin = "until" in end ? void 0 : end.untilWithin;
 };
+// libs/room/src/state/as-of.ts
+/** True if an event that was recorded at `recordedAt` passes the `knownAt` filter. */
+var matchesKnownAtFilter = (recordedAt, { knownAt }) => knownAt === void 0 || recordedAt <= knownAt;
+/** True if an event that occurred at `time` passes the `at` filter. */
+var matchesOccurredAtFilter = (time, { at }) => at === void 0 || time <= at;
 /** True if `at` is strictly between the bounds. The bounds are excluded because the room's state is known at those two times. */
 var isWithinBounds = (at, { after, by }) => (after === null || after < at) && at < by;
 // libs/room/src/history/owner-trail.ts
@@ -2363,7 +2422,7 @@ var toTrailItem = (life, span, isLate) => {
 	const { value: to, from, since, sinceWithin, until, untilWithin, link, reportedBy } = span;
 	const { timeSource, occurredAfter, claimedAt, source, imported, eventId, recordedAt, clockOffsetMs, revision } = reportedBy.fact;
 	const isInferred = link === "inferred";
-	const { actor, operationId, attribution } = isInferred ? { actor: unknownActor } : reportedBy.fact;
+	const { actor, operationId } = isInferred ? { actor: unknownActor } : reportedBy.fact;
 	return {
 		life,
 		from,
@@ -2379,7 +2438,7 @@ var toTrailItem = (life, span, isLate) => {
 		source,
 		imported,
 		operationId,
-		attribution,
+		attribution: isInferred ? void 0 : getFactAttribution(reportedBy.fact, ["owner"]),
 		eventId,
 		recordedAt,
 		clockOffsetMs,
@@ -3505,6 +3564,46 @@ var listAccounts = (event) => {
 		metadata: { actor: event.metadata["actor"] }
 	}))];
 };
+// libs/audit/src/export/verify/comparison/routine-checks.ts
+/** The room's existence is tracked like a value, so that a check from before its creation is not routine. */
+var listValues = (fact) => {
+	const { to: owner } = getReportedOwners(fact);
+	const beginsLife = fact.type === "RoomCreated" || fact.type === "RoomObserved";
+	return Object.entries({
+		...getReportedInfo(fact),
+		owner,
+		exists: beginsLife || void 0
+	}).filter(([, value]) => value !== void 0);
+};
+/** Recognizes the checks that change no known value. It keeps the values of the open rooms. */
+var RoutineCheckDetector = class {
+	#valuesByRoom = /* @__PURE__ */ new Map();
+	/** Call this for each fact, in order. Returns true if the fact is such a check. */
+	add(fact) {
+		const { roomId } = fact.data;
+		const { occurredAt: at, source, timeSource } = withPlausibleTime(fact.metadata);
+		if (fact.type === "RoomDestroyed" || fact.type === "RoomObserved" && !fact.data.exists) {
+			this.#valuesByRoom.delete(roomId);
+			return false;
+		}
+		const known = fact.type !== "RoomCreated" && this.#valuesByRoom.get(roomId) || /* @__PURE__ */ new Map();
+		const values = listValues(fact);
+		const changesNothing = ([field, value]) => {
+			const last = known.get(field);
+			return last ? last.at <= at && isSameValue(last.value, value) : field !== "owner" && field !== "exists";
+		};
+		const isRoutine = fact.type === "RoomObserved" && source === "reconciliation" && timeSource === "observed" && values.every(changesNothing);
+		for (const [field, value] of values) {
+			const last = known.get(field);
+			if (!last || last.at <= at && !isSameValue(last.value, value)) known.set(field, {
+				value,
+				at
+			});
+		}
+		this.#valuesByRoom.set(roomId, known);
+		return isRoutine;
+	}
+};
 // libs/audit/src/export/verify/comparison/compare-checkpoint.ts
 /** The header is line 1. */
 var firstEventLine = 2;
@@ -3522,6 +3621,7 @@ var CheckpointComparer = class {
 	#emptiedTimes = [];
 	#erasedRoomsByOffset = /* @__PURE__ */ new Map();
 	#backdatedRooms = /* @__PURE__ */ new Set();
+	#routineChecks = new RoutineCheckDetector();
 	#coveredUntilMs = -1e400;
 	#earliestAddedMs = 1e400;
 	#added = 0;
@@ -3533,8 +3633,11 @@ var CheckpointComparer = class {
 	}
 	/** Call this for each event, in order. */
 	add(line, row) {
-		if ((row.index ?? line - firstEventLine) < this.size) this.#addCovered(row);
-		else this.#addUncovered(row);
+		const index = row.index ?? line - firstEventLine;
+		const event = isFact(row.content) ? parseRoomEvent(row.content) : void 0;
+		const isRoutineCheck = event !== void 0 && isFact(event) && this.#routineChecks.add(event);
+		if (index < this.size) this.#addCovered(row);
+		else this.#addUncovered(row, isRoutineCheck);
 	}
 	/** Notes that the record on `recordLine` lists the content of an earlier, erased event. */
 	addProof(erasedLine, recordLine) {
@@ -3597,13 +3700,13 @@ var CheckpointComparer = class {
 		const roomId = erasure !== void 0 && type !== "Emptied" ? getRoomIdOfStream(stream) : void 0;
 		if (roomId !== void 0) this.#erasedRoomsByOffset.set(offset, roomId);
 	}
-	#addUncovered({ content }) {
+	#addUncovered({ content }, isRoutineCheck) {
 		this.#added += 1;
 		const event = parseReportedEvent(content);
 		if (!event) return;
 		const { occurredAt } = isOnAirEventType(content.type) ? event.metadata : withPlausibleTime(event.metadata);
 		if (Date.parse(occurredAt) < this.#earliestAddedMs) this.#earliestAddedMs = Date.parse(occurredAt);
-		if (this.#isBackdated(occurredAt)) {
+		if (this.#isBackdated(occurredAt) && !isRoutineCheck) {
 			this.#backdated += 1;
 			const roomId = getRoomIdOfStream(content.stream);
 			this.#backdatedRooms.add(roomId);

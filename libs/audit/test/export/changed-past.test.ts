@@ -53,6 +53,35 @@ describe('the section after the verdict', () => {
     expect((await readSummary(audited, appendChange(audited, 'show', 'ben', 'zora', metadata))).at(-1)).toMatch(/backdated.*show$/)
   })
 
+  describe('a check that is dated before the checkpoint', () => {
+    const created = append([], 'room-live', 'RoomCreated', { roomId: 'live', owner: 'anna', info: { roomName: 'a' } })
+    const before = appendBroadcast(appendChange(appendBroadcast(created, 'show'), 'live', 'anna', 'ben'), 'other')
+    const readLastLine = async (roomId, data, second) => {
+      const metadata = { source: 'reconciliation', timeSource: 'observed', occurredAt: timeAt(second) }
+      return (await readSummary(before, append(before, `room-${roomId}`, 'RoomObserved', { roomId, exists: true, ...data }, metadata))).at(
+        -1,
+      )
+    }
+
+    it.each([
+      ['adds an unknown value', { info: { notice: 'n' } }, 3],
+      ['repeats the known values', { owner: 'ben', info: { roomName: 'a' } }, 9],
+    ])('is not backdated if it only %s', async (_, data, second) => {
+      expect(await readLastLine('live', data, second)).toMatch(/^1 event was added/)
+    })
+
+    it.each([
+      ['has another title', 'live', { info: { roomName: 'b' } }, 9],
+      ['has another owner', 'live', { owner: 'zora' }, 9],
+      ["has today's owner at an earlier time", 'live', { owner: 'ben' }, 3],
+      ['precedes the room', 'live', { info: { notice: 'n' } }, -1],
+      ['finds no room', 'live', { exists: false }, 9],
+      ['reopens a room', 'show', { info: { notice: 'n' } }, 9],
+    ])('is backdated if it %s', async (_, roomId, data, second) => {
+      expect(await readLastLine(roomId, data, second)).toMatch(/^Added facts that are backdated: 1/)
+    })
+  })
+
   it("warns of the export's own checkpoint, and says what a report without a checkpoint shows", async () => {
     const ledger = createFakeLedger(audited)
     expect((await readSummary(audited, audited))[0]).toContain('as new as the export')

@@ -1,9 +1,10 @@
 // Finds out what an older checkpoint still vouches for. An erased event keeps its leaf, so only a later record binds its content. Anyone
 // who can write to the store can append such a record, so only its position counts, and never its date or its type.
-import { emptiedEventType, getRoomIdOfStream, isOnAirEventType, withPlausibleTime } from '#room'
+import { emptiedEventType, getRoomIdOfStream, isFact, isOnAirEventType, withPlausibleTime } from '#room'
 import type { ExportRow } from '../../format.js'
-import { parseReportedEvent } from '../parse-line.js'
+import { parseReportedEvent, parseRoomEvent } from '../parse-line.js'
 import { listAccounts } from './field-kinds.js'
+import { RoutineCheckDetector } from './routine-checks.js'
 
 export interface BackdatedFact {
   readonly roomId: string
@@ -26,7 +27,7 @@ export interface CheckpointComparison {
   readonly newestEmptiedAt: string | undefined
   /** The earliest time that an added fact reports. */
   readonly earliestAddedAt: string | undefined
-  /** The number of added facts, seat events, and presence events that are dated before `coveredUntil`. */
+  /** The number of added facts, seat events, and presence events that are dated before `coveredUntil`, apart from routine checks. */
   readonly backdated: number
   readonly backdatedRooms: ReadonlySet<string>
   /** Empty unless the comparer was told to list them. */
@@ -60,6 +61,7 @@ export class CheckpointComparer {
   readonly #emptiedTimes: number[] = []
   readonly #erasedRoomsByOffset = new Map<number, string>()
   readonly #backdatedRooms = new Set<string>()
+  readonly #routineChecks = new RoutineCheckDetector()
   #coveredUntilMs = -Infinity
   #earliestAddedMs = Infinity
   #added = 0
@@ -74,10 +76,12 @@ export class CheckpointComparer {
   /** Call this for each event, in order. */
   add(line: number, row: ExportRow): void {
     const index = row.index ?? line - firstEventLine
+    const event = isFact(row.content) ? parseRoomEvent(row.content) : undefined
+    const isRoutineCheck = event !== undefined && isFact(event) && this.#routineChecks.add(event)
     if (index < this.size) {
       this.#addCovered(row)
     } else {
-      this.#addUncovered(row)
+      this.#addUncovered(row, isRoutineCheck)
     }
   }
 
@@ -147,7 +151,7 @@ export class CheckpointComparer {
     }
   }
 
-  #addUncovered({ content }: ExportRow): void {
+  #addUncovered({ content }: ExportRow, isRoutineCheck: boolean): void {
     this.#added += 1
     const event = parseReportedEvent(content)
     if (!event) {
@@ -158,7 +162,7 @@ export class CheckpointComparer {
     if (Date.parse(occurredAt) < this.#earliestAddedMs) {
       this.#earliestAddedMs = Date.parse(occurredAt)
     }
-    if (this.#isBackdated(occurredAt)) {
+    if (this.#isBackdated(occurredAt) && !isRoutineCheck) {
       this.#backdated += 1
       const roomId = getRoomIdOfStream(content.stream)!
       this.#backdatedRooms.add(roomId)
