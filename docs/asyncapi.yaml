@@ -521,7 +521,7 @@ components:
           enum:
             - unique
             - ambiguous
-          description: Set on room events that confirm an operation. It is `ambiguous` if another operation could also have caused the event.
+          description: Set on room events that are linked to an operation. It is `ambiguous` if that operation is only the probable cause.
         erasureid:
           type: string
           description: The ID of the most recent erasure that removed an account from this event. Omitted if the event was never erased.

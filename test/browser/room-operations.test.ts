@@ -74,7 +74,7 @@ withRequiredPrograms(['chromium'], 'room operations in the console', () => {
         // Retry a command that the vendor accepted but did not apply.
         await setFaults({ acceptWithoutEffect: 1, commands: ['change_room_owner'] })
         await submitDialog('Change owner', { 'New owner': 'dora' })
-        await waitForStatus(page, 'The vendor returned OK but did not apply the change.')
+        await waitForStatus(page, 'The vendor returned OK, but the room does not show the change.')
         await setFaults()
         await driver.press(page.getByRole('status').getByRole('button', { name: 'Try again' }))
         await driver.press(page.getByRole('dialog').getByRole('button', { name: 'Change owner' }))

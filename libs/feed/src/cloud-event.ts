@@ -108,7 +108,7 @@ export interface CloudEvent {
   readonly causationid?: string
   /** The ID of the operation that this event belongs to. */
   readonly operationid?: string
-  /** Set on room events that confirm an operation. It is `ambiguous` if another operation could also have caused the event. */
+  /** Set on room events that are linked to an operation. It is `ambiguous` if that operation is only the probable cause. */
   readonly attribution?: 'unique' | 'ambiguous'
   /** The ID of the most recent erasure that removed an account from this event. Omitted if the event was never erased. */
   readonly erasureid?: string

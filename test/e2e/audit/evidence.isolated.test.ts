@@ -77,6 +77,25 @@ withRequiredPrograms(['python3'], 'the evidence download', () => {
     expect(fingerprint.replaceAll(' ', '')).toBe(hash('sha256', createPublicKey(pem).export({ type: 'spki', format: 'der' })))
   })
 
+  it('names the requesters of a transfer and a takedown whose callbacks were lost', async () => {
+    const steps = createRoomSteps(world)
+    await steps.prepare('change-owner', 'silent')
+    await steps.setFaults({ drop: 1 })
+    await steps.changeOwner('silent', 'ben').send({ reason: 'T-1' }).set('On-Behalf-Of', 'support').expect(202)
+    const { body: takedown } = await steps.destroy('silent').query({ reason: 'T-2' }).set('On-Behalf-Of', 'moderator').expect(202)
+    await steps.waitForOutcome(takedown.operationId)
+    await steps.setFaults()
+    await eventually(
+      () => steps.getRoom('silent'),
+      ({ pendingOperations }) => pendingOperations.length === 0,
+    )
+
+    const { verify, read } = await download({ roomId: 'silent' })
+    expect((await steps.getOwners('silent')).items[1]).toMatchObject({ to: 'ben', reason: 'T-1', attribution: 'ambiguous' })
+    expect(listRows(verify().stdout)).toEqual([expect.stringMatching(/\|ben\|Probably.* all for support\|.*Reason: "T-1"/)])
+    expect(read('report.html')).toMatch(/probably requested by[^]*support[^]*T-1[^]*probably requested by[^]*moderator[^]*T-2/)
+  })
+
   it("does not let the enclosed checkpoint pass for the auditor's own", async () => {
     const { cwd, verify, verifyZip } = await download({ roomId: 'managed', checkpoint: earlierNote })
     writeFileSync(join(cwd, 'kept.txt'), earlierNote)

@@ -32,7 +32,7 @@ describe('the service, when determining the outcome of an operation', () => {
     expect(response.body).toMatchObject({ kind, roomId, status: 'accepted', vendor: { errorCode: 0 }, confirmation: null })
 
     const operation = await steps.waitForOutcome(response.body.operationId)
-    expect(operation).toMatchObject({ status: 'confirmed', confirmation: { source: 'reconciliation', attribution: 'unique' } })
+    expect(operation).toMatchObject({ status: 'confirmed', confirmation: { source: 'reconciliation', attribution: 'ambiguous' } })
     expect(operation.confirmation.unverified).toBeUndefined()
     expect(await steps.getRoom(roomId)).toMatchObject({ ...roomAfterSuccess[kind], pendingOperations: [] })
     const history = await steps.getHistory(roomId)
@@ -40,7 +40,8 @@ describe('the service, when determining the outcome of an operation', () => {
     expect(history.at(-1)).toMatchObject({ type: 'RoomObserved' })
     const observed = history.filter(({ source }: { source: string }) => source === 'reconciliation')
     for (const entry of observed) {
-      expect(entry).toMatchObject({ timeSource: 'observed', actor: { kind: 'system' } })
+      const isDatedByOk = entry.type === 'OwnerChanged' || entry.type === 'RoomUpdated'
+      expect(entry).toMatchObject({ timeSource: isDatedByOk ? 'received' : 'observed', actor: { kind: 'system' } })
     }
     expect(observed.map(({ eventId }: { eventId: string }) => eventId)).toContain(operation.confirmation.eventId)
   })

@@ -35,7 +35,7 @@ const statistics = {
 const roomName = 'The last known name of the room in this broadcast.'
 const origin = 'How the ledger learned of the event: callback, command, or reconciliation.'
 const imported = 'True if the event came from an imported file, otherwise NULL.'
-const attribution = 'unique if only one pending operation matched the event, otherwise ambiguous.'
+const attribution = 'ambiguous if the operation is only the probable cause, otherwise unique.'
 const notBefore = 'If a reconciliation check found the change, the last time at which the room was known to be unchanged.'
 const recordedAt = 'When the ledger recorded the event.'
 

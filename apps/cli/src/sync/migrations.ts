@@ -110,4 +110,6 @@ export const migrations: readonly string[] = [
   'ALTER TABLE coverage_gaps ADD reason text, ADD resolution jsonb',
   // Replacing the function keeps its grants, and the views that use it.
   createHostDays,
+  // Only a command's own callback makes its credit certain.
+  `UPDATE owner_changes SET attribution = 'ambiguous' WHERE attribution = 'unique' AND source = 'reconciliation'`,
 ]

@@ -14,7 +14,7 @@ interface ExportedEvent {
   readonly stream: string
   readonly type: string
   readonly data: DescribedEvent['data']
-  readonly metadata: Pick<DescribedEvent, 'actor' | 'source' | 'operationId'> & {
+  readonly metadata: Pick<DescribedEvent, 'actor' | 'source' | 'timeSource' | 'operationId'> & {
     readonly occurredAt?: string
     readonly recordedAt: string
   }
@@ -36,9 +36,9 @@ export const AccountEvents = ({ account }: { readonly account: string }) => {
   const columns: readonly TableColumn<ExportedEvent>[] = [
     {
       title: history.event,
-      cell: ({ id, type, data, metadata: { actor, source, operationId } }) => (
+      cell: ({ id, type, data, metadata: { actor, source, timeSource, operationId } }) => (
         <EventLink eventId={id}>
-          <EventSummary event={{ type, data, actor, source, operationId }} />
+          <EventSummary event={{ type, data, actor, source, timeSource, operationId }} />
         </EventLink>
       ),
     },

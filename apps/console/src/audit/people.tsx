@@ -79,7 +79,7 @@ const Activity = ({ person }: { readonly person: string }) => {
           {status && (
             <Badge tone={toneByStatus[status]}>{call && webhook === undefined ? audit.denied : operations.statuses[status]}</Badge>
           )}
-          <DoubtLine doubtful={doubtful} isDestroy={type === 'RoomDestructionRequested'} />
+          <DoubtLine doubtful={doubtful} isDestroy={type === 'RoomDestructionRequested'} isRejected={status === 'rejected'} />
         </>
       ),
     },

@@ -84,13 +84,14 @@ export const ProgressLine = ({ operation, withRoom }: { readonly operation: Oper
     }
   }, [hasEnded, queryClient, roomId])
   const isRejected = status === 'rejected'
-  const detail = confirmation?.source === 'reconciliation' ? texts.confirmedByCheck : texts.statusDetails[status]
+  const checkDetail = confirmation?.unverified ? texts.unverified(confirmation.unverified) : texts.confirmedByCheck
+  const detail = confirmation?.source === 'reconciliation' ? checkDetail : texts.statusDetails[status]
   return (
     <p className="progress">
       {withRoom && <RoomLink roomId={roomId} />} {texts.kinds[kind]} <Badge tone={toneByStatus[status]}>{texts.statuses[status]}</Badge>{' '}
       <span className="quiet">{(isRejected && texts.causes[cause ?? '']) || detail}</span>{' '}
       {isRejected && vendor?.errorCode ? <VendorError vendor={vendor} /> : null} <RetryButton operation={operation} />
-      <DoubtLine doubtful={doubtful} isDestroy={kind === 'destroy-room'} />
+      <DoubtLine doubtful={doubtful} isDestroy={kind === 'destroy-room'} isRejected={isRejected} />
     </p>
   )
 }

@@ -72,8 +72,7 @@ export const ActorLabel = ({ actor, source, requestedBy, reason, reasonErased, a
     <>
       {requestedBy ? (
         <span className="line" title={formatCredential(requestedBy)}>
-          {texts.requestedBy(requestedBy)}
-          {attribution === 'ambiguous' && ` ${texts.ambiguous}`}
+          {attribution === 'ambiguous' ? texts.probablyRequestedBy(requestedBy) : texts.requestedBy(requestedBy)}
         </span>
       ) : actor.kind === 'account' ? (
         <Id value={actor.id}>

@@ -35,6 +35,7 @@ export interface DescribedEvent {
   readonly operationId?: string | undefined
   readonly attribution?: 'unique' | 'ambiguous' | undefined
   readonly source?: 'callback' | 'command' | 'reconciliation' | undefined
+  readonly timeSource?: string | undefined
 }
 
 /** Each of these types must have a sentence of its own. Any other type gets a generic sentence. */
@@ -48,13 +49,14 @@ type SummarizedType =
 
 const actorKinds = { app_user: 'account', api_key: 'apiClient', system: 'system', unknown: undefined } as const
 
-export const fromFeedEvent = ({ type, data, authtype, authid, origin, operationid }: Schemas['CloudEvent']): DescribedEvent => {
+export const fromFeedEvent = ({ type, data, authtype, authid, origin, timesource, operationid }: Schemas['CloudEvent']): DescribedEvent => {
   const kind = actorKinds[authtype]
   return {
     type: type.replace('room-ledger.', ''),
     data: data as EventData,
     actor: kind && { kind, id: authid },
     source: origin,
+    timeSource: timesource,
     operationId: operationid,
   }
 }
@@ -93,6 +95,9 @@ export const useEventDescriptions = () => {
     const who = data.requestedBy ? describeRequester(data.requestedBy) : reportedActor
     const owner = data.owner && markName(data.owner)
     const isFoundByCheck = source === 'reconciliation'
+    if (isFoundByCheck && event.timeSource === 'received' && event.operationId !== undefined) {
+      return texts.okFinding
+    }
     switch (type) {
       case 'RoomCreated':
         return texts.created(who, owner === who ? undefined : owner)

@@ -10,7 +10,7 @@ import { EventSummary } from './event-summary.js'
 import { EventValues } from './event-values.js'
 import { StoredEventJson, useStoredEvent } from './stored-event.js'
 
-interface EventMetadata extends Pick<DescribedEvent, 'actor' | 'source' | 'operationId' | 'attribution'> {
+interface EventMetadata extends Pick<DescribedEvent, 'actor' | 'source' | 'timeSource' | 'operationId' | 'attribution'> {
   readonly occurredAt?: string
   readonly occurredAfter?: string
 }
@@ -34,8 +34,16 @@ const EventDetails = ({ event }: { readonly event: Schemas['KeptEvent'] }) => {
   const storedData = content.data as EventData
   const data = { ...storedData, requestedBy: event.requestedBy ?? storedData.requestedBy }
   const isReasonErased = event.reasonErased ?? data.reason === null
-  const { actor, source, attribution, occurredAt, occurredAfter, operationId = data.operationId } = content.metadata as EventMetadata
-  const describedEvent = { type: content.type, data, actor, source, operationId, attribution }
+  const {
+    actor,
+    source,
+    timeSource,
+    attribution,
+    occurredAt,
+    occurredAfter,
+    operationId = data.operationId,
+  } = content.metadata as EventMetadata
+  const describedEvent = { type: content.type, data, actor, source, timeSource, operationId, attribution }
   const roomId = getRoomIdOfStream(content.stream) ?? storedData.roomId
   const reference = { occurredAt: occurredAt ?? recordedAt, eventId: content.id }
   const within = occurredAt && occurredAfter ? { after: occurredAfter, by: occurredAt } : undefined

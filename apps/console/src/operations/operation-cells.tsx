@@ -28,7 +28,7 @@ export const OperationStatus = ({ operation: { kind, status, confirmation, doubt
         </span>
       )}
       {confirmation?.unverified && <span className="line quiet">{texts.unverified(confirmation.unverified)}</span>}
-      <DoubtLine doubtful={doubtful} isDestroy={kind === 'destroy-room'} />
+      <DoubtLine doubtful={doubtful} isDestroy={kind === 'destroy-room'} isRejected={status === 'rejected'} />
     </>
   )
 }

@@ -120,7 +120,7 @@ export const OwnersTable = ({ owners }: { readonly owners: readonly Owner[] }) =
                 {texts.recorded} <Time at={recordedAt} />
               </span>
             )}
-            {timeSource === 'received' && <span className="line quiet">{texts.receiptTime}</span>}
+            {timeSource === 'received' && <span className="line quiet">{source === 'callback' ? texts.receiptTime : texts.okTime}</span>}
           </>
         )
       },

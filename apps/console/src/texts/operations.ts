@@ -60,7 +60,10 @@ export const operationsPageTexts = {
     confirmedByCheck: ['A check with the vendor found the room as requested.', '向服务商核对时，房间已是所请求的状态。'],
     /** Messages for failures that the vendor's response does not explain. A cause that is not listed is displayed by its API name. */
     causes: {
-      'accepted-but-not-done': ['The vendor returned OK but did not apply the change.', '服务商返回了 OK，但没有执行变更。'],
+      'accepted-but-not-done': [
+        'The vendor returned OK, but the room does not show the change.',
+        '服务商返回了 OK，但房间没有体现该变更。',
+      ],
       'not-as-requested': [
         'The vendor’s response was unclear. A later check showed that the change was not applied.',
         '服务商没有明确响应。随后的核对显示变更未生效。',
@@ -72,6 +75,10 @@ export const operationsPageTexts = {
       isDestroy
         ? ['Doubtful: the room has ended, but its host may have ended it.', '存疑：房间已结束，但可能是主播自己结束的。']
         : ['Doubtful: the room is as requested, but someone else may have changed it.', '存疑：房间已符合请求，但可能是其他人更改的。'],
+    doubtfulRejection: [
+      'Doubtful: the change may have been made and undone without a callback.',
+      '存疑：变更可能已生效，又在没有回调的情况下被撤销。',
+    ],
     emptyForBroadcast: ['No operations in this broadcast.', '本场直播没有操作。'],
     throttledAttempts: ['Throttled attempts', '被限流的尝试'],
     retriedOptions: { false: ['Hide if the retry succeeded', '重试成功则隐藏'], true: ['Only if the retry succeeded', '仅显示重试成功的'] },

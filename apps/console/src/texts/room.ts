@@ -114,6 +114,7 @@ export const roomTexts = {
     inferred: ['Inferred', '推断'],
     inferredDetail: ['The next change names this account as the previous owner.', '下一次变更称此账号为前任房主。'],
     recorded: ['recorded', '记录于'],
+    okTime: ['the vendor accepted the command, but sent no callback', '服务商已接受命令，但未收到回调'],
     receiptTime: ['time is when the callback arrived', '以收到时间为准'],
   },
   history: {

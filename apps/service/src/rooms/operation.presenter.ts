@@ -1,20 +1,21 @@
 import { encodeRoomPosition, wasThrottled, type RoomBeforeOperation } from '#ledger'
 import { Problem, type ProblemOptions } from '#platform'
-import { isDoubtfulOperation, notAppliedRejectionCause, type Operation } from '#room'
+import { getConfirmation, isDoubtfulOperation, notAppliedRejectionCause, type Operation } from '#room'
 import { describeVendorError } from '../common/errors/vendor-problem.js'
 
 export interface PresentedOperation extends ReturnType<typeof presentOperation>, Partial<RoomBeforeOperation> {}
 
 interface DoubtMark {
   /**
-   * Present for a confirmed operation that may have had no effect. The room is as requested, but the vendor did not respond with OK, and no
-   * callback is certainly the operation's own. A destroy without an OK is always doubtful.
+   * Present if the status may be wrong. A confirmed operation may have had no effect: the room is as requested, but the vendor did not respond
+   * with OK, and no callback is certainly the operation's own. A destroy without an OK is always doubtful. A transfer or an edit that is
+   * rejected as `accepted-but-not-done` may have been done and undone unseen.
    */
   readonly doubtful?: true
 }
 
 export const presentOperation = (operation: Operation) => {
-  const { operationId, roomId, kind, status, requestedBy, requestedAt, reason, parameters, vendor, confirmation, cause } = operation
+  const { operationId, roomId, kind, status, requestedBy, requestedAt, reason, parameters, vendor, cause } = operation
   const position = encodeRoomPosition(roomId, operation.revision)
   const erasureMark: Pick<Operation, 'reasonErased'> = operation.reasonErased ? { reasonErased: true } : {}
   const doubtMark: DoubtMark = isDoubtfulOperation(operation) ? { doubtful: true } : {}
@@ -30,7 +31,7 @@ export const presentOperation = (operation: Operation) => {
     parameters,
     position,
     vendor,
-    confirmation,
+    confirmation: getConfirmation(operation),
     cause,
     ...doubtMark,
   }

@@ -274,7 +274,7 @@ export interface paths {
     put?: never
     /**
      * Reconcile a room with the vendor now
-     * @description Fetches the room from the vendor and records any differences. A room that is not in the ledger yet is added. Returns the updated room. `reconciliation` has the outcome (`adopted`, `changed`, or `unchanged`) and any newly recorded events.
+     * @description Fetches the room from the vendor and records any differences. A room that is not in the ledger yet is added. If the read would reverse a callback of the last 10 s, it is repeated after 10 s. Returns the updated room. `reconciliation` has the outcome (`adopted`, `changed`, or `unchanged`) and any newly recorded events.
      */
     post: operations['reconcileRoom']
     delete?: never
@@ -2693,16 +2693,18 @@ export interface components {
       to: string
       /**
        * Format: date-time
-       * @description The last time at which the previous value was known to be current. Set only if `timeSource` is `observed`.
+       * @description The last time at which the previous value was known to be current. Set only for the facts of a reconciliation check.
        */
       occurredAfter?: string
       /**
-       * @description Where the value of `occurredAt` came from.
+       * @description Where the value of `occurredAt` came from. With the source `reconciliation`, `received` is the time of the vendor's OK to a command.
        * @enum {string}
        */
       timeSource: 'eventTime' | 'createTime' | 'received' | 'observed'
       /** @enum {string} */
       source: 'callback' | 'command' | 'reconciliation'
+      /** @description The operation that this event confirms. The link is inferred; see `attribution`. */
+      operationId?: string
       /**
        * Format: date-time
        * @description The vendor's timestamp, if it was implausible and was not used for `occurredAt`. A time after the year 9999 is shown as the last millisecond of that year.
@@ -2715,10 +2717,8 @@ export interface components {
       clockOffsetMs?: number
       /** @description Who caused the event: a vendor account, an API client (of this service or of the vendor's REST API), or the system. */
       actor: components['schemas']['Actor']
-      /** @description The operation that this event confirms. The link is inferred; see `attribution`. */
-      operationId?: string
       /**
-       * @description `ambiguous` if another pending operation also matched this event, otherwise `unique`.
+       * @description `ambiguous` if the operation is only the probable cause: another one also matched, or the event is a finding and not its callback.
        * @enum {string}
        */
       attribution?: 'unique' | 'ambiguous'
@@ -2806,16 +2806,18 @@ export interface components {
       to: string
       /**
        * Format: date-time
-       * @description The last time at which the previous value was known to be current. Set only if `timeSource` is `observed`.
+       * @description The last time at which the previous value was known to be current. Set only for the facts of a reconciliation check.
        */
       occurredAfter?: string
       /**
-       * @description Where the value of `occurredAt` came from.
+       * @description Where the value of `occurredAt` came from. With the source `reconciliation`, `received` is the time of the vendor's OK to a command.
        * @enum {string}
        */
       timeSource: 'eventTime' | 'createTime' | 'received' | 'observed'
       /** @enum {string} */
       source: 'callback' | 'command' | 'reconciliation'
+      /** @description The operation that this event confirms. The link is inferred; see `attribution`. */
+      operationId?: string
       /**
        * Format: date-time
        * @description The vendor's timestamp, if it was implausible and was not used for `occurredAt`. A time after the year 9999 is shown as the last millisecond of that year.
@@ -2828,10 +2830,8 @@ export interface components {
       clockOffsetMs?: number
       /** @description Who caused the event: a vendor account, an API client (of this service or of the vendor's REST API), or the system. */
       actor: components['schemas']['Actor']
-      /** @description The operation that this event confirms. The link is inferred; see `attribution`. */
-      operationId?: string
       /**
-       * @description `ambiguous` if another pending operation also matched this event, otherwise `unique`.
+       * @description `ambiguous` if the operation is only the probable cause: another one also matched, or the event is a finding and not its callback.
        * @enum {string}
        */
       attribution?: 'unique' | 'ambiguous'
@@ -3142,7 +3142,7 @@ export interface components {
       life: number
       eventId: string
       /**
-       * @description Where the value of `occurredAt` came from.
+       * @description Where the value of `occurredAt` came from. With the source `reconciliation`, `received` is the time of the vendor's OK to a command.
        * @enum {string}
        */
       timeSource: 'eventTime' | 'createTime' | 'received' | 'observed'
@@ -3249,7 +3249,7 @@ export interface components {
       statistics: null | components['schemas']['Statistics']
       /** @enum {string|null} */
       statisticsSource: 'callback' | 'command' | null
-      /** @description True if the exact time of the start, the end, or an owner change is unknown. */
+      /** @description True if the exact time of the start, the end, or an owner change is unknown, or if the broadcast may have had a break. */
       uncertain: boolean
       /**
        * Format: date-time
@@ -4200,7 +4200,7 @@ export interface components {
       /** @description The ID of the operation that this event belongs to. */
       operationid?: string
       /**
-       * @description Set on room events that confirm an operation. It is `ambiguous` if another operation could also have caused the event.
+       * @description Set on room events that are linked to an operation. It is `ambiguous` if that operation is only the probable cause.
        * @enum {string}
        */
       attribution?: 'unique' | 'ambiguous'
@@ -4530,7 +4530,7 @@ export interface components {
       life: number
       eventId: string
       /**
-       * @description Where the value of `occurredAt` came from.
+       * @description Where the value of `occurredAt` came from. With the source `reconciliation`, `received` is the time of the vendor's OK to a command.
        * @enum {string}
        */
       timeSource: 'eventTime' | 'createTime' | 'received' | 'observed'
@@ -4543,7 +4543,10 @@ export interface components {
     }
     Confirmation: {
       eventId: string
-      /** @enum {string} */
+      /**
+       * @description `ambiguous` if the operation is only the probable cause: another one may have caused its callback, or its callback is missing.
+       * @enum {string}
+       */
       attribution: 'unique' | 'ambiguous'
       /** @description The requested fields that were not confirmed by a callback or a reconciliation check. */
       unverified?: string[]
@@ -4561,7 +4564,7 @@ export interface components {
       source: 'callback' | 'command' | 'reconciliation'
     }
     Operation: {
-      /** @description Present for a confirmed operation that may have had no effect. The room is as requested, but the vendor did not respond with OK, and no callback is certainly the operation's own. A destroy without an OK is always doubtful. */
+      /** @description Present if the status may be wrong. A confirmed operation may have had no effect: the room is as requested, but the vendor did not respond with OK, and no callback is certainly the operation's own. A destroy without an OK is always doubtful. A transfer or an edit that is rejected as `accepted-but-not-done` may have been done and undone unseen. */
       doubtful?: boolean
       operationId: string
       roomId: string
@@ -4806,16 +4809,18 @@ export interface components {
           type: string
           /**
            * Format: date-time
-           * @description The last time at which the previous value was known to be current. Set only if `timeSource` is `observed`.
+           * @description The last time at which the previous value was known to be current. Set only for the facts of a reconciliation check.
            */
           occurredAfter?: string
           /**
-           * @description Where the value of `occurredAt` came from.
+           * @description Where the value of `occurredAt` came from. With the source `reconciliation`, `received` is the time of the vendor's OK to a command.
            * @enum {string}
            */
           timeSource: 'eventTime' | 'createTime' | 'received' | 'observed'
           /** @enum {string} */
           source: 'callback' | 'command' | 'reconciliation'
+          /** @description The operation that this event confirms. The link is inferred; see `attribution`. */
+          operationId?: string
           /**
            * Format: date-time
            * @description The vendor's timestamp, if it was implausible and was not used for `occurredAt`. A time after the year 9999 is shown as the last millisecond of that year.
@@ -4828,10 +4833,8 @@ export interface components {
           clockOffsetMs?: number
           /** @description Who caused the event: a vendor account, an API client (of this service or of the vendor's REST API), or the system. */
           actor: components['schemas']['Actor']
-          /** @description The operation that this event confirms. The link is inferred; see `attribution`. */
-          operationId?: string
           /**
-           * @description `ambiguous` if another pending operation also matched this event, otherwise `unique`.
+           * @description `ambiguous` if the operation is only the probable cause: another one also matched, or the event is a finding and not its callback.
            * @enum {string}
            */
           attribution?: 'unique' | 'ambiguous'
@@ -6357,11 +6360,11 @@ export interface operations {
            *           "type": "OwnerChanged",
            *           "timeSource": "eventTime",
            *           "source": "callback",
+           *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
            *           "actor": {
            *             "kind": "account",
            *             "id": "alice"
            *           },
-           *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
            *           "revision": 4
            *         }
            *       ],
@@ -6444,11 +6447,11 @@ export interface operations {
            *           "to": "bob",
            *           "timeSource": "eventTime",
            *           "source": "callback",
+           *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
            *           "actor": {
            *             "kind": "account",
            *             "id": "alice"
            *           },
-           *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
            *           "since": "2026-03-26T17:29:16.000Z",
            *           "reason": "Handed over for the evening",
            *           "link": "first",
@@ -8592,11 +8595,11 @@ export interface operations {
            *           "to": "bob",
            *           "timeSource": "eventTime",
            *           "source": "callback",
+           *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
            *           "actor": {
            *             "kind": "account",
            *             "id": "alice"
            *           },
-           *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
            *           "since": "2026-03-26T17:29:16.000Z",
            *           "reason": "Handed over for the evening",
            *           "link": "first",
@@ -8691,11 +8694,11 @@ export interface operations {
            *           "to": "bob",
            *           "timeSource": "eventTime",
            *           "source": "callback",
+           *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
            *           "actor": {
            *             "kind": "account",
            *             "id": "alice"
            *           },
-           *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
            *           "since": "2026-03-26T17:29:16.000Z",
            *           "reason": "Handed over for the evening",
            *           "link": "first",
@@ -8905,11 +8908,11 @@ export interface operations {
            *           "to": "bob",
            *           "timeSource": "eventTime",
            *           "source": "callback",
+           *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
            *           "actor": {
            *             "kind": "account",
            *             "id": "alice"
            *           },
-           *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
            *           "since": "2026-03-26T17:29:16.000Z",
            *           "reason": "Handed over for the evening",
            *           "link": "first",

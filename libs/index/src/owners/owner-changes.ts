@@ -1,5 +1,5 @@
 import { packTime } from '#index/projectors'
-import type { OwnerChange, StatedReason } from '#room'
+import { getFactAttribution, type OwnerChange, type StatedReason } from '#room'
 import { requesterColumns } from '../common/filters.js'
 import {
   matchAnyColumn,
@@ -46,12 +46,15 @@ const lastKnownOwner = `coalesce(
 /** These fields are read with the page, so that a new room name or a late fact does not rewrite other rows. */
 export const ownerChangeView = `view, ${roomName} AS room_name_json, iif(from_account IS NULL, ${lastKnownOwner}, NULL) AS last_known_owner`
 
-export const toOwnerChange = (row: Row): IndexedOwnerChange =>
-  Object.assign(
-    parseViewColumn<IndexedOwnerChange>(row),
+export const toOwnerChange = (row: Row): IndexedOwnerChange => {
+  const change = parseViewColumn<IndexedOwnerChange>(row)
+  return Object.assign(
+    change,
     { roomName: JSON.parse(String(row['room_name_json'])) as string | null },
     row['last_known_owner'] === null ? undefined : { lastKnownOwner: String(row['last_known_owner']) },
+    change.attribution && { attribution: getFactAttribution(change, ['owner']) },
   )
+}
 
 /** Builds the query for a page of owner changes. Each filter has an index in the order of the list. */
 export const buildOwnerChangesQuery = (filter: OwnerChangeFilter & Pick<PageRequest, 'cursor'>): PagedQuery => {

@@ -1,5 +1,5 @@
 import type { OwnersPage } from '#ledger'
-import { describeTimeBounds, defaultLateCallbackMs, formatCredential, type RoomEventMetadata, type TimeBounds } from '#room'
+import { describeTimeBounds, defaultLateCallbackMs, formatCredential, isOkFinding, type RoomEventMetadata, type TimeBounds } from '#room'
 import { html, type Html } from '../../../common/html.js'
 import type { TimeFormatter } from '../time-formatter.js'
 
@@ -69,12 +69,12 @@ const renderReason = ({ reason, reasonErased }: Evidence): Html | string => {
   return reason === undefined ? 'none given' : html`<q>${reason}</q>`
 }
 
-const renderActor = ({ actor: { kind, id }, source }: Evidence): Html | string => {
+const renderActor = ({ actor: { kind, id }, source, timeSource }: Evidence): Html | string => {
   if (kind !== 'system') {
     return html`by <bdi>${id}</bdi>${kind === 'apiClient' && ' (API)'}`
   }
   if (source !== 'callback') {
-    return 'found by a check'
+    return isOkFinding({ source, timeSource }) ? 'accepted by the vendor, but not reported' : 'found by a check'
   }
   return id === 'unknown' ? 'by an unknown actor' : 'by the vendor'
 }
@@ -104,7 +104,7 @@ const renderEvidence = (evidence: Evidence, occurredAt: string | null, formatTim
   const delayMs = isDelayKnown ? Date.parse(recordedAt) + clockOffsetMs - Date.parse(occurredAt) : 0
   const isLate = late || delayMs > defaultLateCallbackMs
   const channel = source === 'callback' ? 'by callback' : 'by check'
-  return html`${formatTimes(recordedAt)}${imported && html` <mark>imported</mark>`}${isLate && html` <mark>late</mark>`}${timeSource === 'received' && html` <mark>time of receipt</mark>`}
+  return html`${formatTimes(recordedAt)}${imported && html` <mark>imported</mark>`}${isLate && html` <mark>late</mark>`}${timeSource === 'received' && source === 'callback' && html` <mark>time of receipt</mark>`}
 <small>${delayMs > 0 && `${formatDuration(delayMs)} later, `}${imported ? 'from a file' : channel}${index !== undefined && `, event ${index + 1}`}</small>
 ${claimedAt !== undefined && html`<small>The vendor's timestamp, ${formatTimes(claimedAt)}, is implausible.</small>`}
 <small><code>${eventId}</code></small>`
