@@ -5,7 +5,7 @@ import { listStories } from './stories.js'
 
 const cases = [
   { mode: 'one fault', count: 1_844 },
-  { mode: 'outage', count: 340 },
+  { mode: 'outage', count: 366 },
   { mode: 'ignored command', count: 267 },
 ] as const
 

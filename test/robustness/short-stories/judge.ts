@@ -80,11 +80,16 @@ const judgeCallback = (played: PlayedStory, step: PlayedStep, number: number): s
   ]
 }
 
+/** A check also adds the values that were unknown, which nobody has changed. */
+const reportsChange = ({ type, changes }): boolean => type !== 'RoomObserved' || changes.some(({ before }) => before !== null)
+
 /** Only a callback makes a credit certain. */
 const judgeFindings = (played: PlayedStory): string[] => {
   const { history, trail } = played.record
-  return [...history.filter(({ changes }) => changes.length > 0), ...trail.items].flatMap(({ source, operationId, attribution }) => {
-    const isWrong = source === 'reconciliation' && operationId !== undefined && !mayBeWrong(played, attribution)
+  return [...history.filter(reportsChange), ...trail.items].flatMap(({ source, operationId, attribution }) => {
+    const hadEffect = played.steps.some((step) => step.operationId === operationId && step.hadEffect)
+    const isRight = attribution === 'ambiguous' && hadEffect
+    const isWrong = source === 'reconciliation' && operationId !== undefined && !isRight && !mayBeWrong(played, attribution)
     return isWrong ? [`a finding names ${describeCause(played, operationId)} as ${attribution}`] : []
   })
 }
@@ -103,7 +108,7 @@ const judgeStatus = (played: PlayedStory, step: PlayedStep, number: number): str
     ]
   }
   // A change that was undone unseen leaves the same evidence as a command that the vendor ignored.
-  const mayLookIgnored = isLost(step) && laterSteps.some(isLost)
+  const mayLookIgnored = step.reportedAt === undefined && laterSteps.some(isLost)
   const mayBeDoubtful = isRejected ? mayLookIgnored : fault?.isUnclear && (kind === 'end' || step.reportedAt === undefined)
   const isCertain = confirmation?.attribution === 'unique'
   return [
@@ -121,8 +126,10 @@ const judgeCommand = (played: PlayedStory, step: PlayedStep, number: number): st
   const operation = findOperation(played, step)
   const namesCommand = ({ to, reason }) => to === step.step.value && reason === getReason(number - 1)
   const belongsInTrail = step.hadEffect && step.step.kind === 'transfer' && !looksHarmless(played, number - 1)
+  // A room that has ended keeps the values of its last step.
+  const lastOpenIndex = played.steps.findLastIndex(({ after }, index) => index < number - 1 && after.isOpen)
   const isEarlierValueWrong = (field: Field): boolean =>
-    operation[field] !== null && operation[field] !== step.before[field] && (number === 1 || wasEverShown(played, number - 2, field))
+    operation[field] !== null && operation[field] !== step.before[field] && wasEverShown(played, lastOpenIndex, field)
   return [
     ...judgeStatus(played, step, number),
     belongsInTrail && !played.record.trail.items.some(namesCommand) && `the trail lacks command ${number}`,
@@ -143,12 +150,10 @@ export const listErrors = (played: PlayedStory): string[] => {
 
 const listStepWarnings = (played: PlayedStory, step: PlayedStep, number: number): string[] => {
   const operation = findOperation(played, step)
-  // If the room ends first, it depends on the lag of the room index whether a check precedes the late callback.
-  const isUnverified = operation?.confirmation?.unverified && !step.step.fault?.callbackDelayMs
   return [
     findCallback(played, step)?.attribution === 'ambiguous' && `callback ${number} is ambiguous`,
     operation?.doubtful && `command ${number} is doubtful`,
-    isUnverified && `command ${number} is unverified`,
+    operation?.confirmation?.unverified && `command ${number} is unverified`,
   ]
 }
 

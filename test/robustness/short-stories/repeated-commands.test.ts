@@ -22,7 +22,6 @@ const stories = {
   'a transfer loses its callback, and the room is handed back': {
     steps: [withFault(transfer, faults.lost), handBack, transfer],
     callbacks: [0, 3],
-    errors: ['the trail lacks command 1'],
   },
   "a transfer's callback is 8 s late, and the room is handed back": {
     steps: [withFault(transfer, { callbackDelayMs: 8_000 }), { ...handBack, afterMs: 3_000 }, { ...transfer, afterMs: 3_000 }],
@@ -35,26 +34,24 @@ const stories = {
   "a transfer fails, and its repetition's callback is 20 s late": {
     steps: [withFault(transfer, faults.failed), withFault(transfer, { callbackDelayMs: 20_000 })],
     callbacks: [2],
-    // The history keeps the finding of the first command's check.
-    errors: ['a finding names command 1'],
   },
   "a transfer's callback is still on its way": {
     steps: [withFault(transfer, { callbackDelayMs: 2_000 }), { ...transfer, afterMs: 1_000 }],
     callbacks: [1],
   },
-  'an accepted edit loses its callback, and the vendor reports its repetition': {
-    steps: loseAndRepeat(edit),
+  'an accepted edit loses its callback, and the vendor reports its repetition': { steps: loseAndRepeat(edit), callbacks: [2] },
+  'an accepted transfer loses its callback, and the vendor reports its repetition': { steps: loseAndRepeat(transfer), callbacks: [2] },
+  'the vendor dates a lone command 4 s after its response': {
+    steps: [withFault(transfer, { eventTimeErrorMs: 4_000 })],
     callbacks: [1],
-    // A stated limit: only the repetition's callback shows the lost edit.
-    errors: ['the title before command 2 is red'],
+    // The ledger trusts the vendor's time.
+    errors: ['the owner after step 1 is ann'],
   },
-  'an accepted transfer loses its callback, and the vendor reports its repetition': { steps: loseAndRepeat(transfer), callbacks: [1] },
-  'the vendor dates a lone command 4 s after its response': { steps: [withFault(transfer, { eventTimeErrorMs: 4_000 })], callbacks: [1] },
   'a slow callback without a time arrives just after the repetition': {
     steps: [withFault(transfer, { eventTimeErrorMs: null, callbackDelayMs: 4_500 }), transfer],
     callbacks: [1],
     // Such a callback is dated by its receipt.
-    errors: ['the owner before command 2 is ann'],
+    errors: ['the owner after step 1 is ann', 'the owner before command 2 is ann'],
   },
 }
 
