@@ -108,7 +108,7 @@ const judgeStatus = (played: PlayedStory, step: PlayedStep, number: number): str
     ]
   }
   // A change that was undone unseen leaves the same evidence as a command that the vendor ignored.
-  const mayLookIgnored = step.reportedAt === undefined && laterSteps.some(isLost)
+  const mayLookIgnored = step.reportedAt === undefined && laterSteps.some((later) => later.step.fault?.losesCallback)
   const mayBeDoubtful = isRejected ? mayLookIgnored : fault?.isUnclear && (kind === 'end' || step.reportedAt === undefined)
   const isCertain = confirmation?.attribution === 'unique'
   return [
