@@ -9,6 +9,8 @@ const intendedDifferences: readonly RegExp[] = [
   /^\/problems\/[\w-]+\.answer\.(title|meaning) was "[^"]+" and is "[^"]+"$/,
   // The descriptions in event schemas may also be reworded.
   /^\/schemas\/\w+\/\d+\.answer\.(properties\.\w+\.)?description was "[^"]+" and is "[^"]+"$/,
+  // Only a command's own callback makes its credit certain.
+  /\.attribution was "unique" and is "ambiguous"$/,
 ]
 
 export const withoutIntendedDifferences = (differences: readonly string[]): readonly string[] =>

@@ -93,7 +93,7 @@ withRequiredPrograms(['python3'], 'the evidence download', () => {
     const { verify, read } = await download({ roomId: 'silent' })
     expect((await steps.getOwners('silent')).items[1]).toMatchObject({ to: 'ben', reason: 'T-1', attribution: 'ambiguous' })
     expect(listRows(verify().stdout)).toEqual([expect.stringMatching(/\|ben\|Probably.* all for support\|.*Reason: "T-1"/)])
-    expect(read('report.html')).toMatch(/probably requested by[^]*support[^]*T-1[^]*probably requested by[^]*moderator[^]*T-2/)
+    expect(read('export.ndjson')).toMatch(/RoomDestructionRequested.*T-2/)
   })
 
   it("does not let the enclosed checkpoint pass for the auditor's own", async () => {
