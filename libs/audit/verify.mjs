@@ -31,6 +31,27 @@ var __toESM = (mod, isNodeMode, target) => (target = mod != null ? __create(__ge
 	value: mod,
 	enumerable: true
 }) : target, mod));
+// libs/formats/src/time-zone.ts
+/** The most recently used formatter. Creating one is slow, and callers usually convert many times in the same zone. */
+var cachedFormat;
+/**
+* Returns how far a time zone is ahead of UTC at the given time, in milliseconds.
+*
+* @param timeZone An IANA name or an offset such as `+08:00`. The default is the computer's time zone.
+*/
+var getUtcOffsetMs = (unixMs, timeZone) => {
+	if (timeZone === void 0) return -new Date(unixMs).getTimezoneOffset() * 6e4;
+	if (cachedFormat?.timeZone !== timeZone) cachedFormat = {
+		timeZone,
+		format: new Intl.DateTimeFormat("en", {
+			timeZone,
+			timeZoneName: "longOffset"
+		})
+	};
+	const [, sign, hours = 0, minutes = 0, seconds = 0] = /GMT([+-])(\d\d):(\d\d)(?::(\d\d))?/.exec(cachedFormat.format.format(unixMs)) ?? [];
+	const offsetSeconds = Number(hours) * 3600 + Number(minutes) * 60 + Number(seconds);
+	return (sign === "-" ? -offsetSeconds : offsetSeconds) * 1e3;
+};
 // libs/formats/src/try-parse-json.ts
 /** Parses JSON, or returns undefined if the text is not valid JSON. */
 var tryParseJson = (text) => {
@@ -179,28 +200,6 @@ var decodeText = (bytes) => legacyHookDecode(bytes, "utf-8");
 var findEncodingProblem = (text) => {
 	if (text.includes("\0")) return "has zero bytes, like UTF-16 without a byte order mark. Save the file as UTF-8";
 	return text.includes("�") ? "is not valid UTF-8. Save the file as UTF-8" : void 0;
-};
-// libs/formats/src/time-zone.ts
-/** The most recently used formatter. Creating one is slow, and callers usually convert many times in the same zone. */
-var cachedFormat;
-/**
-* Returns how far a time zone is ahead of UTC at the given time, in milliseconds. It asks `Intl` instead of `Temporal`, whose
-* polyfill would otherwise be part of the verifier.
-*
-* @param timeZone An IANA name or an offset such as `+08:00`. The default is the computer's time zone.
-*/
-var getUtcOffsetMs = (unixMs, timeZone) => {
-	if (timeZone === void 0) return -new Date(unixMs).getTimezoneOffset() * 6e4;
-	if (cachedFormat?.timeZone !== timeZone) cachedFormat = {
-		timeZone,
-		format: new Intl.DateTimeFormat("en", {
-			timeZone,
-			timeZoneName: "longOffset"
-		})
-	};
-	const [, sign, hours = 0, minutes = 0, seconds = 0] = /GMT([+-])(\d\d):(\d\d)(?::(\d\d))?/.exec(cachedFormat.format.format(unixMs)) ?? [];
-	const offsetSeconds = Number(hours) * 3600 + Number(minutes) * 60 + Number(seconds);
-	return (sign === "-" ? -offsetSeconds : offsetSeconds) * 1e3;
 };
 // libs/platform/src/logging/escape-control-characters.ts
 /**

@@ -41,8 +41,8 @@ const buildCommonJs = async (): Promise<void> => {
     configFile: false,
     envDir: false,
     logLevel: 'warn',
-    // openapi-fetch is bundled, because its CommonJS build has a different default export. The others have no such build.
-    ssr: { noExternal: ['openapi-fetch', 'p-timeout', /^temporal-/] },
+    // openapi-fetch is bundled, because its CommonJS build has a different default export. p-timeout has no such build.
+    ssr: { noExternal: ['openapi-fetch', 'p-timeout'] },
     build: {
       ssr: true,
       outDir,

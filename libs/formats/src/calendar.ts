@@ -1,31 +1,29 @@
-import { Temporal } from 'temporal-polyfill'
+import { getUtcOffsetMs } from './time-zone.js'
 
-// In this file, a time zone is an IANA name or an offset such as `+08:00`. The default is the computer's time zone.
+const dayMs = 24 * 3_600_000
 
-/** `Intl` also knows abbreviations such as JST, which `Temporal` rejects. */
-const toTimeZoneId = (timeZone: string | undefined): string => new Intl.DateTimeFormat('en', { timeZone }).resolvedOptions().timeZone
-
-/** Checks that the text is a date that exists, in the form `2026-03-29`. `Date.parse` would read February 30 as a day in March. */
+/** Checks that the text is a date that exists, in the form `2026-03-29`. `Date.parse` alone would read February 30 as a day in March. */
 export const isCalendarDate = (text: string): boolean => {
-  try {
-    return /^\d{4}-\d\d-\d\d$/.test(text) && Temporal.PlainDate.from(text).toString() === text
-  } catch {
-    return false
-  }
+  const timestamp: string | null = new Date(`${text}T00:00Z`).toJSON()
+  return /^\d{4}-\d\d-\d\d$/.test(text) && timestamp?.startsWith(text) === true
+}
+
+/** Reads a local time with the UTC offsets of the day before and the day after, because daylight saving time may begin or end near it. */
+const listCandidates = (wallClockMs: number, timeZone: string | undefined): readonly number[] => {
+  const offsets = new Set([wallClockMs - dayMs, wallClockMs + dayMs].map((time) => getUtcOffsetMs(time, timeZone)))
+  return [...offsets].map((offset) => wallClockMs - offset).toSorted((a, b) => a - b)
 }
 
 /** Returns when a date such as `2026-03-29` starts in a time zone, in Unix milliseconds. */
-export const getStartOfDay = (date: string, timeZone?: string): number =>
-  Temporal.PlainDate.from(date).toZonedDateTime(toTimeZoneId(timeZone)).epochMilliseconds
+export const getStartOfDay = (date: string, timeZone?: string): number => {
+  const utcMidnight = Date.parse(date)
+  return Math.min(...listCandidates(utcMidnight, timeZone).filter((time) => time + getUtcOffsetMs(time, timeZone) >= utcMidnight))
+}
 
 /**
- * Returns the instants at which a time zone's clocks show a time such as `2026-03-29T02:30`, in Unix milliseconds. There are two in the hour
- * that repeats when clocks are set back, and none in the hour that is skipped.
+ * Returns the instants at which a time zone's clocks show a time, in Unix milliseconds. There are two in the hour that repeats when clocks
+ * are set back, and none in the hour that is skipped.
+ * @param wallClockMs The local time, parsed as if it were UTC.
  */
-export const findInstants = (dateTime: string, timeZone?: string): readonly number[] => {
-  const wallClock = Temporal.PlainDateTime.from(dateTime)
-  const instants = (['earlier', 'later'] as const)
-    .map((disambiguation) => wallClock.toZonedDateTime(toTimeZoneId(timeZone), { disambiguation }))
-    .filter((time) => time.toPlainDateTime().equals(wallClock))
-  return [...new Set(instants.map(({ epochMilliseconds }) => epochMilliseconds))]
-}
+export const findInstants = (wallClockMs: number, timeZone?: string): readonly number[] =>
+  listCandidates(wallClockMs, timeZone).filter((time) => time + getUtcOffsetMs(time, timeZone) === wallClockMs)

@@ -2,8 +2,7 @@
 let cachedFormat: { readonly timeZone: string; readonly format: Intl.DateTimeFormat } | undefined
 
 /**
- * Returns how far a time zone is ahead of UTC at the given time, in milliseconds. It asks `Intl` instead of `Temporal`, whose
- * polyfill would otherwise be part of the verifier.
+ * Returns how far a time zone is ahead of UTC at the given time, in milliseconds.
  *
  * @param timeZone An IANA name or an offset such as `+08:00`. The default is the computer's time zone.
  */

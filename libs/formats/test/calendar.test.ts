@@ -18,7 +18,7 @@ it.each([
   ['2026-03-29T03:30', ['2026-03-29T01:30:00.000Z']],
   ['2026-10-25T02:30', ['2026-10-25T00:30:00.000Z', '2026-10-25T01:30:00.000Z']],
 ])('finds the instants of %s in Berlin', (dateTime, instants) => {
-  expect(findInstants(dateTime, 'Europe/Berlin').map(toIso)).toEqual(instants)
+  expect(findInstants(Date.parse(`${dateTime}Z`), 'Europe/Berlin').map(toIso)).toEqual(instants)
 })
 
 it('accepts only dates that exist, with dashes', () => {

@@ -27,7 +27,7 @@ export const parseTimeCandidates = (text: string, zone: TimeZoneChoice): readonl
   if (hasOffset) {
     return [new Date(wallClock).toISOString()]
   }
-  return findInstants(new Date(wallClock).toISOString().slice(0, -1), timeZone).map((time) => new Date(time).toISOString())
+  return findInstants(wallClock, timeZone).map((time) => new Date(time).toISOString())
 }
 
 /** Returns the instant that the text refers to, or undefined if the text is invalid or ambiguous. See `parseTimeCandidates`. */
