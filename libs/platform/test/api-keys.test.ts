@@ -31,6 +31,8 @@ describe('the API key registry', () => {
 
   it.each<[string, unknown, RegExp]>([
     ['invalid JSON', '[{', /cannot be read as JSON: syntax error$/],
+    ['UTF-16 without a byte order mark', '[\0]\0', /UTF-16 without a byte order mark/],
+    ['an ID in a Windows code page', [{ ...reader, id: 'b\uFFFDro' }], /is not valid UTF-8/],
     ['an object instead of an array', {}, /must contain a JSON array/],
     ['a string instead of an entry', ['reader'], /entry 1 must be an object/],
     ['a missing ID', [{ ...reader, id: undefined }], /entry 1: id/],

@@ -41,7 +41,7 @@ export class OidcController {
       this.logFailure((error as Error).message, request.ip)
       throw new Problem({ type: 'issuer-unavailable', detail: 'Could not reach the identity provider. Try again shortly.' })
     })
-    cookies.addPending(request, reply, { ...secrets, to })
+    await cookies.addPending(request, reply, { ...secrets, to })
     await reply.redirect(authorizationUrl, 302)
   }
 
@@ -52,7 +52,7 @@ export class OidcController {
     @Res() reply: FastifyReply,
   ): Promise<void> {
     const { cookies } = this.requireOidc()
-    const pending = cookies.takePending(request, reply, String(query['state']))
+    const pending = await cookies.takePending(request, reply, String(query['state']))
     try {
       if (!pending) {
         throw unauthorized(
@@ -62,7 +62,7 @@ export class OidcController {
       const { accessToken, refreshToken, name } = await this.exchangeCode(query, pending, request.ip)
       const credential = { ...(await this.identify({ client: request.ip, authorization: `Bearer ${accessToken}` })), name }
       if (refreshToken === undefined) {
-        this.sessions.begin(request, reply, credential)
+        await this.sessions.begin(request, reply, credential)
       } else {
         await this.sessions.beginRenewable(request, reply, credential, refreshToken)
       }

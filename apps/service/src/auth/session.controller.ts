@@ -66,7 +66,7 @@ export class SessionController {
       throw invalidFieldProblem('apiKey', 'or token is required, but not both')
     }
     const credential = await this.identify({ client: request.ip, authorization: `Bearer ${apiKey ?? token}` })
-    return this.presentSession(this.sessions.begin(request, reply, credential))
+    return this.presentSession(await this.sessions.begin(request, reply, credential))
   }
 
   @Delete()
@@ -74,7 +74,7 @@ export class SessionController {
   @ApiOperation({ summary: 'Sign out' })
   async signOut(@Req() request: FastifyRequest, @Res({ passthrough: true }) reply: FastifyReply): Promise<void> {
     this.sessions.rejectCrossSite(request)
-    this.oidcSignIn?.cookies.noteSignOut(request, reply)
+    await this.oidcSignIn?.cookies.noteSignOut(request, reply)
     await this.sessions.end(request, reply)
   }
 

@@ -27,8 +27,8 @@ export class SignInCookies {
   }
 
   /** Each sign-in has its own cookie, so that several tabs can be at the identity provider at once. */
-  addPending(request: FastifyRequest, reply: FastifyReply, pending: PendingSignIn): void {
-    this.#getPendingCookie(pending.state).write(request, reply, pending, Date.now() + signInTimeoutMs)
+  async addPending(request: FastifyRequest, reply: FastifyReply, pending: PendingSignIn): Promise<void> {
+    await this.#getPendingCookie(pending.state).write(request, reply, pending, Date.now() + signInTimeoutMs)
     // Browsers list the oldest cookie first.
     const earlierNames = request.headers.cookie?.match(pendingName) ?? []
     for (const name of earlierNames.slice(0, 1 - maxPendingSignIns)) {
@@ -37,15 +37,15 @@ export class SignInCookies {
   }
 
   /** Removes the sign-in with this `state` parameter, and returns it unless it has expired. */
-  takePending(request: FastifyRequest, reply: FastifyReply, state: string): PendingSignIn | undefined {
+  async takePending(request: FastifyRequest, reply: FastifyReply, state: string): Promise<PendingSignIn | undefined> {
     const cookie = this.#getPendingCookie(state)
     cookie.remove(request, reply)
-    return cookie.read(request)?.value
+    return (await cookie.read(request))?.value
   }
 
   /** The identity provider's own session outlasts ours, and would sign the next person in under the same name. */
-  noteSignOut(request: FastifyRequest, reply: FastifyReply): void {
-    this.#signedOut.write(request, reply, true, Date.now() + signOutMemoryMs)
+  async noteSignOut(request: FastifyRequest, reply: FastifyReply): Promise<void> {
+    await this.#signedOut.write(request, reply, true, Date.now() + signOutMemoryMs)
   }
 
   /** The cookie grants nothing, so it counts even if it was sealed with an earlier key. */

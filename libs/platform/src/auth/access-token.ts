@@ -1,12 +1,11 @@
 import { errors, type JWTPayload } from 'jose'
 import { scopes, type Credential } from '../routes/credential.js'
+import { defaultPermissionsClaims } from './permissions-claims.js'
 
 /** The maximum length of the `sub` claim, as set by OpenID Connect. */
 const maxSubjectBytes = 255
 const maxNameBytes = 255
 const accessTokenTypes = ['jwt', 'at+jwt']
-/** `scope` and `scp` are not among them, because many providers grant any scope that a client requests. */
-export const defaultPermissionsClaims: readonly string[] = ['permissions', 'roles']
 /** In order of preference. Two people can have the same `name`. */
 const nameClaims = ['email', 'preferred_username', 'name']
 

@@ -1,6 +1,6 @@
 import { hash, timingSafeEqual } from 'node:crypto'
 import { readFileSync, statSync } from 'node:fs'
-import { decodeText, tryParseJson } from '#formats'
+import { decodeText, findEncodingProblem, tryParseJson } from '#formats'
 import { isHashOfWeakSecret } from '../settings/published-secrets.js'
 import { scopes, type Credential, type Scope } from '../routes/credential.js'
 
@@ -119,6 +119,10 @@ const readKeysFile = (file: string, { isSandbox = false }: KeysFileOptions = {})
  * @throws ApiKeysFileError for the first invalid entry.
  */
 export const parseApiKeys = (text: string, file: string, { isSandbox = false }: KeysFileOptions = {}): readonly ApiKey[] => {
+  const encodingProblem = findEncodingProblem(text)
+  if (encodingProblem) {
+    throw new ApiKeysFileError(`${file} ${encodingProblem}`)
+  }
   const entries = tryParseJson(text)
   if (entries === undefined) {
     throw new ApiKeysFileError(`${file} cannot be read as JSON: syntax error`)

@@ -1,3 +1,4 @@
+import { parseCookie } from 'cookie'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { getBasePath } from '../routes/paths.js'
 import { createSealer } from './sealer.js'
@@ -5,7 +6,7 @@ import { createSealer } from './sealer.js'
 /** Times are in Unix milliseconds. */
 export interface CookieContent<Value> {
   readonly value: Value
-  /** When the value expires. Releases up to 0.4.0 cannot renew a value, and ignore the cookie from then on. */
+  /** When the value expires. */
   readonly until: number
   /** If set, the cookie can be read until this later time, so that its expired value can be renewed. */
   readonly renewableUntil?: number | undefined
@@ -48,22 +49,19 @@ export const createSealedCookie = <Value>({ name, sameSite, secret, publicUrl }:
     void reply.header('Set-Cookie', `${getCookieName(request)}=${value}; ${attributes}`)
   }
 
-  const getCookie = (request: FastifyRequest): string | undefined => {
-    const start = `${getCookieName(request)}=`
-    const pairs = request.headers.cookie?.split(';').map((pair) => pair.trim())
-    return pairs?.find((pair) => pair.startsWith(start))?.slice(start.length)
-  }
+  const getCookie = (request: FastifyRequest): string | undefined => parseCookie(request.headers.cookie ?? '')[getCookieName(request)]
 
   return {
     /** Some clients send a removed cookie back with an empty value. */
     isSent: (request: FastifyRequest): boolean => Boolean(getCookie(request)),
     /** Returns the cookie's value, or undefined if the cookie is missing, was tampered with, or has expired. */
-    read: (request: FastifyRequest): CookieContent<Value> | undefined => {
-      const content = unseal(getCookie(request) ?? '')
+    read: async (request: FastifyRequest): Promise<CookieContent<Value> | undefined> => {
+      const sealed = getCookie(request)
+      const content = sealed ? await unseal(sealed) : undefined
       return content && (content.renewableUntil ?? content.until) > Date.now() ? content : undefined
     },
-    write: (request: FastifyRequest, reply: FastifyReply, value: Value, until: number, renewableUntil?: number): void =>
-      setCookie(request, reply, seal({ value, until, renewableUntil }), Math.floor(((renewableUntil ?? until) - Date.now()) / 1000)),
+    write: async (request: FastifyRequest, reply: FastifyReply, value: Value, until: number, renewableUntil?: number): Promise<void> =>
+      setCookie(request, reply, await seal({ value, until, renewableUntil }), Math.floor(((renewableUntil ?? until) - Date.now()) / 1000)),
     remove: (request: FastifyRequest, reply: FastifyReply): void => setCookie(request, reply, '', 0),
   }
 }

@@ -1,35 +1,28 @@
-import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:crypto'
+import { hkdfSync } from 'node:crypto'
+import type { JWTPayload } from 'jose'
 
-const algorithm = 'aes-256-gcm'
+const header = { alg: 'dir', enc: 'A256GCM' }
 const keyBytes = 32
-const nonceBytes = 12
-const tagBytes = 16
+
+/** The first session loads the library, so that it does not slow down every start. */
+const loadJose = () => import('jose')
 
 /**
- * Encrypts and authenticates JSON values.
+ * Encrypts and authenticates JSON objects, as encrypted JWTs.
  * @param purpose The key depends on it, so that a value sealed for one purpose cannot be used for another.
  */
-export const createSealer = <Value>(secret: Uint8Array | string, purpose: string) => {
+export const createSealer = <Value extends object>(secret: Uint8Array | string, purpose: string) => {
   const key = new Uint8Array(hkdfSync('sha256', secret, '', `room-ledger ${purpose}`, keyBytes))
   return {
-    seal: (value: Value): string => {
-      const nonce = randomBytes(nonceBytes)
-      const cipher = createCipheriv(algorithm, key, nonce)
-      return Buffer.concat([nonce, cipher.update(JSON.stringify(value)), cipher.final(), cipher.getAuthTag()]).toString('base64url')
+    seal: async (value: Value): Promise<string> => {
+      const { EncryptJWT } = await loadJose()
+      return new EncryptJWT(value as JWTPayload).setProtectedHeader(header).encrypt(key)
     },
     /** Returns undefined if the string was altered, or was not sealed with this key. */
-    unseal: (sealed: string): Value | undefined => {
-      const bytes = Buffer.from(sealed, 'base64url')
-      if (bytes.length < nonceBytes + tagBytes) {
-        return undefined
-      }
-      const decipher = createDecipheriv(algorithm, key, bytes.subarray(0, nonceBytes), { authTagLength: tagBytes })
-      decipher.setAuthTag(bytes.subarray(-tagBytes))
-      try {
-        return JSON.parse(Buffer.concat([decipher.update(bytes.subarray(nonceBytes, -tagBytes)), decipher.final()]).toString()) as Value
-      } catch {
-        return undefined
-      }
+    unseal: async (sealed: string): Promise<Value | undefined> => {
+      const { jwtDecrypt } = await loadJose()
+      const algorithms = { keyManagementAlgorithms: [header.alg], contentEncryptionAlgorithms: [header.enc] }
+      return (await jwtDecrypt<Value>(sealed, key, algorithms).catch(() => undefined))?.payload
     },
   }
 }

@@ -52,7 +52,7 @@ interface SessionRenewerOptions {
 /** Returns the `expiresAt` of a grant for a new access token. */
 export const limitGrant = (tokenExpiresAt: number): number => Math.min(tokenExpiresAt, Date.now() + maxGrantMs)
 
-/** Release 0.5.0 let a grant last as long as its access token, so one that ends too far ahead counts as expired. */
+/** A grant that ends too far ahead was dated by a wrong clock. It counts as expired, so that a disabled user still loses access soon. */
 export const hasGrantExpired = (expiresAt: number): boolean =>
   expiresAt <= Date.now() || expiresAt > Date.now() + maxGrantMs + maxClockDifferenceMs
 
@@ -76,7 +76,7 @@ export class SessionRenewer {
 
   async save({ sessionId, secret }: RenewableSession, grant: Grant): Promise<void> {
     this.#cache.set(sessionId, { grant, retryAt: isDue(grant) ? Date.now() + failureCooldownMs : 0 })
-    await this.#options.sharedGrants?.save(sessionId, createSealer<Grant>(secret, 'grant').seal(grant))
+    await this.#options.sharedGrants?.save(sessionId, await createSealer<Grant>(secret, 'grant').seal(grant))
   }
 
   /**
@@ -102,7 +102,7 @@ export class SessionRenewer {
     }
     for (let isLocked = false; !isLocked;) {
       const shared = await this.#options.sharedGrants?.read(session.sessionId)
-      grant = pickNewest(grant, shared && createSealer<Grant>(session.secret, 'grant').unseal(shared.sealed))
+      grant = pickNewest(grant, shared && (await createSealer<Grant>(session.secret, 'grant').unseal(shared.sealed)))
       if (!isDue(grant)) {
         this.#cache.set(session.sessionId, { grant })
         return grant

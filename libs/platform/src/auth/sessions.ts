@@ -3,7 +3,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import { LRUCache } from 'lru-cache'
 import { Problem } from '../problems/problem.js'
 import type { Settings } from '../settings/load-settings.js'
-import { defaultPermissionsClaims } from './access-token.js'
+import { defaultPermissionsClaims } from './permissions-claims.js'
 import type { ApiKeys } from './api-keys.js'
 import type { Credential, Scope } from '../routes/credential.js'
 import type { AuthenticatedRequest } from '../routes/decorators.js'
@@ -20,12 +20,9 @@ const maxRevokedSessions = 100_000
 /** By default, nginx rejects a response with over 4 KB of headers. A longer refresh token is kept only by the `SessionRenewer`. */
 const maxRefreshTokenInCookie = 1_500
 
-/**
- * The owner of a session, as stored in the cookie. It never contains an API key or an access token. `proof` is the key's fingerprint, and
- * keeps its name so that the cookies of every release stay valid.
- */
+/** The owner of a session, as stored in the cookie. It never contains an API key or an access token. */
 type SessionOwner =
-  | { readonly kind: 'apiKey'; readonly id: string; readonly proof: string }
+  | { readonly kind: 'apiKey'; readonly id: string; readonly fingerprint: string }
   | {
       readonly kind: 'oidc'
       readonly id: string
@@ -81,27 +78,27 @@ export const createSessionManager = ({ secret, apiKeys, signOuts, renewer, oidc,
   const getKeyFingerprint = (id: string): string | undefined => apiKeys?.findById(id)?.fingerprint
 
   const toSessionOwner = ({ kind, id, name, scopes }: Credential): SessionOwner =>
-    kind === 'apiKey' ? { kind, id, proof: getKeyFingerprint(id)! } : { kind, id, name, scopes, issuer: trustedIssuer }
+    kind === 'apiKey' ? { kind, id, fingerprint: getKeyFingerprint(id)! } : { kind, id, name, scopes, issuer: trustedIssuer }
 
   const toCredential = (owner: SessionOwner): Credential | undefined => {
     if (owner.kind === 'apiKey') {
-      return owner.proof === getKeyFingerprint(owner.id) ? apiKeys!.findById(owner.id)!.credential : undefined
+      return owner.fingerprint === getKeyFingerprint(owner.id) ? apiKeys!.findById(owner.id)!.credential : undefined
     }
     const { kind, id, name, scopes, issuer } = owner
     return oidc && issuer === trustedIssuer ? { kind, id, name, scopes, mayActFor: false } : undefined
   }
 
-  const writeRenewableCookie = (
+  const writeRenewableCookie = async (
     request: FastifyRequest,
     reply: FastifyReply,
     session: Session,
     renewable: RenewableSession,
     grant: Grant,
-  ): void => {
+  ): Promise<void> => {
     const refreshToken = grant.refreshToken!.length <= maxRefreshTokenInCookie ? grant.refreshToken : undefined
     const renewal = { secret: renewable.secret, generation: grant.generation, refreshToken }
     const value = { ...toSessionOwner(session), session: renewable.sessionId, renewal }
-    cookie.write(request, reply, value, Math.min(grant.expiresAt, session.expiresAt), session.expiresAt)
+    await cookie.write(request, reply, value, Math.min(grant.expiresAt, session.expiresAt), session.expiresAt)
   }
 
   const renew = async (
@@ -122,12 +119,12 @@ export const createSessionManager = ({ secret, apiKeys, signOuts, renewer, oidc,
       return undefined
     }
     const renewed = { ...session, scopes: grant.scopes }
-    writeRenewableCookie(request, reply, renewed, renewable, grant)
+    await writeRenewableCookie(request, reply, renewed, renewable, grant)
     return renewed
   }
 
   const find = async (request: FastifyRequest, reply: FastifyReply): Promise<Session | undefined> => {
-    const content = cookie.read(request)
+    const content = await cookie.read(request)
     if (!content || revokedSessions.has(content.value.session)) {
       return undefined
     }
@@ -188,9 +185,9 @@ export const createSessionManager = ({ secret, apiKeys, signOuts, renewer, oidc,
         })
       }
     },
-    begin: (request: FastifyRequest, reply: FastifyReply, credential: Credential): Session => {
+    begin: async (request: FastifyRequest, reply: FastifyReply, credential: Credential): Promise<Session> => {
       const expiresAt = Math.min(Date.now() + maxSessionMs, credential.expiresAt ?? Infinity)
-      cookie.write(request, reply, { ...toSessionOwner(credential), session: randomUUID() }, expiresAt)
+      await cookie.write(request, reply, { ...toSessionOwner(credential), session: randomUUID() }, expiresAt)
       return { ...credential, expiresAt }
     },
     /** Begins an OIDC session that outlasts its first access token. */
@@ -198,11 +195,11 @@ export const createSessionManager = ({ secret, apiKeys, signOuts, renewer, oidc,
       const renewable = { sessionId: randomUUID(), subject: credential.id, secret: randomBytes(32).toString('base64url') }
       const grant = { generation: 0, scopes: credential.scopes, expiresAt: limitGrant(credential.expiresAt!), refreshToken }
       await renewer?.save(renewable, grant)
-      writeRenewableCookie(request, reply, { ...credential, expiresAt: Date.now() + maxSessionMs }, renewable, grant)
+      await writeRenewableCookie(request, reply, { ...credential, expiresAt: Date.now() + maxSessionMs }, renewable, grant)
     },
     /** Removes the cookie even if the registry fails, and then throws the registry's error. */
     end: async (request: FastifyRequest, reply: FastifyReply): Promise<void> => {
-      const content = cookie.read(request)
+      const content = await cookie.read(request)
       cookie.remove(request, reply)
       if (content) {
         revokedSessions.set(content.value.session, true, { ttl: maxSessionMs })
