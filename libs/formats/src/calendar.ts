@@ -4,8 +4,8 @@ const dayMs = 24 * 3_600_000
 
 /** Checks that the text is a date that exists, in the form `2026-03-29`. `Date.parse` alone would read February 30 as a day in March. */
 export const isCalendarDate = (text: string): boolean => {
-  const timestamp: string | null = new Date(`${text}T00:00Z`).toJSON()
-  return /^\d{4}-\d\d-\d\d$/.test(text) && timestamp?.startsWith(text) === true
+  const time = new Date(`${text}T00:00Z`)
+  return /^\d{4}-\d\d-\d\d$/.test(text) && !Number.isNaN(time.getTime()) && time.toISOString().startsWith(text)
 }
 
 /** Reads a local time with the UTC offsets of the day before and the day after, because daylight saving time may begin or end near it. */
