@@ -61,7 +61,7 @@ groups:
         for: 1h
         labels: { severity: warning }
         annotations:
-          summary: 'Retention is paused on {{ $labels.instance }}, so expired data is kept. GET /v1/status gives the reason'
+          summary: 'Retention is paused on {{ $labels.instance }}, and erasures may be too. GET /v1/status gives the reason'
           runbook: docs/how-to/retain-and-hold-data.md
       - alert: RoomLedgerCallbacksRefused
         expr: >-

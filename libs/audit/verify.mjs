@@ -3534,6 +3534,7 @@ var kindsByField = /* @__PURE__ */ new Map([
 	["data.reason", "free-text"],
 	["data.requestedBy.name", "requester-name"],
 	["data.requestedBy.onBehalfOf", "account"],
+	["data.requestId", "text"],
 	["data.eventId", "reference"],
 	["metadata.$causationId", "reference"],
 	["metadata.$correlationId", "reference"]
@@ -4167,7 +4168,7 @@ var botPrefix = "live_obs_";
 var cursorPattern = /^([\d_]+(?:_a\d+)?-)?[\w-]{8,}$/;
 var personSearchPattern = /^data\.query\.(person|by|subject)$/;
 /** The first eraser also took these for accounts or text. */
-var firstEraserFieldPattern = /^(data\.requestedBy\.id|metadata\.actor\.id|data\.vendor\.requestId|data\.(requestId|why)|metadata\.ignored\.\d+)$/;
+var firstEraserFieldPattern = /^(data\.requestedBy\.id|metadata\.actor\.id|data\.vendor\.requestId|data\.why|metadata\.ignored\.\d+)$/;
 var getOwn = (value, key) => Object.hasOwn(value, key) ? getField(value, key) : void 0;
 var isRewrittenCursor = (before, after) => cursorPattern.test(before) && cursorPattern.test(after) && cursorPattern.exec(before)[1] === cursorPattern.exec(after)[1];
 /** Compares two versions of an event. It narrows `context.placeholders` to the accounts that the event shows. */

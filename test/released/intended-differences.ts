@@ -11,6 +11,8 @@ const intendedDifferences: readonly RegExp[] = [
   /^\/schemas\/\w+\/\d+\.answer\.(properties\.\w+\.)?description was "[^"]+" and is "[^"]+"$/,
   // Only a command's own callback makes its credit certain.
   /\.attribution was "unique" and is "ambiguous"$/,
+  // A pause is reported without `RETENTION_DAYS` too, so `days` and `before` can be null.
+  /^get \/v1\/status 200\.retention has lost variant 2$/,
 ]
 
 export const withoutIntendedDifferences = (differences: readonly string[]): readonly string[] =>

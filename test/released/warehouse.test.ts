@@ -37,7 +37,7 @@ withRequiredPrograms(['initdb', 'postgres', 'psql'], 'the released warehouse tab
       const lines = ['10:00', '13:00'].map((time) =>
         JSON.stringify(buildCreateCallback('damaged', 'anna', Date.parse(`2026-11-10T${time}Z`))),
       )
-      await createLedgerClient({ url: access.url, apiKey: access.secret }).importCallbacks({ lines })
+      await createLedgerClient({ url: access.url, apiKey: access.secret }).importCallbacks({ lines, erased: [] })
       await warehouse.sync(access)
       const day = ['UTC', '2026-11-10', '2026-11-10', 1800]
       expect(await warehouse.readHostDays(...day)).toEqual(await readPayStatement(access, ...day))

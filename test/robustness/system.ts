@@ -136,7 +136,7 @@ export class System {
 
   /** Takes effect for each instance at its next start. */
   enableRetention(scope: 'rooms' | 'all'): void {
-    Object.assign(this.settings, { RETENTION_DAYS: String(retentionDays), RETENTION_SCOPE: scope })
+    Object.assign(this.settings, { RETENTION_DAYS: String(retentionDays), ...(scope === 'rooms' && { RETENTION_SCOPE: scope }) })
     this.model.retentionScope = scope
     this.model.applyRetention()
   }

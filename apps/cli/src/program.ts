@@ -115,6 +115,11 @@ export const createProgram = (): Command => {
     )
     .option('--service <url>', 'go through the running service at this URL instead of opening the store')
     .option('--key-file <file>', 'a file that contains an API key with the admin scope, for use with --service')
+    .option(
+      '--erased <file>',
+      'skip the lines that name these erased accounts (required for new lines from before an erasure; can be empty)',
+    )
+    .option('--column <name>', 'the column or JSON field of --erased that has the accounts (required if several could)')
     .action(lazy(async () => (await import('./import/import.js')).importCallbacks))
 
   program

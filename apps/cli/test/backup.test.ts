@@ -196,7 +196,9 @@ describe('the CLI, when backing up or restoring a ledger', () => {
       'instance.json',
       'last-backup',
       'notes.txt',
+      'replaced-ledgers.json',
       'room-ledger.db',
+      'room-ledger.db-head',
       'room-ledger.db-lock',
     ])
     expect(await run(['restore', movedTo])).toMatchObject({ code: 0 })

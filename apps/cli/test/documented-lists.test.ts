@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { readRoomIds } from '../src/adopt/read-room-ids.js'
-import { readAccounts } from '../src/erase/read-accounts.js'
+import { readAccounts } from '../src/lists/read-accounts.js'
 
 /** Files for `erase --file` that list anna and ben: one account per line, JSON, or a table with a column named `account` or `user id`. */
 export const eraseFiles = [

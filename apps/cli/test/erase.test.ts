@@ -8,7 +8,7 @@ import { ErasureJournal } from '../../../libs/ledger/src/rewrite/erasure-journal
 import { callProgram } from '../../../test/support/programs/call-program.js'
 import { buildCreateCallback, buildDestroyCallback } from '../../../test/support/steps/on-air-steps.js'
 import { silentLogger } from '../../../test/support/service/test-logger.js'
-import { readAccounts } from '../src/erase/read-accounts.js'
+import { readAccounts } from '../src/lists/read-accounts.js'
 import { withRawView } from '../../../test/support/fixtures/raw-view.js'
 
 const buildOwnerChange = (roomId: string, owner: string, EventTime: number) =>

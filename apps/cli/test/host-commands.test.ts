@@ -28,6 +28,10 @@ it.each([
   [['erase', '--file=people.csv', '--reason=Asked'], 'run --rm -v HERE:HERE service erase --file HERE/people.csv --reason=Asked'],
   [['adopt', 'rooms.txt'], 'run --rm -v HERE:HERE service adopt HERE/rooms.txt'],
   [['import', 'logs/a.json'], 'run --rm -v HERE/logs:HERE/logs service import HERE/logs/a.json'],
+  [
+    ['import', 'logs/a.json', '--erased=logs/b.txt'],
+    'run --rm -v HERE/logs:HERE/logs service import HERE/logs/a.json --erased HERE/logs/b.txt',
+  ],
   [['backup', 'backup', '--keep', '7'], 'run --rm -v HERE/backup:HERE/backup service backup HERE/backup --keep 7'],
   [['restore', '/backups/1'], 'run --rm -v /backups:/backups service restore /backups/1'],
   [['projections', 'rebuild', 'owner-trail'], 'run --rm service projections rebuild owner-trail'],

@@ -83,12 +83,12 @@ const expectOldLedgerServed = async (): Promise<void> => {
   expect(body.items).toHaveLength(1)
 }
 
-const expectDecisionsKept = async ({ holdCount = 1 } = {}): Promise<void> => {
+const expectDecisionsKept = async ({ holdCount = 1, restoreCount = 1 } = {}): Promise<void> => {
   expect(findFilesContaining(pathTo('data'), account)).toEqual([])
   const service = await startService({ ...env, LOG_LEVEL: 'fatal' })
   const paths = ['legal-holds', 'erasures', 'audit/restores']
   const lists = await Promise.all(paths.map((path) => callApi(`${service.url}/v1/${path}`, 'GET'))).finally(() => service.stop())
-  expect(lists.map(({ body }) => body.items.length)).toEqual([holdCount, 1, 1])
+  expect(lists.map(({ body }) => body.items.length)).toEqual([holdCount, 1, restoreCount])
   expect(fs.readdirSync(pathTo('data')).filter((name) => name.includes('restoring'))).toEqual([])
 }
 
@@ -146,7 +146,7 @@ describe('a restore that is killed, and then run again', () => {
     fs.cpSync(pathTo('backup'), pathTo('second-backup'), { recursive: true })
 
     expect(await run(['restore', 'second-backup'])).toMatchObject({ code: 0 })
-    await expectDecisionsKept()
+    await expectDecisionsKept({ restoreCount: 2 })
   })
 
   it('keeps them, and records a reason that only the second run gives', async () => {
@@ -154,7 +154,7 @@ describe('a restore that is killed, and then run again', () => {
 
     expect(await run(['restore', 'backup', '--reason', 'Drill'])).toMatchObject({ code: 0 })
     expect(await listTypes(ledgerFile)).toContain('RestoreAcknowledged')
-    await expectDecisionsKept()
+    await expectDecisionsKept({ restoreCount: 2 })
   })
 
   it('keeps them if the ledger is a symbolic link', async () => {
@@ -275,6 +275,30 @@ describe('a restore that is killed, and then run again', () => {
     await expect(startService({ ...env, LOG_LEVEL: 'fatal' }).then((service) => service.stop())).rejects.toThrow(pathTo('old'))
   })
 
+  it.each([[['']], [['', '-head']]])('refuses the files %j, and keeps the staged copy, if it cannot see the others', async (suffixes) => {
+    expect(await killRestore(1, 'data/ledger.json')).toBe(true)
+    for (const suffix of suffixes) {
+      fs.copyFileSync(pathTo(`old/room-ledger.db${suffix}`), ledgerFile + suffix)
+    }
+    fs.renameSync(pathTo('old'), pathTo('unmounted'))
+
+    expect(await serve(directory, env).ended).toMatchObject({ code: 78 })
+    expect(await run(restore)).toMatchObject({ code: 1, stderr: expect.stringContaining('may lack files') })
+
+    fs.renameSync(ledgerFile, pathTo('copy.db'))
+    expect(await run(restore)).toMatchObject({ code: 0 })
+    await expectDecisionsKept()
+  })
+
+  it('keeps the write-ahead log if the main file is moved back with its -head file, and copied out again', async () => {
+    expect(await killRestore(1, 'data/ledger.json')).toBe(true)
+    moveAndCopy(pathTo('old/room-ledger.db'), ledgerFile)
+    moveAndCopy(pathTo('old/room-ledger.db-head'), `${ledgerFile}-head`)
+
+    expect(await run(restore)).toMatchObject({ code: 1, stderr: expect.stringContaining('already exists') })
+    expect(await listTypes(pathTo('old/room-ledger.db'))).toContain('LegalHoldPlaced')
+  })
+
   it('does not advise overwriting the old ledger in a directory that it cannot see', async () => {
     expect(await killRestore(1, 'data/ledger.json')).toBe(true)
     fs.copyFileSync(pathTo('backup/room-ledger.db'), ledgerFile)
@@ -292,7 +316,7 @@ describe('a restore that is killed, and then run again', () => {
   it('starts on a newly restored ledger that a second restore has not moved, although it cannot see the destination', async () => {
     expect(await run([...restore.slice(0, -1), 'first'])).toMatchObject({ code: 0 })
     expect(await killRestore(1, 'unfinished-restore')).toBe(true)
-    expect(['', '-head', '-restoring.json'].map((suffix) => fs.existsSync(ledgerFile + suffix))).toEqual([true, false, true])
+    expect(['', '-head', '-restoring.json'].map((suffix) => fs.existsSync(ledgerFile + suffix))).toEqual([true, true, true])
     fs.renameSync(pathTo('old'), pathTo('unmounted'))
 
     await expectDecisionsKept()

@@ -5,7 +5,7 @@ import { gzipSync } from 'node:zlib'
 import * as fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { readRecords } from '../src/import/read-records.js'
-import { fingerprintFile } from '../src/import/read-text.js'
+import { fingerprintFile } from '../src/common/read-text.js'
 import { scaleCaseCount } from '../../../test/support/runner/random-cases.js'
 
 let directory: string

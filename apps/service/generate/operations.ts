@@ -219,7 +219,7 @@ export const operationDetails: { readonly [operationId: string]: OperationDetail
   replayCallback: { problems: ['not-found', 'still-not-recognised'] },
   eraseAccount: {
     responses: { 200: [], 202: ['Location', 'Preference-Applied'] },
-    problems: ['account-in-use', 'legal-hold'],
+    problems: ['account-in-use', 'legal-hold', 'decisions-unconfirmed'],
   },
   placeLegalHold: { responses: { 200: [], 201: [] }, schemaNames: { 201: 'LegalHold' }, problems: ['erasure-running'] },
   releaseLegalHold: notFound,

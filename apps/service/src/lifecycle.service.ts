@@ -116,7 +116,7 @@ export class LifecycleService {
       this.readModelMonitor.start()
       this.clockMonitor.start()
       this.checkpointSigner.start()
-      this.deliveries.start()
+      this.deliveries.start(() => this.retention.waitForLossCheck())
       this.keyChanges.start(() => this.deliveries.syncWebhooks())
 
       this.logger.info({ url, store: store.engine }, `listening on ${url}, store ${store.engine}`)

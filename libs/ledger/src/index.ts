@@ -18,7 +18,13 @@ export { createReviewRecorder, type ReviewRecorder } from './auditing/anomalies/
 export { initializeLedger, readLedgerIdentity } from './open/ledger-identity.js'
 export type { HiddenEventLookup } from './admission/hidden-events.js'
 export { createImportTracker, type ImportTracker } from './callbacks/import-tracker.js'
-export { createCallbackImporter, type CallbackImporter, type ImportResult } from './callbacks/import-callbacks.js'
+export {
+  createCallbackImporter,
+  erasedListHint,
+  type CallbackImporter,
+  type ImportOptions,
+  type ImportResult,
+} from './callbacks/import-callbacks.js'
 export { createQuarantine, type Quarantine, type QuarantinedCallback, type ReplayResult } from './callbacks/quarantine.js'
 export { createCallbackReceiver, type CallbackReceiver } from './callbacks/receive-callbacks.js'
 export { createApiClientEventMetadata, encodeRoomPosition, decodePosition, encodePosition } from './common/envelope.js'
@@ -74,8 +80,8 @@ export { isRefusal, type Refusal } from './common/refusal.js'
 export { createRoomLedger, type OperationConfirmedListener, type RoomLedger } from './rooms/room-ledger.js'
 export { createReconciler, type Reconciler } from './reconciliation/reconciler.js'
 export { reconcileRoom, type RoomReconciliationDeps } from './reconciliation/reconcile-room.js'
-export { pauseRetention, resumeRetention } from './retention/retention-pause.js'
-export { retentionPauseReasons, SettledCheck, type RetentionPauseCause, type SettledProbes } from './retention/settled-check.js'
+export { pauseAfterLoss, resumeRetention } from './common/retention-pause.js'
+export { retentionPauseReasons, SettledCheck, type RetentionPause, type SettledProbes } from './retention/settled-check.js'
 export { RewriteRunner } from './rewrite/rewrite-runner.js'
 export { erasureJournalStream, finishedBatchesStream, listUnfinishedRewrites } from './rewrite/erasure-journal.js'
 export {

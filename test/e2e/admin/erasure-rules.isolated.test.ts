@@ -132,7 +132,9 @@ it("the CLI exports a person's events, and does not import them again through th
   ]
   const lines = bodies.map((body) => JSON.stringify({ body: { ...body, EventTime: (eventTime += 1_000) } }))
   writeFileSync(join(directory, 'past.ndjson'), lines.join('\n'))
-  expect((await run('import', 'past.ndjson', '--service', world.url)).stdout).toMatch(/^3 recorded, .* 1 stored/)
+  // Other tests have erased accounts in this ledger, none of which is in the file.
+  writeFileSync(join(directory, 'erased.txt'), '')
+  expect((await run('import', 'past.ndjson', '--erased', 'erased.txt', '--service', world.url)).stdout).toMatch(/^3 recorded, .* 1 stored/)
 
   const exported = await run('export', '--url', world.url, '--subject', account, '--out', 'subject.ndjson')
   expect(exported).toMatchObject({ code: 0, stdout: expect.stringContaining(': 3 events.') })

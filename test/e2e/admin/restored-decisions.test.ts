@@ -1,13 +1,10 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { startReceiver } from '../../support/servers/receiver.js'
-import { createPrefix, expectErased, startRestorableWorld } from '../../support/steps/restore-steps.js'
-import { engineUnderTest } from '../../support/service/test-store.js'
+import { expectErased, startOwnRestorableWorld as start } from '../../support/steps/restore-steps.js'
 import { eventually } from '../../support/service/world.js'
 
 const ann = 'annabelle'
 const retention = { RETENTION_DAYS: '30' }
-
-const start = () => startRestorableWorld(undefined, engineUnderTest === 'sqlite' ? {} : { EVENT_STORE_PREFIX: createPrefix() })
 
 describe('legal holds', () => {
   it('carries over holds and releases, so that retention empties only what is not held', async () => {
@@ -204,11 +201,11 @@ describe('clients', () => {
     await recordOldBroadcast('hall', 'ben')
     await backUp()
     await restore({ args: ['--reason', 'First'] })
-    const records = await get('/v1/audit/restores')
+    const [record] = (await get('/v1/audit/restores')).items
 
     await restore({ name: 'older' })
 
-    expect(await get('/v1/audit/restores')).toEqual(records)
+    expect((await get('/v1/audit/restores')).items).toEqual([expect.objectContaining({ number: 2 }), record])
     expect(await verify()).toMatchObject({ code: 0, stdout: expect.stringContaining('First') })
   })
 })

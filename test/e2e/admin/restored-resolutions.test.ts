@@ -9,7 +9,10 @@ it("keeps the backup's resolutions, and lists the later ones, whose imports a re
   const post = (path: string, body: object) => world.api('post', path).send(body)
   const declare = (period: object) => post('/v1/coverage', { ...period, reason: 'Outage' }).expect(201)
   const resolve = (period: object, reason: string) => post('/v1/coverage/resolutions', { ...period, reason }).expect(201)
-  const listReasons = async () => (await get(`/v1/coverage?to=${daysAgo(1)}`)).items.map(({ resolution }) => resolution?.reason)
+  const listReasons = async () =>
+    (await get(`/v1/coverage?to=${daysAgo(1)}`)).items
+      .filter(({ cause }) => cause === 'declared')
+      .map(({ resolution }) => resolution?.reason)
   const lookUp = () => get(`/v1/audit/owner?roomId=hall&at=${daysAgo(15)}`)
   await sendOldCallback('CreateRoom', { RoomInfo: { RoomId: 'hall', Owner_Account: 'anna' } })
   await declare(resolvedEarly)
@@ -27,7 +30,8 @@ it("keeps the backup's resolutions, and lists the later ones, whose imports a re
 
   const output = await restore()
 
-  expect(await lookUp()).toMatchObject({ owner: 'anna', coverageGaps: { count: 1 } })
+  // The restore's own gap reaches back to the imported change.
+  expect(await lookUp()).toMatchObject({ owner: 'anna', coverageGaps: { count: 2 } })
   expect((await get('/v1/broadcasts?roomId=hall')).items).toMatchObject([{ overlapsGap: true }])
   expect(await listReasons()).toEqual(['Nothing happened', undefined, undefined])
   expect(output.match(/^ {2}(resolution|coverage gaps) .*/gm)).toEqual([

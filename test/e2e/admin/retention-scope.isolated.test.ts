@@ -39,10 +39,10 @@ describe('retention for a room ID that is still in use', () => {
     const eventStore = url.startsWith('sqlite:')
       ? ({ kind: 'sqlite', path: url.slice('sqlite:'.length) } as const)
       : ({ kind: 'eventstoredb', connectionString: url } as const)
-    return checkRetention({ eventStore, retentionDays: 30, retentionScope: 'rooms' })
+    return checkRetention({ eventStore, retentionDays: 30, retentionScope: 'rooms', isRetentionScopeSet: true })
   }
   const restartWithFullScope = async (days: number, expectedBatches: number): Promise<void> => {
-    await world.restart({ RETENTION_DAYS: String(days), RETENTION_SCOPE: 'all' })
+    await world.restart({ RETENTION_DAYS: String(days) })
     await eventually(async () => (await world.store.events('retentionBatches')).length === expectedBatches)
   }
 
@@ -76,7 +76,7 @@ describe('retention for a room ID that is still in use', () => {
     ])
   })
 
-  it('purges expired broadcasts with RETENTION_SCOPE=all, and does not renumber the newer ones', async () => {
+  it('purges expired broadcasts by default, and does not renumber the newer ones', async () => {
     await restartWithFullScope(30, 3)
     await expectNoFileContains(world.directory, oldOwner)
     // These fields change, because the last recorded fact belonged to a purged life.

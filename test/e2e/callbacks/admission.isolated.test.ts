@@ -38,9 +38,10 @@ beforeAll(async () => {
 })
 afterAll(() => world.close())
 
+/** No erased account is listed, so that only the admission check can skip a line. */
 const importBodies = async (...bodies: object[]) => {
   const lines = bodies.map((body) => JSON.stringify(body))
-  return (await world.api('post', '/v1/callbacks/import').send({ lines }).expect(200)).body.results
+  return (await world.api('post', '/v1/callbacks/import').send({ lines, erased: [] }).expect(200)).body.results
 }
 const erase = (account: string) => world.api('post', '/v1/erasures').send({ account, reason: 'Request 17' })
 const countEvents = async (account: string): Promise<number> => (await erase(account).query({ dryRun: true }).expect(200)).body.events

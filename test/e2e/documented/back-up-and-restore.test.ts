@@ -80,7 +80,7 @@ withRequiredPrograms(['curl'], 'the production and backup guides', () => {
       .map(([name, value]) => `${name}=${value}\n`)
       .join('')
     // The load consists of rooms that the vendor does not have, so the drift scan is off.
-    await writeFile(join(directory, '.env'), `${settings}PORT=0\nRECONCILE_RATE=0\n`, { mode: 0o600 })
+    await writeFile(join(directory, '.env'), `${settings}PORT=0\nRECONCILE_RATE=0\nDELIVERY_ALLOW=127.0.0.1\n`, { mode: 0o600 })
     await writeNpx(directory, programBuildDirectory)
   })
   afterAll(async () => {
@@ -90,13 +90,15 @@ withRequiredPrograms(['curl'], 'the production and backup guides', () => {
   })
 
   it('the documented setup creates API keys and starts a service that records a room', async () => {
-    await run('npx room-ledger keys add operator --scopes admin,rooms:read > operator.key')
+    await run('npx room-ledger keys add operator --scopes admin,rooms:read,events:read > operator.key')
     await run('npx room-ledger keys add auditor --scopes audit:read > auditor.key')
     operatorKey = (await readFile(join(directory, 'operator.key'), 'utf8')).trim()
     auditorKey = (await readFile(join(directory, 'auditor.key'), 'utf8')).trim()
 
     await start()
     await createRoomAtVendor('before')
+    const webhook = { url: `${sandbox.url}/events`, from: 'now', roomId: 'never-used' }
+    expect((await call('PUT', '/v1/webhooks/payroll', webhook)).status).toBe(201)
 
     await saveCheckpoint('before-backup.txt')
     expect(await save('/v1/audit/public-key', 'ledger.pem')).toContain('PUBLIC KEY')
@@ -160,6 +162,20 @@ withRequiredPrograms(['curl'], 'the production and backup guides', () => {
     expect(await run(await readCodeBlock(restoreGuide, '/v1/audit/restores'))).toContain('"number":1')
 
     await expectExportToVerify('first.ndjson', 'acknowledged by operator')
+  })
+
+  it('the steps for a lost ledger end the pause of erasures and of a webhook', async () => {
+    const guide = 'docs/how-to/recover-from-a-disaster.md'
+    const runStep = async (text: string) => run(`LEDGER_URL=${url} NAME=payroll\n${await readCodeBlock(guide, text)}`)
+    const erase = async () => (await call('POST', '/v1/erasures', { account: 'nobody-at-all', reason: 'Repeated' })).status
+    expect((await runShell('npx room-ledger doctor')).output).toMatch(/^fix +retention +is paused/m)
+    expect(await erase()).toBe(409)
+
+    await runStep('/v1/retention/resume')
+    expect(await erase()).toBe(202)
+    expect(await runStep('/v1/webhooks')).toMatch(/"state":"paused"[^]*"state":"active"/)
+
+    expect((await runShell('npx room-ledger doctor')).output).not.toMatch(/^fix +(retention|sink|webhook)/m)
   })
 
   it('a restore needs no separate acknowledgment if the command is run with a reason', async () => {

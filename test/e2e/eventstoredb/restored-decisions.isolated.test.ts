@@ -31,6 +31,8 @@ it('keeps the erasures in the backup, and can repeat a lost erasure without a re
   await restore()
 
   await expect.poll(listOwners, { interval: 250 }).toEqual(['benjamin', 'erased:1'])
+  await world.api('post', '/v1/erasures').send({ account: 'benjamin', reason: 'Requested' }).expect(409)
+  await world.api('post', '/v1/retention/resume').send({ reason: 'No hold was lost' }).expect(200)
   await erase('benjamin')
   expect(await listOwners()).toEqual(['erased:1', 'erased:2'])
   await world.api('get', '/v1/rooms/live_benjamin').expect(404)

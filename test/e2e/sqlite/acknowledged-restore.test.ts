@@ -150,6 +150,7 @@ describe('the service, after restoring a backup that is older than the last publ
     const { world, audit, restore } = await setUp()
     await restore()
     await audit.acknowledge('deleted by carla-the-admin').expect(201)
+    await world.api('post', '/v1/retention/resume').send({ reason: 'No hold was lost' }).expect(200)
 
     await world.api('post', '/v1/erasures').send({ account: 'carla-the-admin', reason: 'request 7' }).expect(202)
 

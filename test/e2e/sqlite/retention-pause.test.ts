@@ -1,6 +1,7 @@
 import { copyFile, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { openSqliteEventStore } from '#store/sqlite'
 import { callProgram } from '../../support/programs/call-program.js'
 import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
 import { startRestorableWorld } from '../../support/steps/restore-steps.js'
@@ -87,4 +88,51 @@ it('does not pause retention if an erasure has changed the last event that the M
   await world.restart({ RETENTION_DAYS: '30' }, () => copyFile(oldTree, tree))
 
   expect((await get('/v1/status')).retention.pauseCause).toBeFalsy()
+})
+
+describe("a backup's file that is copied over the ledger", () => {
+  const start = async () => {
+    const steps = await startRestorableWorld()
+    await steps.recordOldBroadcast('held', 'annabelle')
+    await steps.backUp()
+    await steps.world.restart()
+    await steps.hold({ account: 'annabelle' })
+    return { ...steps, backupFile: join(steps.backups, 'backup', 'room-ledger.db') }
+  }
+
+  it('is refused if that ledger has just been restored', async () => {
+    const { world, backups, backupFile, run } = await start()
+    const file = join(world.directory, 'room-ledger.db')
+
+    await world.restart({}, async () => {
+      expect(await run(['restore', join(backups, 'backup'), '--move-to', join(backups, 'old')])).toMatchObject({ code: 0 })
+      const restored = await readFile(file)
+      await copyFile(backupFile, file)
+
+      await expect(openSqliteEventStore({ path: file }).then((store) => store.close())).rejects.toThrow('were acknowledged')
+      await writeFile(file, restored)
+    })
+  })
+
+  it('counts as a loss for doctor and for an erasure, even before the service starts', async () => {
+    const { world, backupFile, run } = await start()
+
+    await world.restart({}, async () => {
+      await replaceLedgerFile(world.directory, backupFile)
+
+      expect((await run(['doctor'])).stdout).toMatch(/fix +retention +is paused. The store has lost events/)
+      expect(await run(['erase', 'annabelle', '--reason', 'Requested'])).toMatchObject({
+        code: 1,
+        stderr: expect.stringContaining('paused'),
+      })
+    })
+  })
+
+  it('counts as a loss for a restore', async () => {
+    const { world, get, backupFile, restore } = await start()
+
+    await restore({ prepare: () => replaceLedgerFile(world.directory, backupFile) })
+
+    expect((await get('/v1/status')).retention).toMatchObject({ pauseCause: 'restored' })
+  })
 })

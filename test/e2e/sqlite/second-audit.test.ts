@@ -55,7 +55,10 @@ it('shows an owner who was replaced in the database file', async () => {
 it('marks only the rows of an erasure and an import, until a checkpoint covers them', async () => {
   await world.api('post', '/v1/erasures').send({ account: 'ben', reason: 'Request 17' }).expect(202)
   const lines = [JSON.stringify(transfer('show', 'dana', 'emil', daysAgo(5)))]
-  await world.api('post', '/v1/callbacks/import').send({ lines }).expect(200)
+  await world
+    .api('post', '/v1/callbacks/import')
+    .send({ lines, erased: ['ben'] })
+    .expect(200)
   await sendCallbacks(world, buildCreateCallback('show', 'ida', Date.now()), transfer('show', 'ida', 'jon', Date.now() + 1))
   await expectRemarks(['erased:1 Rewritten', 'cleo Rewritten', 'emil Added'])
 

@@ -125,7 +125,7 @@ export const backUp = defineStep({
   },
 })
 
-/** After the loss of the ledger, retention must wait until the operator has placed the holds again. */
+/** After the loss of the ledger, retention, erasures, and webhooks must wait until the operator has placed the holds again. */
 const repeatLostDecisions = async (system: System, instance: Instance): Promise<void> => {
   system.log('  the replaced ledger was lost')
   system.commands.length = 0
@@ -135,6 +135,11 @@ const repeatLostDecisions = async (system: System, instance: Instance): Promise<
   system.webhookToken = undefined
   await system.endFault(instance)
   await clock.sleep(3_000)
+  const erasure = await system.call(instance, 'POST', '/v1/erasures', { account: 'nobody-at-all', reason: 'too early' })
+  ensure('holdsProtect', erasure.status !== 202, 'An erasure was accepted although holds may have been lost')
+  for (const { name, state } of (await system.call(instance, 'GET', '/v1/webhooks')).body?.items ?? []) {
+    ensure('decisionsLast', state !== 'active', `The webhook ${name} is active although its deletion may have been lost`)
+  }
   for (const hold of system.model.holds) {
     if (hold.status === 'active') {
       hold.holdId = (await system.call(instance, 'POST', '/v1/legal-holds', { ...hold.target, reason: 'restored' })).body.holdId

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import fc from 'fast-check'
-import { describeCallback, isGift, type Callback } from '../model/callback.js'
+import { describeCallback, isGift, mentions, type Callback } from '../model/callback.js'
 import { ensure, ensureEqual } from '../model/invariants.js'
 import { clock } from '../simulation/clock.js'
 import type { Instance } from '../simulation/instance.js'
@@ -105,13 +105,20 @@ export const importLog = defineStep({
     if (callbacks.length === 0 || instance.mode !== 'serving') {
       return
     }
-    callbacks.forEach((callback) => model.noteSending(callback))
-    const { status } = await system.call(instance, 'POST', '/v1/callbacks/import', {
-      lines: callbacks.map(({ body }) => JSON.stringify(body)),
-    })
-    callbacks.forEach((callback) => model.noteSending(callback))
-    if (status === 200) {
-      callbacks.forEach((callback) => model.noteAcknowledged(callback, true))
+    // A backfill lists the erased accounts. With or without that list, no old line may bring one of them back.
+    const erasures = [...model.erasures].filter(({ erasureId }) => erasureId)
+    const erased = includesLost ? erasures.map(({ account }) => account) : undefined
+    const isWithheld = ({ body, time }: Callback): boolean =>
+      erasures.some(({ account, requestedAt }) => mentions(body, account) && (includesLost || time < requestedAt))
+    const admissible = callbacks.filter((callback) => !isWithheld(callback))
+    admissible.forEach((callback) => model.noteSending(callback))
+    const lines = callbacks.map(({ body }) => JSON.stringify(body))
+    const { status, body } = await system.call(instance, 'POST', '/v1/callbacks/import', { lines, erased })
+    for (const callback of admissible) {
+      model.noteSending(callback)
+      if (status === 200 && body.results[callbacks.indexOf(callback)].result !== 'rejected') {
+        model.noteAcknowledged(callback, true)
+      }
     }
   },
 })

@@ -6,6 +6,7 @@ import { expect, onTestFinished } from 'vitest'
 import { createAuditSteps } from './audit-steps.js'
 import { findFilesContaining } from '../checks/file-search.js'
 import { createRoomSteps } from './room-steps.js'
+import { engineUnderTest } from '../service/test-store.js'
 import { createWorld, eventually } from '../service/world.js'
 
 const dayMs = 86_400_000
@@ -105,6 +106,10 @@ export const startRestorableWorld = async (engine?: 'eventstoredb', settings: Re
     },
   }
 }
+
+/** Like `startRestorableWorld`, on the store under test. On EventStoreDB, the ledger has its own prefix. */
+export const startOwnRestorableWorld = (settings: Record<string, string> = {}) =>
+  startRestorableWorld(undefined, engineUnderTest === 'sqlite' ? settings : { ...settings, EVENT_STORE_PREFIX: createPrefix() })
 
 /** Checks that the export verifies, that every erasure is done, and that no file in `DATA_DIR` has the account. */
 export const expectErased = async (

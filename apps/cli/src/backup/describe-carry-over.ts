@@ -22,16 +22,17 @@ const describeDecision = ({ stream, type, data }: RecordedEvent): string | undef
   const period = data['query'] as Partial<Record<'from' | 'to', string>> | undefined
   const hold = `legal hold ${holdId} on ${roomId === undefined ? `account ${account}` : `room ${roomId}`}: ${reason ?? ''}`
   const subscriber = `${stream === webhookStreamNames.registry ? 'webhook' : 'consumer'} ${name}`
-  const descriptions: Partial<Record<string, string>> = {
+  const descriptions: Partial<Record<string, string | undefined>> = {
+    ApiKeyChanged: `API key ${(data['key'] as { readonly id?: string } | undefined)?.id} was ${String(data['change'])}`,
     LegalHoldPlaced: hold,
     LegalHoldReleased: `release of ${hold}`,
     ConsumerRegistered: `${subscriber} was created`,
     ConsumerChanged: `${subscriber} was changed`,
     ConsumerRemoved: `${subscriber} was deleted`,
     RestoreAcknowledged: `record of restore ${number}`,
-    RetentionPaused: 'retention was paused until POST /v1/retention/resume',
-    RetentionResumed: 'retention was resumed',
-    AuditAccessed: `coverage gaps were declared from ${period?.from} to ${period?.to}`,
+    RetentionPaused: 'retention and erasures were paused until POST /v1/retention/resume',
+    RetentionResumed: 'retention and erasures were resumed',
+    AuditAccessed: period?.from && `coverage gaps were declared from ${period.from} to ${period.to}`,
   }
   return descriptions[type]
 }
@@ -40,13 +41,13 @@ const describeLimits = ({ isComplete, erasures, expiredEvents }: CarryOverReport
   const lines: string[] = []
   if (!isComplete) {
     lines.push(
-      'There is no readable ledger with all the decisions made after the backup, so retention is paused. Use your own records to repeat the missing legal holds, releases, erasures, and webhook changes in their original order. Then call POST /v1/retention/resume.',
+      'There is no readable ledger with all the decisions made after the backup, so retention, erasures, and every webhook are paused. Use your own records to repeat the missing legal holds and releases, and call POST /v1/retention/resume. Then repeat the missing erasures and webhook changes, and resume each webhook that should still receive events.',
     )
   } else if (erasures.length === 0) {
     lines.push('The backup contains every erasure that was recorded in the replaced ledger.')
   }
   if (erasures.length > 0) {
-    lines.push('If you import the callbacks of the lost period, repeat the erasures afterward, because those callbacks count as new data.')
+    lines.push('To import the callbacks of the lost period, list the erased accounts with room-ledger import --erased FILE.')
   }
   if (expiredEvents > 0) {
     lines.push(

@@ -14,6 +14,7 @@ import {
 import { basename, dirname, join, resolve, sep } from 'node:path'
 import { syncDirectory } from '#files'
 import { sqliteContentSuffixes } from '#formats'
+import { movedDataInfix } from '#ledger/restore'
 import { checkDirectoryWritable, type Settings } from '#platform/settings'
 import { getErrorCode, UserError } from '../common/run-command.js'
 import { assertUnusedDirectory, createPrivateDirectory, getBackupFiles, transferDirectoryOwnership } from './backup-directory.js'
@@ -53,7 +54,7 @@ export const chooseOldDataDestination = (
   }
   const parent = dirname(isNextToBackup ? backupDirectory : dataPath)
   const timestamp = new Date().toISOString().replaceAll(/[-:.]/g, '')
-  const destination = resolve(requested ?? join(parent, `${basename(dataPath)}-before-restore-${timestamp}`))
+  const destination = resolve(requested ?? join(parent, `${basename(dataPath)}${movedDataInfix}${timestamp}`))
   if ([dataPath, resolve(dataDir)].some((path) => (destination + sep).startsWith(path + sep))) {
     throw new UserError(`The existing data cannot be moved to ${destination}. Use --move-to to name a new directory outside DATA_DIR.`)
   }

@@ -36,7 +36,7 @@ export const prepareRestoredLedger = async (
     }
     const report = await carryOverDecisions(deps, replaced)
     const description = `${await describeCarryOver(report, store)}\n${await describeConnections(settings, store)}`
-    return { description, restore: reason === undefined ? undefined : await recordRestore(settings, store, replaced, reason) }
+    return { description, restore: await recordRestore(settings, store, replaced, reason) }
   } catch (error) {
     throw new UserError(`Nothing was restored: ${(error as Error).message}`, { cause: error })
   } finally {

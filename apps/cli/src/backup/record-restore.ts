@@ -17,14 +17,19 @@ import type { ReplacedLedger } from './replaced-ledger.js'
 /**
  * Appends a restore record to a temporary copy of the backup, before that copy becomes the live ledger. On its next start, the service
  * signs a checkpoint that covers the record.
+ * @returns undefined if there is no reason, and the service will stop signing until an administrator records the restore with one
  */
 export const recordRestore = async (
   settings: Settings,
   store: EventStore,
   replaced: ReplacedLedger | undefined,
-  reason: string,
-): Promise<RestoreRecord> => {
+  reason: string | undefined,
+): Promise<RestoreRecord | undefined> => {
   const sink = await readSink(settings, (await readRestores(store)).at(-1)?.number ?? 0)
+  // The record would accept the conflict, which an altered backup causes too.
+  if (reason === undefined && (await inspectAuditLog(store, merkleTreeStreams, { 'the sink': sink?.checkpoint })).problem !== undefined) {
+    return undefined
+  }
   const replacedCheckpoint = replaced?.lastCheckpoint
   const isSameLedger = replacedCheckpoint && parseUnverifiedCheckpoint(replacedCheckpoint.note)?.origin === settings.ledgerOrigin
   const checkpoints = { 'the sink': sink?.checkpoint, 'the replaced ledger': isSameLedger ? replacedCheckpoint : undefined }
@@ -34,7 +39,7 @@ export const recordRestore = async (
   const metadata = { ...createApiClientEventMetadata(requestedBy.id, () => new Date().toISOString()), sdkAppId: settings.live.sdkAppId }
   const lastNumberElsewhere = Math.max(sink?.lastRestoreNumber ?? 0, replaced?.lastRestoreNumber ?? 0)
   // No other process has this copy open, so the append cannot conflict.
-  return (await appendRestore(store, { ...log, lastNumberElsewhere }, { reason, requestedBy, metadata }))!
+  return (await appendRestore(store, { ...log, lastNumberElsewhere }, { reason: reason ?? 'No reason was given', requestedBy, metadata }))!
 }
 
 /**

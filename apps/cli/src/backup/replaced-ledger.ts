@@ -1,6 +1,6 @@
 import { readLastCheckpoint, readRestores, type SignedCheckpoint } from '#audit'
 import { readLedgerIdentity } from '#ledger'
-import { openLedgerFile } from '#ledger/open'
+import { findLostReport, openLedgerFile } from '#ledger/open'
 import { findVendorAppMismatch, type Settings } from '#platform/settings'
 import type { EventLog } from '#store'
 import { isSqliteEventStore, readLastPositionFile } from '#store/sqlite'
@@ -8,7 +8,7 @@ import { isSqliteEventStore, readLastPositionFile } from '#store/sqlite'
 /** The ledger that a restore is about to replace. Any read from it may fail, because damage is a common reason to restore. */
 export interface ReplacedLedger extends AsyncDisposable {
   readonly log: EventLog
-  /** False if the file lacks events that were acknowledged, as after the loss of its write-ahead log. */
+  /** False if the file lacks events that were acknowledged, as after the loss of its write-ahead log, or if it is an older copy. */
   readonly isComplete: boolean
   readonly lastCheckpoint: SignedCheckpoint | undefined
   readonly lastRestoreNumber: number
@@ -29,7 +29,8 @@ export const openReplacedLedger = async (path: string, settings: Settings): Prom
     const [head, lastAcknowledged] = [await log.head(), readLastPositionFile(path)]
     const lastCheckpoint = await readLastCheckpoint(log).catch(() => undefined)
     const lastRestoreNumber = (await readRestores(log).catch(() => [])).at(-1)?.number ?? 0
-    const isComplete = typeof lastAcknowledged === 'string' || head >= lastAcknowledged.position
+    const reachesHead = typeof lastAcknowledged === 'string' || head >= lastAcknowledged.position
+    const isComplete = reachesHead && (await findLostReport(log, settings.dataDir)) === undefined
     cleanup.move()
     return { log, isComplete, lastCheckpoint, lastRestoreNumber, [Symbol.asyncDispose]: () => log.close() }
   } catch {

@@ -5,7 +5,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import type { RestoreRecord } from '#audit'
 import { replaceFileAtomicallySync } from '#files'
-import { getRestorePlanPath, getStagedRestorePath, identifyFile, isStoreSplit, type StoreMove } from '#store/sqlite'
+import { findSplit, getRestorePlanPath, getStagedRestorePath, identifyFile, type StoreMove } from '#store/sqlite'
 import { getBackupFiles } from './backup-directory.js'
 import type { RestoreRequest } from './stage-backup.js'
 
@@ -40,7 +40,7 @@ export const readRestorePlan = (ledgerFile: string): RestorePlan | undefined => 
  * - `not-begun`: the old ledger is still in place, so the destination has only copies.
  * - `moving`: the old ledger has left, and the staged copy has not yet replaced it.
  * - `in-place`: the staged copy has become the ledger. The service has not opened it since, because that deletes the plan.
- * - `split`: someone has put a main file back, but left the old ledger's other files in the destination.
+ * - `split`: someone has put a main file back, but may have left the old ledger's other files in the destination.
  * - `outdated`: something other than this restore has changed the files.
  */
 export const getRestoreStage = (ledgerFile: string, plan: RestorePlan): 'not-begun' | 'moving' | 'in-place' | 'split' | 'outdated' => {
@@ -51,7 +51,7 @@ export const getRestoreStage = (ledgerFile: string, plan: RestorePlan): 'not-beg
   if (fileId === undefined) {
     return 'moving'
   }
-  if (isStoreSplit(ledgerFile, plan)) {
+  if (findSplit(ledgerFile) !== undefined) {
     return 'split'
   }
   return fileId === plan.oldFileId ? 'not-begun' : 'outdated'

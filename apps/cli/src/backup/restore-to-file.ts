@@ -3,10 +3,12 @@ import { basename, dirname, join, resolve } from 'node:path'
 import type { RestoreRecord } from '#audit'
 import { syncDirectory } from '#files'
 import { forgetOwnLedger } from '#ledger/open'
+import { noteReplacedLedger } from '#ledger/restore'
 import type { Settings } from '#platform/settings'
 import {
-  describeSplitStore,
+  findSplit,
   findStoreWithStagedRestore,
+  getLastPositionFilePath,
   getStagedRestorePath,
   identifyFile,
   isSingleFileStore,
@@ -66,7 +68,7 @@ const resumeInterruptedRestore = (settings: Settings, ledgerFile: string, reques
   const plan = readRestorePlan(ledgerFile)
   const stage = plan && getRestoreStage(ledgerFile, plan)
   if (stage === 'split') {
-    throw new UserError(`Nothing was restored, because ${describeSplitStore(ledgerFile, plan!.destination!)}.`)
+    throw new UserError(`Nothing was restored, because ${findSplit(ledgerFile)}.`)
   }
   if (!plan || (stage !== 'moving' && stage !== 'in-place')) {
     return undefined
@@ -104,6 +106,7 @@ const replaceLedger = (settings: Settings, ledgerFile: string, request: RestoreR
   const destination = isStaged ? selectDestination(settings, ledgerFile, request, plan) : plan.destination
   if (isStaged && destination !== undefined) {
     writeRestorePlan(ledgerFile, { ...plan, destination })
+    noteReplacedLedger(settings.dataDir, destination)
     moveDataAside(settings, ledgerFile, destination)
   }
   if (destination !== undefined) {
@@ -116,6 +119,11 @@ const replaceLedger = (settings: Settings, ledgerFile: string, request: RestoreR
     renameSync(stagedFile, ledgerFile)
   }
   syncDirectory(dirname(ledgerFile))
+  // With its `-head` file, the service notices if an older file is copied over the restored ledger.
+  if (existsSync(getLastPositionFilePath(stagedFile))) {
+    renameSync(getLastPositionFilePath(stagedFile), getLastPositionFilePath(ledgerFile))
+    syncDirectory(dirname(ledgerFile))
+  }
   if (destination !== undefined) {
     finishDestination(destination)
   }

@@ -1,7 +1,7 @@
 import { existsSync, realpathSync, statSync } from 'node:fs'
 import { basename, resolve } from 'node:path'
 import { maxRestoreReasonBytes, type RestoreRecord } from '#audit'
-import type { EventStoreSettings, Settings } from '#platform/settings'
+import type { EventStoreSettings } from '#platform/settings'
 import { parseStoreOption } from '../migrate/migrate.js'
 import { print, UserError } from '../common/run-command.js'
 import { loadServeSettings } from '../common/settings.js'
@@ -37,7 +37,7 @@ export const restoreLedger = async (directoryArgument: string, options: RestoreO
   const restore = await (target.kind === 'sqlite'
     ? restoreToFile(settings, target.path, request)
     : restoreToServer(settings, target, request))
-  print(`${describeNextStep(settings, restore)}\n`)
+  print(`${describeNextStep(restore)}\n`)
 }
 
 const assertValidReason = (reason: string | undefined): void => {
@@ -71,18 +71,12 @@ const assertBackupDirectory = (directory: string, target: EventStoreSettings): v
   }
 }
 
-const describeNextStep = ({ audit, eventStore }: Settings, restore: RestoreRecord | undefined): string => {
+const describeNextStep = (restore: RestoreRecord | undefined): string => {
   if (restore) {
     const loss = restore.checkpoint
       ? ` The log is no longer consistent with the signed checkpoint of ${restore.checkpoint.size} events.`
       : ''
     return `Recorded restore ${restore.number} in the audit log.${loss}`
   }
-  const remedy =
-    eventStore.kind === 'sqlite'
-      ? 'run this command again with --reason before you start the service'
-      : 'call POST /v1/audit/restores with lostSince'
-  return audit.checkpointSink === undefined
-    ? `The restore is not recorded in the audit log. To record it, ${remedy}.`
-    : 'If the sink has a later checkpoint, signing stops until you acknowledge the restore with POST /v1/audit/restores.'
+  return 'The backup conflicts with a signed checkpoint, so signing stops until you record the restore with POST /v1/audit/restores.'
 }

@@ -4,7 +4,7 @@ import type { Settings } from '#platform/settings'
 import { isPlausibleTime } from '#room'
 import type { openLocalLedger } from './stores.js'
 
-export type LocalLedger = Awaited<ReturnType<typeof openLocalLedger>>
+export type LocalLedger = Pick<Awaited<ReturnType<typeof openLocalLedger>>, 'store' | 'now' | 'ledger'>
 
 /** Creates the callback pipeline for a command. The service schedules the reconciliation checks when it reads the new events. */
 export const createLocalReceiver = ({ live, retentionDays, retentionScope }: Settings, localLedger: LocalLedger): CallbackReceiver => {

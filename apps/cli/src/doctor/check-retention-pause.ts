@@ -1,29 +1,39 @@
 import { maxClockLeadMs, retentionPauseReasons, SettledCheck } from '#ledger'
 import { hasSilentInstance } from '#ledger/coverage'
-import { openEventLog } from '#ledger/open'
+import { findLostReport, openEventLog } from '#ledger/open'
 import type { Settings } from '#platform/settings'
 import { tryReadBacklog } from '../common/local-inbox.js'
 import { logger } from '../common/logger.js'
 import { readVendorTime } from './check-vendor.js'
 import { createErrorFinding, createNoteFinding, type DoctorFinding } from './finding.js'
 
-/** Reports why retention would not run now. A store that cannot be read is reported by the other checks. */
+/** Reports why retention would not run now, and a pause of erasures even without retention. A store that cannot be read is reported by the other checks. */
 export const checkRetentionPause = async (
-  { eventStore, retentionDays, dataDir, live }: Settings,
+  { eventStore, retentionDays, isRetentionScopeSet, dataDir, live }: Settings,
   inSandbox: boolean,
 ): Promise<readonly DoctorFinding[]> => {
-  const log = retentionDays === 0 ? undefined : await openEventLog(eventStore, logger).catch(() => undefined)
+  const log = await openEventLog(eventStore, logger).catch(() => undefined)
   if (!log) {
     return []
   }
   const backlog = tryReadBacklog(dataDir)
   const check = new SettledCheck(log, {
+    usesDefaultScope: retentionDays > 0 && !isRetentionScopeSet,
     hasInboxBacklog: () => typeof backlog !== 'string' && backlog.waiting > 0,
     hasSilentInstance: () => hasSilentInstance(log, dataDir),
     isClockAhead: async (time) => !inSandbox && time - (await readVendorTime(live.baseUrl)) > maxClockLeadMs,
   })
-  const cause = await check.findDoubt(new Date().toISOString()).catch(() => undefined)
-  await log.close()
-  const createFinding = cause === 'restored' || cause === 'events-lost' ? createErrorFinding : createNoteFinding
-  return cause ? [createFinding('retention', `is paused. ${retentionPauseReasons[cause]}`)] : []
+  const findPause = async (): Promise<readonly DoctorFinding[]> => {
+    const { paused } = await check.readStatus()
+    // The service records such a loss at its next start.
+    const isLost = paused === undefined && log.engine === 'sqlite' && (await findLostReport(log, dataDir)) !== undefined
+    if (paused !== undefined || isLost) {
+      return [createErrorFinding('retention', `is paused. ${paused ?? retentionPauseReasons['events-lost']}`)]
+    }
+    const cause = retentionDays === 0 ? undefined : await check.findDoubt(new Date().toISOString())
+    return cause ? [createNoteFinding('retention', `is paused. ${retentionPauseReasons[cause]}`)] : []
+  }
+  return findPause()
+    .catch(() => [])
+    .finally(() => log.close())
 }

@@ -27,9 +27,10 @@ export const checkRetention = async ({
   eventStore,
   retentionDays,
   retentionScope,
-}: Pick<Settings, 'eventStore' | 'retentionDays' | 'retentionScope'>): Promise<readonly DoctorFinding[]> => {
+  isRetentionScopeSet,
+}: Pick<Settings, 'eventStore' | 'retentionDays' | 'retentionScope' | 'isRetentionScopeSet'>): Promise<readonly DoctorFinding[]> => {
   if (retentionDays === 0) {
-    return retentionScope === 'all'
+    return isRetentionScopeSet && retentionScope === 'all'
       ? [createNoteFinding('retention', 'RETENTION_SCOPE=all has no effect until you set RETENTION_DAYS')]
       : []
   }

@@ -10,11 +10,13 @@ import {
   type MentionPolicy,
   type RecordedErasure,
 } from '#ledger'
+import { pauseIfEventsLost } from '#ledger/open'
+import { describeReplacedLedgers } from '#ledger/restore'
 import { removeReadModelFile } from '#index/projectors'
 import { describeLocalInboxRemainder, drainLocalInbox } from '../common/local-inbox.js'
 import { openLocalRewrites, type LocalRewrites } from '../common/local-rewrites.js'
 import { createProgressReporter } from '../common/progress.js'
-import { validateAccountId, readAccounts, type AccountFileEntry } from './read-accounts.js'
+import { validateAccountId, readAccounts, type AccountFileEntry } from '../lists/read-accounts.js'
 import { print, printError, UserError } from '../common/run-command.js'
 import { loadServeSettings } from '../common/settings.js'
 import { openLocalLedger, checkStoreExists } from '../common/stores.js'
@@ -43,7 +45,7 @@ export const eraseAccounts = async (account: string | undefined, options: EraseO
   if (storeProblem) {
     throw new UserError(storeProblem)
   }
-  const { store, now, ledger } = await openLocalLedger(
+  const { store, now, ledger, maskedEvents } = await openLocalLedger(
     settings,
     'To erase the account through the running service, call POST /v1/erasures.',
   )
@@ -55,6 +57,7 @@ export const eraseAccounts = async (account: string | undefined, options: EraseO
     using rewrites = openLocalRewrites(settings, { store, now }, removeDerivedFiles)
     const { erasures, retention } = rewrites
     if (!options.dryRun) {
+      await pauseIfEventsLost({ store, maskedEvents }, settings.dataDir)
       // A waiting callback may start a new broadcast in a room that an interrupted job has yet to move.
       await drainLocalInbox(settings, { store, now, ledger }, () => erasures.resume())
     }
@@ -69,7 +72,11 @@ export const eraseAccounts = async (account: string | undefined, options: EraseO
       })
     await retention.refresh()
     const results = await eraseEach(erasures, accounts, options)
-    const steps = [...(await remaining()), ...describeLocalInboxRemainder(settings.dataDir)]
+    const steps = [
+      ...(await remaining()),
+      ...(await describeReplacedLedgers(store, settings.dataDir)),
+      ...describeLocalInboxRemainder(settings.dataDir),
+    ]
     const outputs = results.map((result) => ('error' in result ? result : withRemainingSteps(result, steps)))
     const exitCode = options.file === undefined ? printResult(outputs[0]!) : printResults(outputs, accounts)
     if (!options.dryRun) {
@@ -197,6 +204,9 @@ const explainRejection = ({ refused, roomIds, holdIds }: Rejection): string => {
   }
   if (roomIds) {
     return `The account is in use in these rooms: ${roomIds.join(', ')}. Transfer the rooms to another account or destroy them first, or remove the account from their seats and admins.`
+  }
+  if (refused === 'decisions-unconfirmed') {
+    return 'Erasures are paused, because legal holds may have been lost. Start the service, place any missing holds, and call POST /v1/retention/resume.'
   }
   return refused === 'admin-account'
     ? 'The account is LIVE_ADMIN_ACCOUNT, which the ledger uses to send every command to the vendor. It cannot be erased.'

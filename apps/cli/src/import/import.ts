@@ -1,8 +1,10 @@
+import { erasedListHint } from '#ledger'
 import { groupIntoBatches } from '../common/batches.js'
 import { createProgressReporter } from '../common/progress.js'
 import { printError, print, formatCount } from '../common/run-command.js'
 import { connectToService, type ServiceOptions } from '../common/service-client.js'
 import { readEnv } from '../common/settings.js'
+import { readErasedAccounts } from '../lists/read-accounts.js'
 import { createLocalImporter, createRemoteImporter, type Importer } from './importers.js'
 import {
   openRejectedLinesFile,
@@ -14,16 +16,20 @@ import {
   type ImportCounts,
 } from './progress-file.js'
 import { readRecords, type InputRecord } from './read-records.js'
-import { fingerprintFile } from './read-text.js'
+import { fingerprintFile } from '../common/read-text.js'
 
 /**
  * Runs `room-ledger import`. Returns exit code 0 if every line was imported, and 1 if lines were rejected or the import was
  * interrupted.
  */
-export const importCallbacks = async (file: string, options: ServiceOptions): Promise<number> => {
+export const importCallbacks = async (
+  file: string,
+  options: ServiceOptions & { readonly erased?: string; readonly column?: string },
+): Promise<number> => {
   const fingerprint = await fingerprintFile(file)
+  const erased = await readErasedAccounts(options.erased, options.column)
   const service = await connectToService(options)
-  const importer = service ? createRemoteImporter(service) : await createLocalImporter(readEnv())
+  const importer = service ? createRemoteImporter(service, erased) : await createLocalImporter(readEnv(), erased)
   return runImport(file, fingerprint, importer).finally(importer.close)
 }
 
@@ -38,6 +44,7 @@ const zeroCounts: ImportCounts = {
   expired: 0,
   implausible: 0,
   'no-offset': 0,
+  beforeErasure: 0,
 }
 
 const runImport = async (
@@ -73,6 +80,11 @@ const runImport = async (
   }).finally(() => process.off('SIGINT', stop).off('SIGTERM', stop))
   const { tally, lines } = progress
   warnAboutTimes(tally)
+  if (tally.beforeErasure > 0) {
+    printError(
+      `Not imported: ${formatCount(tally.beforeErasure, 'new line')} from before an erasure, which could name an erased account. List the erased accounts in a file, which can be empty, and import again with --erased FILE.`,
+    )
+  }
   if (isStopped) {
     print(`${formatSummary(tally)}\nStopped after line ${lines}. Run the same command again to continue.\n`)
     return 1
@@ -98,7 +110,7 @@ const warnAboutTimes = ({ implausible, 'no-offset': withoutOffset }: ImportCount
 
 const formatSummary = ({ recorded, duplicate, quarantined, kept, ignored, rejected, erased, expired }: ImportCounts): string => {
   const counts = `${recorded} recorded, ${formatCount(duplicate, 'duplicate')}, ${quarantined} quarantined, ${kept} stored, ${ignored} ignored, ${rejected} rejected`
-  const summary = erased > 0 ? `${counts}, ${erased} erased (not imported again, because their data was erased).` : `${counts}.`
+  const summary = erased > 0 ? `${counts}, ${erased} erased (not imported, because their data was erased).` : `${counts}.`
   return expired > 0 ? `${summary} Of the ignored lines, ${expired} had expired (older than RETENTION_DAYS).` : summary
 }
 
@@ -125,6 +137,7 @@ const importBatch = async (importer: Importer, batch: readonly InputRecord[], pr
       tally.expired += 1
     }
     if (outcome.result === 'rejected') {
+      tally.beforeErasure += outcome.why === erasedListHint ? 1 : 0
       rejected.push({ line: number, why: outcome.why, text })
     }
   }

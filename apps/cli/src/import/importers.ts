@@ -36,33 +36,42 @@ const withoutAccessChecks = (env: Environment): Environment => ({
  * Creates an importer that opens the configured ledger in this process.
  * @throws UserError, SettingsError
  */
-export const createLocalImporter = async (env: Environment): Promise<Importer> => {
+export const createLocalImporter = async (env: Environment, erased?: readonly string[]): Promise<Importer> => {
   const settings = loadSettings(isVendorConfigured(env) ? withoutAccessChecks(env) : withSandboxDefaults(env))
   const { store, ledger, now } = await openLocalLedger(
     settings,
     'To import through the running service, add --service URL and --key-file FILE.',
   )
   const receiver = createLocalReceiver(settings, { store, ledger, now })
+  const importLines = createCallbackImporter(receiver, createImportTracker(store, now), now, settings.live.sdkAppId)
   return {
     // Large batches are faster, because many lines are written in one commit and each room is loaded only once.
     batch: { count: 10_000, size: 16_000_000 },
     target: describeEventStore(settings.eventStore),
     readFirstEventId: async () => (await Array.fromAsync(store.raw.readAll({ limit: 1 })))[0]?.id,
-    importLines: createCallbackImporter(receiver, createImportTracker(store, now), now, settings.live.sdkAppId),
+    importLines: (lines, lineNumbers) => importLines(lines, { lineNumbers, erased }),
     close: () => store.close(),
   }
 }
 
-/** The maximum size of one JSON-encoded line. It must fit within the service's limit of 256 KiB per request. */
-const maxLineBytes = 250_000
+/** The maximum size of one JSON-encoded line and the erased accounts. They must fit within the service's limit of 256 KiB per request. */
+const maxRequestBytes = 250_000
+const maxErasedBytes = 200_000
 const timeoutMs = 60_000
 /** The maximum number of attempts. With backoff, the retries last long enough for the service to restart. */
 const maxAttempts = 10
 
-/** Creates an importer that sends the lines to a running service. */
-export const createRemoteImporter = ({ baseUrl, call }: ServiceClient): Importer => {
+/** Creates an importer that sends the lines to a running service. @throws UserError */
+export const createRemoteImporter = ({ baseUrl, call }: ServiceClient, erased?: readonly string[]): Importer => {
+  const erasedBytes = erased ? Buffer.byteLength(JSON.stringify(erased)) : 0
+  if (erasedBytes > maxErasedBytes) {
+    throw new UserError(
+      `Nothing was imported: the accounts of --erased have more than ${maxErasedBytes} bytes as JSON. Import without --service.`,
+    )
+  }
+  const maxLineBytes = maxRequestBytes - erasedBytes
   const sendBatch = async (lines: readonly string[], lineNumbers: readonly number[]): Promise<readonly ImportResult[]> => {
-    const body = JSON.stringify({ lines, lineNumbers })
+    const body = JSON.stringify({ lines, lineNumbers, erased })
     const response = await retryRequest(
       () => call('/v1/callbacks/import', { method: 'POST', body, signal: AbortSignal.timeout(timeoutMs) }),
       (response) => (response instanceof Response ? undefined : response.retryAfterMs),
@@ -77,7 +86,7 @@ export const createRemoteImporter = ({ baseUrl, call }: ServiceClient): Importer
   return {
     target: baseUrl,
     readFirstEventId: async () => undefined,
-    batch: { count: 500, size: 120_000 },
+    batch: { count: 500, size: 120_000 - erasedBytes / 2 },
     importLines: async (lines, lineNumbers) => {
       const fits = lines.map((line) => Buffer.byteLength(JSON.stringify(line)) <= maxLineBytes)
       const sentLines = lines.filter((_, index) => fits[index])

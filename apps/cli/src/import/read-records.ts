@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 import { tryParseJson } from '#formats'
 import { UserError } from '../common/run-command.js'
-import { readTextChunks } from './read-text.js'
+import { readTextChunks } from '../common/read-text.js'
 
 export interface InputRecord {
   /** The line number, starting at 1. If the file is not line-based, this is the object's position in the file instead. */

@@ -89,13 +89,13 @@ const listContainerCommands = (command: Command, args: readonly string[]): reado
     return [`${compose} exec service room-ledger ${args.map(quote).join(' ')}`]
   }
   // Each path keeps its name in the container. Most commands also write next to it, so they need its parent.
-  const { file, moveTo } = command.opts<{ file?: string; moveTo?: string }>()
-  const paths = [['adopt', 'import', 'backup', 'restore'].includes(name) ? command.args[0] : file, moveTo].filter(
+  const { file, moveTo, erased } = command.opts<{ file?: string; moveTo?: string; erased?: string }>()
+  const paths = [['adopt', 'import', 'backup', 'restore'].includes(name) ? command.args[0] : file, moveTo, erased].filter(
     (path) => path !== undefined,
   )
   const directories = new Set(paths.map((path) => (name === 'backup' ? resolve(path) : dirname(resolve(path)))))
   const mounts = [...directories].flatMap((directory) => ['-v', `${directory}:${directory}`])
-  const words = args.flatMap((word) => /^(--file|--move-to)=(.*)$/s.exec(word)?.slice(1) ?? word)
+  const words = args.flatMap((word) => /^(--file|--move-to|--erased)=(.*)$/s.exec(word)?.slice(1) ?? word)
   const containerArgs = words.map((word, index) => (index > 0 && paths.includes(word) ? resolve(word) : word))
   const run = `${compose} run --rm ${[...mounts, 'service', ...containerArgs].map(quote).join(' ')}`
   return name === 'backup' ? [run] : [`${compose} stop service`, run, `${compose} up --wait`]

@@ -21,6 +21,8 @@ export interface IdKind {
   readonly column?: string | undefined
   /** True if a wrong ID does permanent harm. The reader then rejects a file instead of guessing, and never prints its content. */
   readonly isStrict: boolean
+  /** True if a file without IDs is valid. */
+  readonly mayBeEmpty?: boolean
   /** Returns true if the column `other` could hold the IDs instead of `candidate`, which makes the list unclear. */
   couldAlsoHoldIds?(other: string, candidate: string): boolean
   /** Returns what is wrong with an ID, or undefined if it is valid. */

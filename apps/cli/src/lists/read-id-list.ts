@@ -1,5 +1,5 @@
 import { decodeText, findEncodingProblem } from '#formats'
-import { readTextChunks } from '../import/read-text.js'
+import { readTextChunks } from '../common/read-text.js'
 import { getErrorCode, UserError } from '../common/run-command.js'
 import { quoteId, UnclearListError, type IdCandidate, type IdKind } from './id-candidate.js'
 import { readJsonIds } from './read-json-ids.js'
@@ -34,7 +34,7 @@ export const readIdList = async (file: string, kind: IdKind): Promise<readonly I
     const overflowNote = errors.length > maxReportedErrors ? [`  and ${errors.length - maxReportedErrors} more`] : []
     throw new UserError([heading, ...errors.slice(0, maxReportedErrors), ...overflowNote].join('\n'))
   }
-  if (entriesById.size === 0) {
+  if (entriesById.size === 0 && !kind.mayBeEmpty) {
     throw new UserError(`${file} contains no ${kind.noun}s.`)
   }
   return [...entriesById.values()]

@@ -11,6 +11,7 @@ import { Badge } from '../components/inline.js'
 import { PeriodPicker } from '../components/period-picker.js'
 import { PagedTable, type TableColumn } from '../components/table.js'
 import { toSearchText } from '../components/table-search.js'
+import { RestoreGapLine } from '../coverage/coverage-lines.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 import { AuditLayout } from './audit-layout.js'
 import { useAuditPeriod } from './audit-list.js'
@@ -91,14 +92,17 @@ const AccessTable = ({ query }: { readonly query: Readonly<Record<string, string
     },
   ]
   return (
-    <PagedTable
-      label={texts.accessLog}
-      columns={columns}
-      query={entries}
-      keyOf={({ eventId }) => eventId}
-      emptyText={query['by'] ? `${texts.noAccesses} ${texts.checkOnBehalfOf}` : texts.noAccesses}
-      hasDownload
-      getSearchText={(entry) => toSearchText([entry, describeCall(entry)])}
-    />
+    <>
+      <RestoreGapLine data={entries.data} />
+      <PagedTable
+        label={texts.accessLog}
+        columns={columns}
+        query={entries}
+        keyOf={({ eventId }) => eventId}
+        emptyText={query['by'] ? `${texts.noAccesses} ${texts.checkOnBehalfOf}` : texts.noAccesses}
+        hasDownload
+        getSearchText={(entry) => toSearchText([entry, describeCall(entry)])}
+      />
+    </>
   )
 }

@@ -2,13 +2,14 @@ import { api, type Schemas } from '../api/client.js'
 import { OperationParameters } from '../commands/progress.js'
 import { VendorError } from '../commands/vendor-error.js'
 import { FilterBar, TextFilter, useFilters } from '../components/filters.js'
-import { RoomLink } from '../components/inline.js'
+import { Erased, RoomLink } from '../components/inline.js'
 import { Section } from '../components/page.js'
 import { PeriodPicker } from '../components/period-picker.js'
 import { PagedTable, type TableColumn } from '../components/table.js'
 import { toSearchText } from '../components/table-search.js'
 import { CauseLine, OperationStatus, RequesterAndReason } from '../operations/operation-cells.js'
 import { KindFilter, StatusFilter } from '../operations/operation-filters.js'
+import { RestoreGapLine } from '../coverage/coverage-lines.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 import { AuditLayout } from './audit-layout.js'
 import { auditListOptions, ListSummary, useAuditPeriod } from './audit-list.js'
@@ -31,7 +32,16 @@ export const CommandsPage = () => {
     {
       title: rooms.room,
       className: 'stacked',
-      cell: ({ roomId, roomName, operationId }) => <RoomLink roomId={roomId} name={roomName ?? null} broadcastOf={{ operationId }} />,
+      cell: ({ roomId, roomName, isRoomNameErased, operationId }) => (
+        <>
+          <RoomLink roomId={roomId} name={roomName ?? null} broadcastOf={{ operationId }} />
+          {isRoomNameErased && (
+            <span className="line">
+              {fields.roomName}: <Erased />
+            </span>
+          )}
+        </>
+      ),
     },
     { title: texts.owner, className: 'owner', cell: (operation) => <OwnerAtThatTime operation={operation} /> },
     {
@@ -65,6 +75,7 @@ export const CommandsPage = () => {
           <TextFilter name="onBehalfOf" label={fields.onBehalfOf} suggest="accounts" />
         </FilterBar>
         <ListSummary path={path} filter={filter} query={query} formatCount={texts.count} />
+        <RestoreGapLine data={query.data} />
         <PagedTable
           label={texts.title}
           columns={columns}

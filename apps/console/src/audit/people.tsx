@@ -9,6 +9,7 @@ import { EmptyState, Section } from '../components/page.js'
 import { PeriodPicker } from '../components/period-picker.js'
 import { PagedTable, type TableColumn } from '../components/table.js'
 import { toSearchText } from '../components/table-search.js'
+import { RestoreGapLine } from '../coverage/coverage-lines.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 import { ImportedBadge } from '../components/provenance.js'
 import { AuditLayout } from './audit-layout.js'
@@ -89,6 +90,7 @@ const Activity = ({ person }: { readonly person: string }) => {
   return (
     <>
       <ListSummary path={path} filter={filter} query={query} formatCount={texts.count} />
+      <RestoreGapLine data={query.data} />
       <p className="quiet small">
         {texts.accessLogHint} <Link to="/audit/access-log">{texts.viewRequests}</Link>
       </p>

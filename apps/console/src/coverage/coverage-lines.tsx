@@ -31,6 +31,12 @@ export const GapLine = ({ data }: CoverageLinesProps) => {
   return period && <PastGaps period={period} />
 }
 
+/** Says which periods a restore has removed from a list of the ledger's own records, such as commands. */
+export const RestoreGapLine = ({ data }: CoverageLinesProps) => {
+  const period = findGapPeriod(data)
+  return period && <PastGaps period={period} isOfRestores />
+}
+
 const ResolvedGaps = ({ period }: { readonly period: GapPeriod }) => {
   const texts = useUiStrings().coverage
   const count = useCoverageGaps(period).gaps.filter(({ resolution }) => resolution).length
@@ -46,10 +52,11 @@ const ResolvedGaps = ({ period }: { readonly period: GapPeriod }) => {
   )
 }
 
-const PastGaps = ({ period }: { readonly period: GapPeriod }) => {
+const PastGaps = ({ period, isOfRestores }: { readonly period: GapPeriod; readonly isOfRestores?: boolean }) => {
   const texts = useUiStrings().coverage
   const formatTime = useTimeFormat()
-  const { gaps } = useCoverageGaps(period)
+  const gaps = useCoverageGaps(period).gaps.filter(({ cause }) => !isOfRestores || cause === 'restored')
+  const { pastGap, pastGaps } = isOfRestores ? texts.lostRecords : texts
   const spans = mergeSpans(
     gaps.flatMap(({ from, to, resolution }) => (to === null || resolution ? [] : [{ from: Date.parse(from), to: Date.parse(to) }])),
   )
@@ -60,7 +67,7 @@ const PastGaps = ({ period }: { readonly period: GapPeriod }) => {
   const [from, to] = [formatTime(new Date(latest.from).toISOString()), formatTime(new Date(latest.to).toISOString())]
   return (
     <p className="gap-line unsure small">
-      {spans.length === 1 ? texts.pastGap(from, to) : texts.pastGaps(spans.length, from, to)}{' '}
+      {spans.length === 1 ? pastGap(from, to) : pastGaps(spans.length, from, to)}{' '}
       <Link to="/coverage" search={{ ...period }}>
         {texts.viewGaps}
       </Link>

@@ -15,11 +15,13 @@ export const RetentionPauseNotice = ({ retention }: Pick<Schemas['ServiceStatus'
   if (!cause) {
     return null
   }
-  const needsDecision = cause === 'restored' || cause === 'events-lost'
+  const isLoss = cause === 'restored' || cause === 'events-lost'
+  const advice = [isLoss && texts.checkHolds, retention.isScopeUnconfirmed && texts.checkScope].filter(Boolean).join(' ')
+  const needsDecision = advice !== ''
   return (
     <>
       <Notice tone="warn" title={texts.causes[cause]}>
-        {needsDecision ? texts.checkHolds : texts.continues}
+        {needsDecision ? advice : texts.continues}
         {needsDecision && (
           <span className="row">
             <Button label={texts.resume} onClick={() => setResuming(true)} />
@@ -28,7 +30,7 @@ export const RetentionPauseNotice = ({ retention }: Pick<Schemas['ServiceStatus'
       </Notice>
       {isResuming && (
         <Dialog title={texts.resume} onClose={close}>
-          <p>{texts.checkHolds}</p>
+          <p>{advice}</p>
           <DialogForm error={error} onSubmit={(read) => mutate({ body: { reason: read('reason') } })}>
             <ReasonAndSubmit label={texts.resume} error={error} isPending={isPending} onCancel={close} isDangerous />
           </DialogForm>

@@ -9,6 +9,7 @@ import { DownloadLink, QueryResult, Page, Section } from '../components/page.js'
 import { RoomLink } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
 import { toSearchText } from '../components/table-search.js'
+import { RestoreGapLine } from '../coverage/coverage-lines.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 import { CauseLine, OperationStatus, RequesterAndReason } from './operation-cells.js'
 import { KindFilter, StatusFilter } from './operation-filters.js'
@@ -43,6 +44,7 @@ export const OperationsPage = () => {
       )}
       {!search['status'] && <PendingOperations filter={search} />}
       <Section title={texts.all} actions={<DownloadLink kind="plain" label={downloadCsv} href={buildCsvUrl('/v1/operations', search)} />}>
+        <RestoreGapLine data={operations.data} />
         <QueryResult query={operations}>
           {(data) => (
             <OperationsTable

@@ -53,6 +53,10 @@ export const accountTexts = {
           '直播中的房间会被改名，请等它解散：',
         ],
         'open-operation': ['A pending operation involves this account. Wait until it finishes:', '有未完成的操作涉及它，请等操作结束：'],
+        'decisions-unconfirmed': [
+          'Erasures are paused, because legal holds may have been lost. See the Health page.',
+          '法律保全可能已丢失，抹除已暂停。请查看运行状况页面。',
+        ],
         'admin-account': ['This service uses the account to call the vendor.', '它是本服务调用服务商时使用的账号。'],
       },
       mentionCount: (count: number) => [

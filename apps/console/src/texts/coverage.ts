@@ -18,6 +18,16 @@ export const coverageTexts = {
       `Callbacks may have been missed in ${formatNumber(count)} periods. The latest: ${from} – ${to}.`,
       `有 ${formatNumber(count)} 个时段可能漏收了回调，最近一次为 ${from} 至 ${to}。`,
     ],
+    lostRecords: {
+      pastGap: (from: string, to: string) => [
+        `A restore may have removed entries: ${from} – ${to}.`,
+        `恢复备份可能丢失了 ${from} 至 ${to} 的记录。`,
+      ],
+      pastGaps: (count: number, from: string, to: string) => [
+        `Restores may have removed entries in ${formatNumber(count)} periods. The latest: ${from} – ${to}.`,
+        `恢复备份可能丢失了 ${formatNumber(count)} 个时段的记录，最近一次为 ${from} 至 ${to}。`,
+      ],
+    },
     causes: {
       'not-running': ['Service not running', '服务未运行'],
       'not-arriving': ['Callbacks not arriving', '回调未能送达'],

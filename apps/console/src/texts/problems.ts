@@ -23,6 +23,7 @@ const chineseTitles: Readonly<Record<ProblemType, string>> = {
   '/problems/ack-beyond-delivery': '消费者只能确认已收到的事件',
   '/problems/account-in-use': '该账号仍在使用中，暂时无法抹除',
   '/problems/legal-hold': '相关记录处于法律保全中，没有任何改变',
+  '/problems/decisions-unconfirmed': '法律保全可能已丢失，抹除已暂停。请补设缺失的保全，然后在运行状况页面恢复清理',
   '/problems/erasure-running': '正在抹除相关记录，请在完成后重试',
   '/problems/no-gap-to-resolve': '该时段内没有可核销的缺口',
   '/problems/instance-reporting': '该实例仍在上报',

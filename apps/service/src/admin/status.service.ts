@@ -100,7 +100,7 @@ export class StatusService {
       deliveries,
       /** The backends that callbacks are forwarded to. `behind` counts the backends where a callback has waited for over a minute. */
       forwards,
-      /** The retention policy. `days` is how long a room's data is kept after the room ends. Null if data is retained permanently. */
+      /** The retention policy. `days` is how long a room's data is kept after the room ends. Null if data is retained permanently, and nothing is paused. */
       retention: await this.retention.status(),
       callbacks: { lastReceived: this.callbackMonitor.lastReceived, outage, unreportedChanges },
       /** The other instances that may hold callbacks which the ledger lacks. Start them again, or call `DELETE /v1/instances/{id}`. */

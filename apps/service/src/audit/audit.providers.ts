@@ -1,6 +1,6 @@
 import type { Provider } from '@nestjs/common'
 import { createCheckpointSigner, openCheckpointStream, openCheckpointSink } from '#audit'
-import { createAccessLog, createAnomalyListReader, createReviewRecorder, pauseRetention } from '#ledger'
+import { createAccessLog, createAnomalyListReader, createReviewRecorder, pauseAfterLoss } from '#ledger'
 import { LOGGER, provide } from '#platform'
 import { Clock } from '../infrastructure/clock.js'
 import { AUDIT_LOG, EVENT_STORE, ROOM_INDEX, ROOM_LEDGER, SETTINGS, SIGNING_KEY } from '../infrastructure/tokens.js'
@@ -22,7 +22,7 @@ export const auditProviders: readonly Provider[] = [
         sink: checkpointSink === undefined ? undefined : openCheckpointSink(checkpointSink, s3),
         intervalMs: checkpointIntervalMs,
         now: clock.now,
-        onLoss: (lossId) => pauseRetention(store, 'events-lost', clock.now, lossId),
+        onLoss: (lossId) => pauseAfterLoss(store, { cause: 'events-lost', lossId }, clock.now),
         logger,
       })
     },

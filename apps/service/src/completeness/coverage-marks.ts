@@ -35,10 +35,12 @@ export const findCoverageMarks = async (
   const requestTime = now()
   const at = requestedAt ?? requestTime
   const { since } = coverage
-  const coveredSince = since !== null && (from ?? requestedAt ?? since) < since ? since : undefined
-  let period: TimeSpan = toTimeSpan({ from, to })
+  const isOfOwnRecords = coveragePeriod === 'restores'
+  const coveredSince = !isOfOwnRecords && since !== null && (from ?? requestedAt ?? since) < since ? since : undefined
+  // A list of operations can also begin at its parameter `since`.
+  let period: TimeSpan = toTimeSpan({ from: from ?? readQueryTime(query, 'since'), to })
   // A room is read only if the ledger has any gap.
-  if (coveragePeriod !== 'range' && coverage.findGaps(period).length > 0) {
+  if ((coveragePeriod === 'trail' || coveragePeriod === 'lookup') && coverage.findGaps(period).length > 0) {
     const roomId = (request.params as RawQuery)['roomId'] ?? query['roomId']
     if (typeof roomId !== 'string' || checkRoomId(roomId)) {
       return {}
@@ -49,7 +51,7 @@ export const findCoverageMarks = async (
         : readCheckedLookupSpan(timeline, { at: requestedAt ?? undefined, now: requestTime }, ledger.unchangedChecks),
     )
   }
-  const allGaps = coverage.findGaps(period)
+  const allGaps = coverage.findGaps(period).filter(({ cause }) => !isOfOwnRecords || cause === 'restored')
   if (allGaps.length === 0) {
     return { coveredSince }
   }

@@ -35,7 +35,8 @@ export class QueryGate {
     const options = {
       readsIndex: rules.readsIndex,
       looksUpInIndex: rules.looksUpInIndex,
-      content: findResponseContent(rules, query),
+      // A file waits for the inbox and the index, unless it has nothing from them.
+      content: rules.dependsOnInbox || rules.readsIndex ? findResponseContent(rules, query) : 'records',
       minPosition: query['minPosition']?.toString(),
       isPoll: readQueryTime(query, 'recordedSince') !== null,
       // The callback report describes this instance, and would otherwise present a store outage as a lagging index.

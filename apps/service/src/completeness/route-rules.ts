@@ -17,16 +17,21 @@ export interface CompletenessRules {
   readonly worksWithoutStore: boolean
   /** What the route returns if the request has neither `format` nor `count`. */
   readonly content: ResponseContent
-  /** Set if the response reports coverage gaps: those between `from` and `to`, of a room's trail, or of an owner lookup. */
-  readonly coveragePeriod: 'range' | 'trail' | 'lookup' | undefined
+  /**
+   * Set if the response reports coverage gaps: those between `from` and `to`, of a room's trail, or of an owner lookup. `restores` is like
+   * `range`, but for the ledger's own records, which only a restore can lose.
+   */
+  readonly coveragePeriod: 'range' | 'restores' | 'trail' | 'lookup' | undefined
 }
 
 // Index lag, expiry, and the inbox apply to every GET route under /v1 that is not exempted here, so no new route is silently incomplete.
 // In a path, `{}` is a parameter, and a trailing `/*` matches the path and everything below it.
 
+/** It has no callbacks, and never expires. */
+const accessLogPath = '/v1/audit/access-log'
+
 /** Routes that read neither the room index nor data that expires. `/v1/status` reports the state of both in its own fields. */
 const unrelatedPaths = [
-  '/v1/audit/access-log',
   '/v1/audit/checkpoints/*',
   '/v1/audit/proofs/*',
   '/v1/audit/public-key',
@@ -47,6 +52,7 @@ const unrelatedPaths = [
 
 /** Routes that read their result from the event log, so they are complete even while the index is behind. */
 const eventLogPaths = [
+  accessLogPath,
   '/v1/audit/events/{}',
   '/v1/audit/evidence',
   '/v1/audit/export',
@@ -75,15 +81,20 @@ const contentByPath: Readonly<Record<string, ResponseContent>> = {
 }
 
 const coveragePeriodByPath: Readonly<Record<string, CompletenessRules['coveragePeriod']>> = {
+  [accessLogPath]: 'restores',
+  '/v1/audit/activity': 'restores',
   '/v1/audit/evidence': 'range',
   '/v1/audit/export': 'range',
+  '/v1/audit/operations': 'restores',
   '/v1/audit/owner': 'lookup',
   '/v1/audit/owner-changes': 'range',
   '/v1/audit/report': 'trail',
   '/v1/broadcasts': 'range',
   '/v1/broadcasts/series': 'range',
   '/v1/broadcasts/summary': 'range',
+  '/v1/operations': 'restores',
   '/v1/owner-changes': 'range',
+  '/v1/rooms/{}/operations': 'restores',
   '/v1/rooms/{}/owners': 'trail',
 }
 
@@ -98,10 +109,10 @@ export const findCompletenessRules = (route: string): CompletenessRules | undefi
   return {
     readsIndex: !isOneOf(eventLogPaths),
     looksUpInIndex: path === '/v1/operations/{}',
-    canExpire: !isOneOf(monitoringPaths),
+    canExpire: !isOneOf([...monitoringPaths, accessLogPath]),
     isCurrentByDefault: isOneOf(singleRecordPaths),
     // The feed delivers the waiting callbacks after its cursor, so its reader misses nothing.
-    dependsOnInbox: !isOneOf([...monitoringPaths, '/v1/events/*']),
+    dependsOnInbox: !isOneOf([...monitoringPaths, accessLogPath, '/v1/events/*']),
     worksWithoutStore: path === '/v1/callbacks',
     content: contentByPath[path] ?? 'records',
     coveragePeriod: coveragePeriodByPath[path],

@@ -25,8 +25,9 @@ export class DeliveriesService {
     return this.forwarding.register(history)
   }
 
-  start(): void {
-    this.webhooks.start()
+  /** @param checkForLoss Runs before a webhook begins to deliver, and pauses the webhooks if the store has lost events. */
+  start(checkForLoss: () => Promise<void>): void {
+    this.webhooks.start(checkForLoss)
     this.forwarding.start()
   }
 

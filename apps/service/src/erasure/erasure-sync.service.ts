@@ -4,7 +4,7 @@ import { PeriodicTask, singleFlight, withTimeout, type Deadline } from '#async'
 import type { AuditLog } from '#audit'
 import type { RoomIndex } from '#index'
 import type { Projector } from '#index/projectors'
-import { pauseRetention } from '#ledger'
+import { pauseAfterLoss } from '#ledger'
 import { Coverage } from '#ledger/coverage'
 import { LOGGER, type Logger } from '#platform'
 import { isSharedStore, markErrorAsSensitive, StoreUnavailableError, type EventStore } from '#store'
@@ -166,18 +166,18 @@ export class ErasureSync {
   }
 
   /**
-   * Pauses retention if the server was restored while this instance was running. The next poll then drops the erasures that were lost.
+   * Pauses everything irreversible if the server was restored while this instance was running. The next poll then drops the erasures that were lost.
    * @throws StoreUnavailableError
    */
   async checkForRestore(): Promise<void> {
     await this.store.logReplacements?.check()
     const count = this.store.logReplacements?.count ?? 0
     if (count > this.handledRestoreCount) {
-      await pauseRetention(this.store, 'events-lost', this.clock.now)
+      await pauseAfterLoss(this.store, { cause: 'events-lost' }, this.clock.now)
       this.handledRestoreCount = count
       this.logger.error(
         { context: 'erasure' },
-        'EventStoreDB has lost events, probably in a restore. Repeat the holds and erasures since its backup. See docs/how-to/restore-a-ledger.md',
+        'EventStoreDB has lost events, probably in a restore. Retention, erasures, and webhooks are paused. See docs/how-to/recover-from-a-disaster.md',
       )
     }
   }

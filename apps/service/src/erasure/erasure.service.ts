@@ -9,11 +9,13 @@ import {
   type RetentionService,
 } from '#ledger'
 import { describeInboxRemainder, Inbox } from '#ledger/inbox'
+import { describeReplacedLedgers } from '#ledger/restore'
 import { LOGGER, type Logger, type Settings } from '#platform'
+import type { EventStore } from '#store'
 import { DeliveriesService } from '../deliveries/deliveries.service.js'
 import { WebhookRegistry } from '../deliveries/webhook-registry.service.js'
 import { ConsumerService } from '../feed/consumer.service.js'
-import { SETTINGS } from '../infrastructure/tokens.js'
+import { EVENT_STORE, SETTINGS } from '../infrastructure/tokens.js'
 import { ErasureSync } from './erasure-sync.service.js'
 import { ERASURES, RETENTION } from './tokens.js'
 
@@ -21,6 +23,7 @@ import { ERASURES, RETENTION } from './tokens.js'
 export class ErasureService {
   constructor(
     @Inject(SETTINGS) private readonly settings: Settings,
+    @Inject(EVENT_STORE) private readonly store: EventStore,
     @Inject(ERASURES) private readonly erasures: AccountErasureService,
     @Inject(RETENTION) private readonly retention: RetentionService,
     @Inject(LOGGER) private readonly logger: Logger,
@@ -53,7 +56,8 @@ export class ErasureService {
       keepsOriginals,
       expiredBefore: this.retention.expiredBefore(),
     })
-    return [...steps, ...describeInboxRemainder(this.settings.dataDir, isDryRun ? this.inbox.backlog.waiting : 0)]
+    const replacedLedgers = await describeReplacedLedgers(this.store, this.settings.dataDir)
+    return [...steps, ...replacedLedgers, ...describeInboxRemainder(this.settings.dataDir, isDryRun ? this.inbox.backlog.waiting : 0)]
   }
 
   private async reloadAfterErasure(): Promise<void> {

@@ -5,7 +5,7 @@ import type { LogTaskRunner } from '#ledger'
 import {
   addSettingNameToStoreError,
   openLedger,
-  pauseRetentionIfRestored,
+  pauseIfEventsLost,
   removeRestoreDirectory,
   saveLastUsedPrefix,
   saveOwnLedger,
@@ -60,7 +60,7 @@ export const openResources = async (
     moveLegacyReadModelFiles(dataDir, ['directory', 'audit'])
     removeReadModelFile(dataDir, 'projections')
     removeRestoreDirectory(dataDir)
-    await pauseRetentionIfRestored(opened, dataDir)
+    await pauseIfEventsLost(opened, dataDir)
     const [readSide] = await Promise.all([
       startReadSide({ eventStore, dataDir }, store.raw, logger.child({ context: 'read-side' })),
       whileWaiting(),

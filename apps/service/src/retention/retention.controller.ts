@@ -13,8 +13,9 @@ export class RetentionController {
   @HttpCode(200)
   @RequireScopes('admin')
   @ApiOperation({
-    summary: 'Resume retention after legal holds may have been lost',
-    description: 'Place any missing holds first, because a run that is due begins within seconds. Repeating the request changes nothing.',
+    summary: 'Resume retention and erasures after decisions may have been lost',
+    description:
+      'Place any missing holds first, because a run that is due begins within seconds. Webhooks are resumed one by one. Repeating the request changes nothing.',
   })
   resumeRetention(@Body() { reason }: ResumeRetentionDto, @CurrentRequester() by: Requester): Promise<RetentionPauseStatus> {
     return this.retention.resume(reason, by)

@@ -124,6 +124,7 @@ export type ProblemType =
   | '/problems/consumer-exists'
   | '/problems/cursor-not-in-ledger'
   | '/problems/cursor-of-another-ledger'
+  | '/problems/decisions-unconfirmed'
   | '/problems/drift-not-held'
   | '/problems/erasure-running'
   | '/problems/forbidden'

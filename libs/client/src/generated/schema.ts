@@ -1541,8 +1541,8 @@ export interface paths {
     get?: never
     put?: never
     /**
-     * Resume retention after legal holds may have been lost
-     * @description Place any missing holds first, because a run that is due begins within seconds. Repeating the request changes nothing.
+     * Resume retention and erasures after decisions may have been lost
+     * @description Place any missing holds first, because a run that is due begins within seconds. Webhooks are resumed one by one. Repeating the request changes nothing.
      */
     post: operations['resumeRetention']
     delete?: never
@@ -1817,6 +1817,11 @@ export interface components {
        *     ]
        */
       lineNumbers?: number[]
+      /**
+       * @description The accounts that have been erased, which can be none. Lines that name them are skipped, and the list is not stored. Without it, each new line that is dated before an erasure is rejected.
+       * @example []
+       */
+      erased?: string[]
     }
     DeclareCoverageGapBody: {
       /**
@@ -2055,9 +2060,10 @@ export interface components {
       to: number | null
     }
     RetentionStatus: {
-      days: number
-      /** @description The retention cutoff. Data is removed from rooms that were destroyed before this time. */
-      before: string
+      /** @description Null if data is retained permanently, so that only a pause is reported. */
+      days: number | null
+      /** @description The retention cutoff. Data from before this time is removed. Null if `days` is. */
+      before: string | null
       /**
        * Format: int64
        * @description The number of rooms whose data has been removed since the service started.
@@ -2066,10 +2072,20 @@ export interface components {
       /** @description Why retention is not emptying anything. Omitted if nothing holds it up. */
       paused?: string
       /**
-       * @description The same reason as a code. `restored` and `events-lost` need `POST /v1/retention/resume`, and the others end by themselves.
+       * @description The same reason as a code. `restored`, `events-lost`, and `scope-unconfirmed` need `POST /v1/retention/resume`, and the others end by themselves. The first two also pause erasures.
        * @enum {string}
        */
-      pauseCause?: 'restored' | 'events-lost' | 'log-unchecked' | 'inbox-backlog' | 'rewrite-unfinished' | 'instance-silent' | 'clock-ahead'
+      pauseCause?:
+        | 'restored'
+        | 'events-lost'
+        | 'scope-unconfirmed'
+        | 'log-unchecked'
+        | 'inbox-backlog'
+        | 'rewrite-unfinished'
+        | 'instance-silent'
+        | 'clock-ahead'
+      /** @description True if resuming also accepts `all` as the scope, because `RETENTION_SCOPE` is not set. */
+      isScopeUnconfirmed?: boolean
     }
     ReceivedCallback: {
       /** Format: date-time */
@@ -2258,7 +2274,7 @@ export interface components {
         /** Format: int64 */
         behind: number
       }
-      /** @description The retention policy. `days` is how long a room's data is kept after the room ends. Null if data is retained permanently. */
+      /** @description The retention policy. `days` is how long a room's data is kept after the room ends. Null if data is retained permanently, and nothing is paused. */
       retention: null | components['schemas']['RetentionStatus']
       callbacks: {
         lastReceived: null | components['schemas']['ReceivedCallback']
@@ -2350,6 +2366,31 @@ export interface components {
     AccessPage: {
       items: components['schemas']['Access'][]
       nextCursor: string | null
+      /** @description Present if callbacks may have been missed in the requested period. `GET /v1/coverage` lists the gaps. */
+      coverageGaps?: {
+        /** Format: int64 */
+        count: number
+        /**
+         * Format: int64
+         * @description How much of the period lies in a gap, rounded up.
+         */
+        seconds: number
+        /**
+         * Format: int64
+         * @description How many of the gaps are brief restarts: clean, under a minute, and neither a reboot nor on Kubernetes.
+         */
+        briefRestarts: number
+      }
+      /**
+       * Format: int64
+       * @description How many coverage gaps in the requested period an administrator has resolved, if any. `coverageGaps` leaves them out.
+       */
+      resolvedGaps?: number
+      /**
+       * Format: date-time
+       * @description When coverage was first recorded. Present if `from` or `at` is earlier, because the result may lack anything before this time.
+       */
+      coveredSince?: string
     }
     /** @description A change that a person made at the vendor, a command that they sent, a write to a webhook, or a write that was denied. */
     ActivityItem: {
@@ -2426,6 +2467,31 @@ export interface components {
        * @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox.
        */
       inboxBacklog?: number
+      /** @description Present if callbacks may have been missed in the requested period. `GET /v1/coverage` lists the gaps. */
+      coverageGaps?: {
+        /** Format: int64 */
+        count: number
+        /**
+         * Format: int64
+         * @description How much of the period lies in a gap, rounded up.
+         */
+        seconds: number
+        /**
+         * Format: int64
+         * @description How many of the gaps are brief restarts: clean, under a minute, and neither a reboot nor on Kubernetes.
+         */
+        briefRestarts: number
+      }
+      /**
+       * Format: int64
+       * @description How many coverage gaps in the requested period an administrator has resolved, if any. `coverageGaps` leaves them out.
+       */
+      resolvedGaps?: number
+      /**
+       * Format: date-time
+       * @description When coverage was first recorded. Present if `from` or `at` is earlier, because the result may lack anything before this time.
+       */
+      coveredSince?: string
     }
     /** @description A reviewer's note on an anomaly. */
     Review: {
@@ -3825,12 +3891,13 @@ export interface components {
       /** @enum {string} */
       cause:
         | 'admin-account'
+        | 'decisions-unconfirmed'
         | 'owns-active-room'
         | 'admin-of-active-room'
         | 'seated-in-active-room'
         | 'renames-active-room'
         | 'open-operation'
-      /** @description The affected room. It is null for `admin-account`. */
+      /** @description The affected room. It is null for `admin-account` and `decisions-unconfirmed`. */
       roomId: string | null
     }
     /** @description An instance whose inbox may hold callbacks that the ledger lacks. */
@@ -4513,10 +4580,20 @@ export interface components {
       /** @description Why retention is not emptying anything. Omitted if nothing holds it up. */
       paused?: string
       /**
-       * @description The same reason as a code. `restored` and `events-lost` need `POST /v1/retention/resume`, and the others end by themselves.
+       * @description The same reason as a code. `restored`, `events-lost`, and `scope-unconfirmed` need `POST /v1/retention/resume`, and the others end by themselves. The first two also pause erasures.
        * @enum {string}
        */
-      pauseCause?: 'restored' | 'events-lost' | 'log-unchecked' | 'inbox-backlog' | 'rewrite-unfinished' | 'instance-silent' | 'clock-ahead'
+      pauseCause?:
+        | 'restored'
+        | 'events-lost'
+        | 'scope-unconfirmed'
+        | 'log-unchecked'
+        | 'inbox-backlog'
+        | 'rewrite-unfinished'
+        | 'instance-silent'
+        | 'clock-ahead'
+      /** @description True if resuming also accepts `all` as the scope, because `RETENTION_SCOPE` is not set. */
+      isScopeUnconfirmed?: boolean
     }
     /** @description A period during which an account owned a room. `certain` is set only if the query has an `at` time. It is false if the period's start or end is too imprecise to tell whether the period includes that time. */
     OwnershipAsOf: {
@@ -4592,6 +4669,8 @@ export interface components {
       owner?: string | null
       /** @description The room's title just before the command. Null if it is uncertain or erased, or did not exist yet. Only with `include=room`. */
       roomName?: string | null
+      /** @description Set if `roomName` is null because an erasure has removed the title. Only with `include=room`. */
+      isRoomNameErased?: boolean
       /**
        * Format: date-time
        * @description Present if the request covers time that retention has emptied. Data from before this time may be missing.
@@ -4626,6 +4705,31 @@ export interface components {
        * @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox.
        */
       inboxBacklog?: number
+      /** @description Present if callbacks may have been missed in the requested period. `GET /v1/coverage` lists the gaps. */
+      coverageGaps?: {
+        /** Format: int64 */
+        count: number
+        /**
+         * Format: int64
+         * @description How much of the period lies in a gap, rounded up.
+         */
+        seconds: number
+        /**
+         * Format: int64
+         * @description How many of the gaps are brief restarts: clean, under a minute, and neither a reboot nor on Kubernetes.
+         */
+        briefRestarts: number
+      }
+      /**
+       * Format: int64
+       * @description How many coverage gaps in the requested period an administrator has resolved, if any. `coverageGaps` leaves them out.
+       */
+      resolvedGaps?: number
+      /**
+       * Format: date-time
+       * @description When coverage was first recorded. Present if `from` or `at` is earlier, because the result may lack anything before this time.
+       */
+      coveredSince?: string
     }
     ListedRoom: {
       position: string
@@ -5323,8 +5427,8 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description Account in use; Under legal hold */
-    'account-in-use.legal-hold': {
+    /** @description Account in use; Under legal hold; Erasures paused */
+    'account-in-use.legal-hold.decisions-unconfirmed': {
       headers: {
         [name: string]: unknown
       }
@@ -6531,6 +6635,11 @@ export interface operations {
       200: {
         headers: {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
+          'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Resolved-Gaps': components['headers']['Ledger-Resolved-Gaps']
+          'Ledger-Coverage-Period': components['headers']['Ledger-Coverage-Period']
+          'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
         }
         content: {
@@ -6640,6 +6749,11 @@ export interface operations {
       200: {
         headers: {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
+          'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Resolved-Gaps': components['headers']['Ledger-Resolved-Gaps']
+          'Ledger-Coverage-Period': components['headers']['Ledger-Coverage-Period']
+          'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
         }
         content: {
@@ -6818,6 +6932,11 @@ export interface operations {
       200: {
         headers: {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
+          'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Resolved-Gaps': components['headers']['Ledger-Resolved-Gaps']
+          'Ledger-Coverage-Period': components['headers']['Ledger-Coverage-Period']
+          'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
         }
         content: {
@@ -8764,6 +8883,11 @@ export interface operations {
       200: {
         headers: {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
+          'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Resolved-Gaps': components['headers']['Ledger-Resolved-Gaps']
+          'Ledger-Coverage-Period': components['headers']['Ledger-Coverage-Period']
+          'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
         }
         content: {
@@ -9119,6 +9243,11 @@ export interface operations {
       /** @description Success */
       200: {
         headers: {
+          'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
+          'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Resolved-Gaps': components['headers']['Ledger-Resolved-Gaps']
+          'Ledger-Coverage-Period': components['headers']['Ledger-Coverage-Period']
+          'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
         }
         content: {
@@ -9627,7 +9756,7 @@ export interface operations {
       400: components['responses']['invalid-request']
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
-      409: components['responses']['account-in-use.legal-hold']
+      409: components['responses']['account-in-use.legal-hold.decisions-unconfirmed']
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']

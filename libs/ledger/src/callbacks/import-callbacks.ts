@@ -6,7 +6,7 @@ import type { CallbackReceiver } from './receive-callbacks.js'
 
 /** The result of importing one line. */
 export type ImportResult =
-  /** `erased` means that the line was skipped, because it repeats an erased event. */
+  /** `erased` means that the line was skipped, because it repeats an erased event, or names an account in `erased`. */
   | {
       readonly result: 'recorded' | 'duplicate' | 'ignored' | 'kept' | 'erased'
       readonly timeWarning?: TimeWarning
@@ -16,33 +16,44 @@ export type ImportResult =
   /** `why` explains why the callback was not recognized, or why the line cannot be imported. */
   | { readonly result: 'quarantined' | 'rejected'; readonly why: string }
 
+export interface ImportOptions {
+  /** Each line's position in its file. Identical before-hooks can be told apart only by their line numbers. Default: 1, 2, … */
+  readonly lineNumbers?: readonly number[] | undefined
+  /** The accounts that have been erased. Without this list, new lines from before an erasure are rejected. It is never stored. */
+  readonly erased?: readonly string[] | undefined
+  /** The caller's credential ID, which the offline command does not have. */
+  readonly importedBy?: string | undefined
+}
+
+export const erasedListHint =
+  'the line may be older than an erasure, so it could name an erased account: list the erased accounts with --erased FILE, or in the field erased of the request'
+
 /**
  * Imports past callbacks through the same pipeline that handles live callbacks.
  * @param now returns the current time in RFC 3339 format
- * @returns a function that imports JSON lines and resolves to one result per line once all are stored. `lineNumbers` gives each line's
- *   position in its file (default: 1, 2, …). Identical before-hooks can be told apart only by their line numbers. `importedBy` is
- *   the caller's credential ID, which the offline command does not have.
+ * @returns a function that imports JSON lines and resolves to one result per line once all are stored
  */
 export const createCallbackImporter =
-  ({ receiveAll }: CallbackReceiver, { runImport }: ImportTracker, now: () => string, sdkAppId: number) =>
+  ({ receiveAll, screenImport }: CallbackReceiver, { runImport }: ImportTracker, now: () => string, sdkAppId: number) =>
   async (
     lines: readonly string[],
-    lineNumbers?: readonly number[],
-    importedBy = 'room-ledger import',
+    { lineNumbers, erased, importedBy = 'room-ledger import' }: ImportOptions = {},
   ): Promise<readonly ImportResult[]> => {
     const time = now()
-    const parsedLines = lines.map((line) => parseImportLine(line, time, sdkAppId))
-    const callbacks = parsedLines.flatMap((line, index) => {
-      if ('why' in line) {
-        return []
-      }
+    const parsedLines = lines.map((text, index) => {
+      const line = parseImportLine(text, time, sdkAppId)
       const lineNumber = lineNumbers?.[index] ?? index + 1
-      return [{ ...line, importedBy, occurrence: `line ${lineNumber} ${line.receivedAt ?? ''}` }]
+      return 'why' in line ? line : { ...line, importedBy, occurrence: `line ${lineNumber} ${line.receivedAt ?? ''}` }
     })
-    const receipts = (await runImport(() => receiveAll(callbacks))).values()
+    const callbacks = parsedLines.flatMap((line) => ('why' in line ? [] : [line]))
+    const withheld = await screenImport(callbacks, erased)
+    const receipts = (await runImport(() => receiveAll(callbacks.filter((callback) => !withheld.has(callback))))).values()
     return parsedLines.map((line) => {
       if ('why' in line) {
         return { result: 'rejected', why: line.why }
+      }
+      if (withheld.has(line)) {
+        return erased ? { result: 'erased' } : { result: 'rejected', why: erasedListHint }
       }
       const receipt = receipts.next().value!
       if (receipt.kind === 'refused') {

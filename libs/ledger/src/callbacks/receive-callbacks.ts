@@ -5,6 +5,7 @@ import { OnAirStreamStore, type OnAirIndex } from '../on-air/on-air-streams.js'
 import type { ParticipantIndex } from '../on-air/participants.js'
 import { CallbackWriter, type CallbackWriterDeps } from './callback-writer.js'
 import { getCallbackStream, parseCallback, toCallbackWrite, type IncomingCallback } from './parse-callback.js'
+import { findLinesOfAccounts, findNewLinesBeforeErasure } from './screen-import.js'
 import type { CallbackReceipt } from '../admission/receipt.js'
 
 export interface CallbackReceiverDeps
@@ -86,6 +87,15 @@ export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
     quarantine: (callback: ParsedCallback, why: string): Promise<CallbackReceipt> => {
       const write = toCallbackWrite(callback)
       return write ? writer.quarantine(write, why) : recordOther(callback)
+    },
+
+    /**
+     * Returns the imported callbacks that could bring an erased account back.
+     * @param erasedAccounts Without this list, that is every new callback from before an erasure.
+     */
+    screenImport: (lines: readonly IncomingCallback[], erasedAccounts: readonly string[] | undefined) => {
+      const screenDeps = { ...deps, writer, parse }
+      return erasedAccounts ? findLinesOfAccounts(screenDeps, lines, erasedAccounts) : findNewLinesBeforeErasure(screenDeps, lines)
     },
 
     /** Records imported callbacks. Streams are written concurrently, each in order. */

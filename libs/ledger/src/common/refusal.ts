@@ -28,6 +28,8 @@ interface Refusals {
   'reason-names-account': object
   /** The account is the one that this service uses to call the vendor. */
   'admin-account': object
+  /** Legal holds may have been lost, and no administrator has confirmed them since. */
+  'decisions-unconfirmed': object
   /** An erasure would change events that these legal holds cover. */
   'legal-hold': { readonly holdIds: readonly string[]; readonly roomIds: readonly string[] }
   /** A legal hold would cover events that this erasure is changing. */

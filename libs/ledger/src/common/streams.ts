@@ -11,7 +11,9 @@ export { accessEventType, accessLogStream } from '#room'
 export const erasuresStream = 'erasures'
 /** The record of legal holds and their releases. */
 export const legalHoldsStream = 'legalHolds'
-/** Says whether retention waits for an administrator. */
+/** The settings of every webhook. */
+export const webhooksStream = 'webhooks'
+/** Says whether retention and erasures wait for an administrator. */
 export const retentionPausesStream = 'retentionPauses'
 /** The prefix of the streams that hold the redacted events of rooms past the retention period. */
 export const expiredRoomStreamPrefix = 'emptied-'
@@ -54,7 +56,7 @@ export const projectionStreamPrefixes = ['roomHistory-', 'ownerTrail-'] as const
 export const bookkeepingStreams = [
   'feedConsumers',
   'feedConsumer-',
-  'webhooks',
+  webhooksStream,
   'webhook-',
   'forwards',
   'forward-',

@@ -249,9 +249,11 @@ export class CoverageLog extends CoverageReader<EventStore> {
     await this.append(coverageStream, 'GapObserved', { ...toStoredGap({ from, to, cause: 'not-arriving' }), outage })
   }
 
-  /** Records that the time from the last reports in this store until `to` was lost. Without reports, that time is unknown anyway. */
-  async recordRestore(to: number): Promise<void> {
-    const from = findStartOfLoss(this.runs)
+  /**
+   * Records that the time until `to` was lost.
+   * @param from Default: it follows from the last reports in this store. Without reports, that time is unknown anyway.
+   */
+  async recordRestore(to: number, from = findStartOfLoss(this.runs)): Promise<void> {
     if (from !== undefined && from < to) {
       await this.recordGap({ from, to, cause: 'restored' })
     }

@@ -1,5 +1,5 @@
 import type { EventLog } from '#store'
-import { readLastRestoreMark } from '../common/history-marks.js'
+import { readLastRestoreMark, type RestoreMark } from '../common/history-marks.js'
 import type { CoverageLog } from './coverage-log.js'
 import type { RunTracker } from './run-tracker.js'
 
@@ -28,7 +28,8 @@ export class RestoreDetector {
     const reportedAt = lastReport?.until ?? -Infinity
     const isReportLost = lastReport !== undefined && !log.hasReport(lastReport)
     // A backup can be newer than the last report, and a new data directory knows of no report.
-    const markedAt = this.isFirstCheck ? await this.findMarkAfter(reportedAt) : undefined
+    const mark = this.isFirstCheck ? await this.findUnreportedMark() : undefined
+    const markedAt = mark && Date.parse(mark.restoredAt) >= reportedAt ? Date.parse(mark.restoredAt) : undefined
 
     if (isReportLost || markedAt !== undefined || replacements > this.handledReplacements) {
       // The callbacks in the inbox have survived.
@@ -36,7 +37,7 @@ export class RestoreDetector {
       const isRecordedByOther =
         isReportLost && markedAt === undefined && log.observedGaps.some(({ cause, to }) => cause === 'restored' && to > reportedAt)
       if (!isRecordedByOther) {
-        await log.recordRestore(lostUntil)
+        await log.recordRestore(lostUntil, mark?.lostSince)
         await log.refresh()
       }
       tracker.forgetBefore(lostUntil)
@@ -45,10 +46,9 @@ export class RestoreDetector {
     this.handledReplacements = replacements
   }
 
-  /** Returns the time of a restore mark that is newer than `time`, and that no report follows. */
-  private async findMarkAfter(time: number): Promise<number | undefined> {
+  /** Returns the last restore mark, if no report follows it. */
+  private async findUnreportedMark(): Promise<RestoreMark | undefined> {
     const mark = await readLastRestoreMark(this.store)
-    const markedAt = mark && !this.log.hasReportAfter(mark.position) ? Date.parse(mark.restoredAt) : undefined
-    return markedAt !== undefined && markedAt >= time ? markedAt : undefined
+    return mark && !this.log.hasReportAfter(mark.position) ? mark : undefined
   }
 }

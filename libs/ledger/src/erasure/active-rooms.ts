@@ -27,7 +27,8 @@ export interface ErasureBlocker {
     | 'renames-active-room'
     | 'open-operation'
     | 'admin-account'
-  /** The affected room. It is null for `admin-account`. */
+    | 'decisions-unconfirmed'
+  /** The affected room. It is null for `admin-account` and `decisions-unconfirmed`. */
   readonly roomId: string | null
 }
 

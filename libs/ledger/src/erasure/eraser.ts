@@ -5,7 +5,7 @@ import { isAuditedStream } from '#audit'
 import { toVendorFieldName } from '#live-engine'
 import { getRoomIdOfStream, isFact, roomInfoRules, roomStreamPrefix, type RoomInfo } from '#room'
 import type { EventReplacement, JsonObject, RecordedEvent } from '#store'
-import type { MentionPolicy } from '../rewrite/journal-entries.js'
+import { getDefaultMentionPolicy, type MentionPolicy } from '../rewrite/journal-entries.js'
 import { accessLogStream, keptCallbackStreamPrefix, merkleTreeStreams } from '../common/streams.js'
 import { createErasureMetadata } from '../rewrite/erasure-recorder.js'
 import { isRoomIdValue, isTextValue, readRoomAndTime } from '../stored-events/callback-body.js'
@@ -20,14 +20,8 @@ import { renameRoomsInCursor, renameStream } from './rules/room-references.js'
 import { readCallbackValues, removeBodies } from '../stored-events/stored-callback.js'
 import { toOutline } from '../stored-events/stream-pages.js'
 
-/** An account ID with fewer bytes than this, such as `1` or `live`, is likely to appear in unrelated text by coincidence. */
-const minDistinctiveBytes = 8
-
 /** The parameters in the access log that can have a signed-in person's name. */
 const personSearchFields = ['query.person', 'query.by', 'query.subject']
-
-export const getDefaultMentionPolicy = (account: string): MentionPolicy =>
-  Buffer.byteLength(account) >= minDistinctiveBytes ? 'replace' : 'keep'
 
 /** An occurrence of the account ID in a text field. It may be a coincidence rather than a reference to the account. */
 export interface Mention {

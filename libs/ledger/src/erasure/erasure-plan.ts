@@ -4,11 +4,11 @@ import { getRoomIdOfStream, onAirStreamPrefix } from '#room'
 import { StoreUnavailableError, type EventStore, type RecordedEvent } from '#store'
 import { HoldMatcher } from '../legal-holds/hold-matcher.js'
 import type { LegalHoldSubject } from '../legal-holds/hold-records.js'
-import type { ErasureCounts, ErasureSubject, MentionCounts } from '../rewrite/journal-entries.js'
+import { getDefaultMentionPolicy, type ErasureCounts, type ErasureSubject, type MentionCounts } from '../rewrite/journal-entries.js'
 import { merkleTreeStreams } from '../common/streams.js'
 import { findSeatBlockers, listRemovedTexts, showsAnyText, type ErasureBlocker } from './active-rooms.js'
 import { openErasableStream } from './erasable-stream.js'
-import { createEraser, getDefaultMentionPolicy, type Mention } from './eraser.js'
+import { createEraser, type Mention } from './eraser.js'
 import { getErasureId } from '../rewrite/erasure-recorder.js'
 import {
   addScanSlice,

@@ -4,17 +4,18 @@ import { getRoomIdOfStream } from '#room'
 import { markErrorAsSensitive, readFirstOwnEvent, type RecordedEvent } from '#store'
 import type { SilentInstance } from '../common/silent-instance.js'
 import type { LegalHoldSubject } from '../legal-holds/hold-records.js'
-import type {
-  ErasureCounts,
-  ErasureRequest,
-  ErasureSubject,
-  MentionCounts,
-  MentionPolicy,
-  PendingErasure,
+import {
+  getDefaultMentionPolicy,
+  type ErasureCounts,
+  type ErasureRequest,
+  type ErasureSubject,
+  type MentionCounts,
+  type MentionPolicy,
+  type PendingErasure,
 } from '../rewrite/journal-entries.js'
 import { erasuresStream } from '../common/streams.js'
 import type { ErasureBlocker } from './active-rooms.js'
-import { getDefaultMentionPolicy, type Mention } from './eraser.js'
+import type { Mention } from './eraser.js'
 import { describeErasure, ErasureHistory, type RecordedErasure } from './erasure-history.js'
 import { ErasureJournal } from '../rewrite/erasure-journal.js'
 import { ErasurePlanner, type ErasurePlannerDeps, type ErasurePlan } from './erasure-plan.js'
@@ -22,6 +23,7 @@ import { ErasureRecorder } from '../rewrite/erasure-recorder.js'
 import { planProgressRewrites, replaceAccountInStreams } from './rewrite-account.js'
 import type { RewritePhase } from '../rewrite/rewrite-job.js'
 import type { RewriteRunner, RewriteRunnerDeps, RewriteWork } from '../rewrite/rewrite-runner.js'
+import { readRetentionPause } from '../common/retention-pause.js'
 import { containsAccount } from '../stored-events/replace-word.js'
 
 export type { ErasureCounts, ErasureRequest, RecordedErasure }
@@ -69,7 +71,10 @@ export interface ErasureProgress {
 
 type HoldRejection = { readonly refused: 'legal-hold'; readonly holdIds: readonly string[]; readonly roomIds: readonly string[] }
 type PlanRejection = HoldRejection | { readonly refused: 'account-in-use'; readonly roomIds: readonly string[] }
-type ErasureResult = RecordedErasure | PlanRejection | { readonly refused: 'reason-names-account' | 'admin-account' }
+type ErasureResult =
+  | RecordedErasure
+  | PlanRejection
+  | { readonly refused: 'reason-names-account' | 'admin-account' | 'decisions-unconfirmed' }
 type RegistrationListener = (erasure: RecordedErasure) => void
 
 const findRejection = ({ holdIds, heldRoomIds, blockers }: ErasurePlan): PlanRejection | undefined => {
@@ -113,6 +118,7 @@ export class AccountErasureService {
   /** The accounts that this process is erasing, by erasure ID. An entry is removed once the events are rewritten, before compaction. */
   readonly #accountsInProgress = new Map<string, string>()
   #isAnyRecorded = false
+  #checkForLoss: (() => Promise<void>) | undefined
 
   constructor(deps: AccountErasureServiceDeps, runner: RewriteRunner) {
     const { store, stamp } = deps
@@ -128,6 +134,11 @@ export class AccountErasureService {
       continueAfterFailure: () => this.#runExclusively(() => this.#beginUnconfirmed()),
       compact: (compactFiles) => this.#compact(compactFiles),
     })
+  }
+
+  /** @param check Runs before each erasure. It looks for lost events, and records a pause if it finds any. */
+  useLossCheck(check: () => Promise<void>): void {
+    this.#checkForLoss = check
   }
 
   /** Returns true if any account has ever been erased. If so, an erasure may be the reason why an account or room cannot be found. */
@@ -175,7 +186,11 @@ export class AccountErasureService {
     if (holdIds.length > 0) {
       return { refused: 'legal-hold', holdIds, roomIds: heldRoomIds }
     }
-    const blockers = subject.account === this.#deps.adminAccount ? [{ cause: 'admin-account', roomId: null } as const] : plan.blockers
+    const blockers: ErasureBlocker[] =
+      subject.account === this.#deps.adminAccount ? [{ cause: 'admin-account', roomId: null }] : [...plan.blockers]
+    if (await readRetentionPause(this.#deps.store)) {
+      blockers.unshift({ cause: 'decisions-unconfirmed', roomId: null })
+    }
     const mentions = { ...plan.mentions, items: plan.mentionItems }
     return { ...toCounts(plan), mentions, similarAccounts: [...scan.similarAccounts].toSorted(), ...(blockers.length > 0 && { blockers }) }
   }
@@ -282,6 +297,11 @@ export class AccountErasureService {
     plan: ErasurePlan,
     onRegistered?: RegistrationListener,
   ): Promise<ErasureResult> {
+    // A legal hold that covers the account may have been lost.
+    await this.#checkForLoss?.()
+    if (await readRetentionPause(this.#deps.store)) {
+      return { refused: 'decisions-unconfirmed' }
+    }
     const rejection = findRejection(plan)
     if (rejection) {
       return rejection
@@ -320,7 +340,7 @@ export class AccountErasureService {
         this.#unconfirmed.delete(request.account)
         this.#deps.logger.error(
           { erasureId: request.erasureId },
-          `Erasure ${request.erasureId} did not begin, because the account is now in use or under a legal hold. Repeat the request to see what blocks it.`,
+          `Erasure ${request.erasureId} did not begin, because erasures are paused, or the account is now in use or under a legal hold. Repeat the request to see what blocks it.`,
         )
       }
     }

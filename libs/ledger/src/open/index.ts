@@ -2,7 +2,7 @@
 export { detectWrongPrefix } from './changed-prefix.js'
 export { detectMisplacedLedger } from './find-other-ledger.js'
 export { retryDuringOutage } from './retry-during-outage.js'
-export { pauseRetentionIfRestored } from './last-seen-event.js'
+export { findLostReport, pauseIfEventsLost } from './last-seen-event.js'
 export { saveLastUsedPrefix } from './last-used-prefix.js'
 export { addSettingNameToStoreError, assertNoOtherLedger, openLedger } from './open-ledger.js'
 export { openEventLog, openLedgerFile, openStore, type OpenedStore, type OpenStoreOptions } from './open-store.js'

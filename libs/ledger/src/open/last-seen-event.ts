@@ -6,7 +6,7 @@ import { readVisibleEventAt, StreamAccessDeniedError, type EventLog, type Record
 import { readLastRestoreMark } from '../common/history-marks.js'
 import { CoverageReader } from '../coverage/coverage-log.js'
 import { readInstanceFile } from '../coverage/instance-file.js'
-import { pauseRetention } from '../retention/retention-pause.js'
+import { pauseAfterLoss } from '../common/retention-pause.js'
 import type { OpenedStore } from './open-store.js'
 import { wasRestoredSinceLastRun } from './restore-progress.js'
 
@@ -30,22 +30,25 @@ export const readLastSeenEvent = (dataDir: string): EventReference | undefined =
 }
 
 /**
- * Pauses retention if the store returned to an earlier state while this instance was stopped. Call it before the read models are rebuilt
+ * Pauses everything irreversible if the store returned to an earlier state while this instance was stopped. Call it before the read models are rebuilt
  * and the instance reports, because without a checkpoint sink, `DATA_DIR` has the only evidence.
  */
-export const pauseRetentionIfRestored = async (opened: OpenedStore, dataDir: string): Promise<void> => {
+export const pauseIfEventsLost = async (opened: Pick<OpenedStore, 'store' | 'maskedEvents'>, dataDir: string): Promise<void> => {
   const { store } = opened
   // Prefer the last event that this instance saw, because a coverage report can be lost without any legal hold being lost. On SQLite, use
   // the report, because an erasure changes events in place, which would look like a loss.
   const lastSeen = store.engine === 'eventstoredb' ? readLastSeenEvent(dataDir) : undefined
   const lossId = await (lastSeen ? findLostEvent(opened, lastSeen) : findLostReport(store, dataDir))
   if (lossId !== undefined && !(await wasRestoredSinceLastRun(store, dataDir))) {
-    await pauseRetention(store, 'events-lost', () => new Date().toISOString(), lossId)
+    await pauseAfterLoss(store, { cause: 'events-lost', lossId }, () => new Date().toISOString())
   }
 }
 
 /** Returns an ID for the loss if the store lacks the event. */
-const findLostEvent = async ({ store, maskedEvents }: OpenedStore, lastSeen: EventReference): Promise<string | undefined> => {
+const findLostEvent = async (
+  { store, maskedEvents }: Pick<OpenedStore, 'store' | 'maskedEvents'>,
+  lastSeen: EventReference,
+): Promise<string | undefined> => {
   // A rewrite changes an event's ID and stream, and a migration changes its position. Neither is a loss.
   if (maskedEvents?.has(lastSeen.position)) {
     return undefined
@@ -55,7 +58,7 @@ const findLostEvent = async ({ store, maskedEvents }: OpenedStore, lastSeen: Eve
 }
 
 /** Returns an ID for the loss if the store lacks this instance's last coverage report, and no later restore or pause accounts for that. */
-const findLostReport = async (log: EventLog, dataDir: string): Promise<string | undefined> => {
+export const findLostReport = async (log: EventLog, dataDir: string): Promise<string | undefined> => {
   const lastReport = readInstanceFile(dataDir)?.lastReport
   if (!lastReport) {
     return undefined

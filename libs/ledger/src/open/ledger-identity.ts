@@ -35,7 +35,7 @@ export const initializeLedger = async (store: EventStore, identity: LedgerIdenti
   }
   const { sdkAppId, isSandbox = false } = identity
   // Use a random event ID, so that two ledgers for the same vendor application can be told apart.
-  const event = createNonRoomEvent('LedgerBegun', { sdkAppId, isSandbox }, now())
+  const event = createNonRoomEvent('LedgerBegun', { sdkAppId, isSandbox, confirmsDefaultScope: !existing }, now())
   const { ok } = await appendPastForeignEvents(store, ledgerStreamName, [event], -1)
   // If another instance initialized the ledger first, return the identity that it stored.
   return ok ? identity : ((await readLedgerIdentity(store)) ?? identity)

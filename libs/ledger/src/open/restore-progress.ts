@@ -72,6 +72,12 @@ const describeReplacement = ({ settings, isFinal }: Replacement): string =>
 
 export const hasUnfinishedRestore = async (log: EventLog): Promise<boolean> => (await readLastMark(log))?.type === 'LedgerCopyBegun'
 
+/** Returns true if a restore wrote this ledger, and found an earlier one at the configured location. */
+export const hasReplacedAnotherLedger = async (log: EventLog): Promise<boolean> => {
+  const replacedRuns = (await readLastMark(log))?.data['replacedRuns']
+  return Array.isArray(replacedRuns) && replacedRuns.length > 0
+}
+
 /** A mark that keeps a ledger from being opened. */
 export type RestoreMark = 'unfinished' | 'replaced'
 

@@ -168,7 +168,7 @@ export const streamFormats: ReadonlyMap<string, EventValidator> = new Map(
       ApiKeyChanged: { change: isString, entryId: isString, key: objectWith({ id: isString, scopes: arrayOf(isString) }) },
       ApiKeyChangesLogged: {},
     }),
-    [restoreMarksStream]: unaudited({ LedgerRestored: {} }),
+    [restoreMarksStream]: unaudited({ LedgerRestored: { lostSince: optional(isNumber) } }),
     [roomMovesStream]: unaudited({ FirstRoomMoved: {} }),
     feedConsumers: consumerRegistry,
     forwards: consumerRegistry,

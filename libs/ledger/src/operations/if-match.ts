@@ -22,18 +22,19 @@ type Preconditions = Pick<OperationCommand, 'ifMatch' | 'conflictsAfter'>
 /** An operation that is open for longer may be stuck, and must not lock other requesters out. */
 const conflictWindowMs = 60_000
 
+type RoomExtras = Pick<RoomView, 'pendingOperations' | 'statistics' | 'statisticsSource' | 'erasures'> &
+  Readonly<Record<'owner' | 'admins' | 'info' | 'metadata', unknown>>
+
 /** Hashes the parts of a room that change without a new fact. Returns undefined if the room has none. */
-export const hashRoomExtras = ({
-  pendingOperations,
-  statistics,
-  statisticsSource,
-  erasures,
-}: Pick<RoomView, 'pendingOperations' | 'statistics' | 'statisticsSource' | 'erasures'>): string | undefined => {
+export const hashRoomExtras = (room: RoomExtras): string | undefined => {
+  const { pendingOperations, statistics, statisticsSource, erasures } = room
   const commandStatistics = statisticsSource === 'command' ? statistics : null
   if (pendingOperations.length === 0 && !commandStatistics && erasures === undefined) {
     return undefined
   }
-  return hash('sha256', JSON.stringify([pendingOperations, commandStatistics, erasures])).slice(0, 8)
+  // After a restore, the same number of erasures can have removed other values.
+  const remainder = erasures && [erasures, room.owner, room.admins, room.info, room.metadata]
+  return hash('sha256', JSON.stringify([pendingOperations, commandStatistics, remainder])).slice(0, 8)
 }
 
 /** How long a client is assumed to keep a tag that it read before a restore. */

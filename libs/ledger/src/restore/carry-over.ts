@@ -1,14 +1,15 @@
-import { perRoomStreamPrefixes } from '#room'
+import { findStartOfLoss, perRoomStreamPrefixes } from '#room'
 import type { EventLog, EventStore, RecordedEvent } from '#store'
 import { markRestored } from '../common/history-marks.js'
-import { pauseRetention } from '../retention/retention-pause.js'
+import { pauseAfterLoss, pauseWebhooks, readRetentionPause } from '../common/retention-pause.js'
 import { ErasureJournal, erasureJournalStream } from '../rewrite/erasure-journal.js'
 import { toPages } from '../stored-events/stream-pages.js'
 import { compareLedgers } from './compare-ledgers.js'
 import { copyErasedEvents, readAtPosition, recordCopiedEvents, type RestoredLedger } from './copy-erased-events.js'
 import { readLaterDecisions, singleUseStreamPrefixes, toCarriedEvent } from './decisions.js'
-import { recordLostPeriod } from './instances.js'
+import { readLatestRuns, recordLostPeriod } from './instances.js'
 import { haveSameErasureNumbers, planLaterErasures, type LaterErasure } from './later-erasures.js'
+import { findEarliestLostChange } from './lost-changes.js'
 import { separateResolutions, type LostResolution } from './lost-resolutions.js'
 
 interface CarryOverDeps extends RestoredLedger {
@@ -26,7 +27,7 @@ interface ReplacedLedger {
 }
 
 export interface CarryOverReport {
-  /** False if decisions may have been lost. Retention is then paused. */
+  /** False if decisions may have been lost. Retention, erasures, and webhooks are then paused. */
   readonly isComplete: boolean
   /** The events of the replaced ledger that record the decisions, except for used keys and ended sessions. */
   readonly decisions: readonly RecordedEvent[]
@@ -35,6 +36,8 @@ export interface CarryOverReport {
   readonly usedKeys: number
   /** The number of events that retention had emptied, and that are back. */
   readonly expiredEvents: number
+  /** When the earliest change that the backup is known to lack happened, in Unix milliseconds. Infinity if there is none. */
+  readonly earliestLostAt: number
 }
 
 const nothingCarried: CarryOverReport = {
@@ -44,6 +47,7 @@ const nothingCarried: CarryOverReport = {
   lostResolutions: [],
   usedKeys: 0,
   expiredEvents: 0,
+  earliestLostAt: Infinity,
 }
 
 /**
@@ -57,11 +61,19 @@ export const carryOverDecisions = async (deps: CarryOverDeps, replaced: Replaced
   // The backup may have been taken while a room was half renamed or half emptied.
   await deps.finishRewrites()
   const report = replaced ? await carryOverFrom(deps, replaced, backupEnd) : nothingCarried
+  const lostSince = findStartOfLoss(await readLatestRuns(store), report.earliestLostAt, report.isComplete)
   if (deps.isShared) {
-    await recordLostPeriod(store, report.isComplete ? replaced?.log : undefined)
+    await recordLostPeriod(store, report.isComplete ? replaced?.log : undefined, lostSince)
   }
-  // A pause includes the mark.
-  await (report.isComplete ? markRestored(store, stamp.now) : pauseRetention(store, 'restored', stamp.now))
+  if (!report.isComplete) {
+    await pauseAfterLoss(store, { cause: 'restored', lostSince }, stamp.now)
+    return report
+  }
+  await markRestored(store, stamp.now, lostSince)
+  // The backup can have webhooks that the replaced ledger did not know when it was paused.
+  if (await readRetentionPause(store)) {
+    await pauseWebhooks(store, stamp.now)
+  }
   return report
 }
 
@@ -75,6 +87,7 @@ const carryOverFrom = async (deps: CarryOverDeps, replaced: ReplacedLedger, back
   const laterJobIds = new Set(decisions.filter(({ stream }) => stream === erasureJournalStream).map(({ data }) => data['erasureId']))
   const comparison = await compareLedgers(store, log, laterJobIds)
   const { sharedUpTo, unsharedStreams, expiredEvents } = comparison
+  const lostChanges = await findEarliestLostChange(log, comparison)
   const canCopy = hasAllDecisions && comparison.isComplete && (await haveSameErasureNumbers(store, decisions))
   const erasures = await planLaterErasures(log, decisions, comparison, canCopy && unsharedStreams.size === 0)
 
@@ -95,12 +108,13 @@ const carryOverFrom = async (deps: CarryOverDeps, replaced: ReplacedLedger, back
   // A ledger that was begun from scratch, or an older copy of the backup, does not know what was decided after the backup.
   const isSuccessor = sharedUpTo.backup >= backupEnd || (sharedUpTo.backup >= 0n && (await log.head()) > sharedUpTo.replaced)
   return {
-    isComplete: isSuccessor && replaced.isComplete && hasAllDecisions && comparison.isComplete && hasAllKeys,
+    isComplete: isSuccessor && replaced.isComplete && hasAllDecisions && comparison.isComplete && lostChanges.isComplete && hasAllKeys,
     decisions,
     erasures: erasures.map(({ request: _request, ...erasure }) => erasure),
     lostResolutions,
     usedKeys,
     expiredEvents,
+    earliestLostAt: lostChanges.earliestLostAt,
   }
 }
 

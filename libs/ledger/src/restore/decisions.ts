@@ -8,6 +8,7 @@ import { erasureJournalStream } from '../rewrite/erasure-journal.js'
 import { isStatementEntry } from '../coverage/statements.js'
 import {
   accessLogStream,
+  apiKeyChangesStream,
   coverageStream,
   erasuresStream,
   legalHoldsStream,
@@ -19,6 +20,10 @@ import {
 type Identify = (event: RecordedEvent) => unknown
 
 const byEventId: Identify = ({ id }) => id
+
+/** Such an entry has the change in place of an HTTP method. */
+const isKeyChangeEntry = ({ data }: RecordedEvent): boolean =>
+  data['route'] === '/v1/keys' && /^(FOUND|ADDED|CHANGED|REMOVED)$/.test(String(data['method']))
 
 /** An erasure replaces derived event IDs, so only random ones can identify a decision. */
 const decisionStreams: Readonly<Record<string, Identify>> = {
@@ -33,8 +38,10 @@ const decisionStreams: Readonly<Record<string, Identify>> = {
   [restoresStream]: ({ data }) => data['number'],
   // A declared gap, or an outage that was detected later, can lie before the backup. Resolutions are read only to be listed.
   [coverageStream]: ({ id, data }) => (data['actualCause'] === undefined ? undefined : id),
-  // These entries say who declared or resolved a gap, and why.
-  [accessLogStream]: (event) => (isStatementEntry(event) ? event.id : undefined),
+  // These entries say who declared or resolved a gap and why, and which API keys have changed.
+  [accessLogStream]: (event) => (isStatementEntry(event) || isKeyChangeEntry(event) ? event.id : undefined),
+  // A key that was removed and added again may belong to someone else now.
+  [apiKeyChangesStream]: byEventId,
   webhooks: byEventId,
   feedConsumers: byEventId,
 }

@@ -39,12 +39,12 @@ export const findRunningInstances = async (store: EventStore): Promise<readonly 
  * another instance may have recorded for longer.
  * @param replaced Pass it only if it is complete.
  */
-export const recordLostPeriod = async (store: EventStore, replaced: EventLog | undefined): Promise<void> => {
+export const recordLostPeriod = async (store: EventStore, replaced: EventLog | undefined, lostSince: number | undefined): Promise<void> => {
   const log = new CoverageLog(store, Date.now)
   await log.refresh()
   const lastEvent = replaced && (await readAtPosition(replaced, await replaced.head()))
   const lastWriteAt = Date.parse(String(lastEvent?.metadata['recordedAt']))
-  await log.recordRestore(lastWriteAt < Date.now() ? lastWriteAt + 1 : Date.now())
+  await log.recordRestore(lastWriteAt < Date.now() ? lastWriteAt + 1 : Date.now(), lostSince)
 
   // An instance that was running during the backup would count as silent, even if it has since drained and stopped, or was declared gone.
   const laterRuns = replaced ? await readLatestRuns(replaced) : []

@@ -11,7 +11,7 @@ import {
   withoutHeldData,
 } from './expired-data.js'
 
-/** The data that is older than a cutoff. Only `RETENTION_SCOPE=all` empties `lives` and `callbacks`. */
+/** The data that is older than a cutoff. `RETENTION_SCOPE=rooms` keeps `lives` and `callbacks`. */
 export interface RetentionPreview {
   readonly rooms: { count: number; events: number }
   /** The earlier broadcasts of room IDs that are still in use. */

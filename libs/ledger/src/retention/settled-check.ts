@@ -1,14 +1,17 @@
 import { isSharedStore, type EventLog } from '#store'
 import { listUnfinishedRewrites } from '../rewrite/erasure-journal.js'
-import { readRetentionPause } from './retention-pause.js'
+import { isDefaultScopeConfirmed, readRetentionPause } from '../common/retention-pause.js'
 
 const maxSilenceDelayMs = 24 * 3_600_000
 
-const resumeHint = 'Place any missing holds, and then call POST /v1/retention/resume.'
+const resumeHint =
+  'Retention and erasures wait until you have placed any missing holds, and called POST /v1/retention/resume. Then repeat the missing erasures, and resume each webhook that should still receive events.'
 
 export const retentionPauseReasons = {
-  restored: `A restore could not carry over the legal holds. ${resumeHint}`,
+  restored: `A restore could not carry over the later decisions, such as legal holds. ${resumeHint}`,
   'events-lost': `The store has lost events, which may include legal holds. ${resumeHint}`,
+  'scope-unconfirmed':
+    'Without RETENTION_SCOPE, retention also empties stored callbacks and the old broadcasts of room IDs that are still in use, which this ledger may have kept so far. Set RETENTION_SCOPE to all or rooms, or call POST /v1/retention/resume to accept all.',
   'log-unchecked': 'The log cannot be compared with its checkpoints yet, so a loss of events would go unnoticed.',
   'inbox-backlog': 'The inbox has a backlog of callbacks, which may show that a room is in use or under a hold.',
   'rewrite-unfinished': 'An erasure or an earlier retention batch is unfinished.',
@@ -17,8 +20,22 @@ export const retentionPauseReasons = {
 }
 export type RetentionPauseCause = keyof typeof retentionPauseReasons
 
+export interface RetentionPause {
+  /** Why retention is not emptying anything. Omitted if nothing holds it up. */
+  readonly paused?: string
+  /**
+   * The same reason as a code. `restored`, `events-lost`, and `scope-unconfirmed` need `POST /v1/retention/resume`, and the others end by
+   * themselves. The first two also pause erasures.
+   */
+  readonly pauseCause?: RetentionPauseCause
+  /** True if resuming also accepts `all` as the scope, because `RETENTION_SCOPE` is not set. */
+  readonly isScopeUnconfirmed?: true
+}
+
 /** What the store cannot tell. A probe that is omitted raises no doubt. */
 export interface SettledProbes {
+  /** True if retention is enabled without `RETENTION_SCOPE`. */
+  readonly usesDefaultScope?: boolean
   /** Looks for lost events, and pauses retention if it finds any. Returns false if it cannot tell yet. */
   readonly checkForLoss?: () => Promise<boolean>
   readonly hasInboxBacklog?: () => boolean
@@ -50,7 +67,7 @@ export class SettledCheck {
    */
   async findDoubt(time?: string): Promise<RetentionPauseCause | undefined> {
     const isChecked = (await this.#probes.checkForLoss?.()) ?? true
-    const pause = await readRetentionPause(this.#log)
+    const [pause] = await this.#listPauses()
     this.#waitingFor = pause ? undefined : await this.#findReasonToWait(isChecked, time)
     return pause ?? this.#waitingFor
   }
@@ -63,14 +80,30 @@ export class SettledCheck {
     }
   }
 
-  /** Returns the recorded pause, or else what the last check was waiting for. It runs no probe. */
-  async readStatus(): Promise<RetentionPauseCause | undefined> {
-    return (await readRetentionPause(this.#log)) ?? this.#waitingFor
+  /** Returns the pauses that need an administrator, or else what the last check was waiting for. It runs no probe. */
+  async readStatus(): Promise<RetentionPause> {
+    const pauses = await this.#listPauses()
+    const causes = pauses.length === 0 && this.#waitingFor ? [this.#waitingFor] : pauses
+    if (causes.length === 0) {
+      return {}
+    }
+    // One request ends all of these pauses, so the administrator must see them all.
+    const paused = causes.map((cause) => retentionPauseReasons[cause]).join(' ')
+    return { paused, pauseCause: causes[0]!, ...(causes.includes('scope-unconfirmed') && { isScopeUnconfirmed: true }) }
   }
 
   /** Lets silent instances delay the next run again. */
   endRun(): void {
     this.#silenceBeganAt = undefined
+  }
+
+  async #listPauses(): Promise<readonly RetentionPauseCause[]> {
+    const loss = await readRetentionPause(this.#log)
+    const pauses: RetentionPauseCause[] = loss ? [loss] : []
+    if (this.#probes.usesDefaultScope && !(await isDefaultScopeConfirmed(this.#log))) {
+      pauses.push('scope-unconfirmed')
+    }
+    return pauses
   }
 
   async #findReasonToWait(isChecked: boolean, time: string | undefined): Promise<RetentionPauseCause | undefined> {

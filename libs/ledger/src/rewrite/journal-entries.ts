@@ -5,6 +5,12 @@ import type { SilentInstance } from '../common/silent-instance.js'
 export const mentionPolicies = ['replace', 'keep'] as const
 export type MentionPolicy = (typeof mentionPolicies)[number]
 
+/** An account ID with fewer bytes than this, such as `1` or `live`, is likely to appear in unrelated text by coincidence. */
+const minDistinctiveBytes = 8
+
+export const getDefaultMentionPolicy = (account: string): MentionPolicy =>
+  Buffer.byteLength(account) >= minDistinctiveBytes ? 'replace' : 'keep'
+
 /** The number of rooms and events that an erasure changes. */
 export interface ErasureCounts {
   readonly rooms: number

@@ -26,6 +26,8 @@ export interface RoomBeforeOperation {
   readonly owner: string | null
   /** The room's title just before the command. Null if it is uncertain or erased, or did not exist yet. Only with `include=room`. */
   readonly roomName: string | null
+  /** Set if `roomName` is null because an erasure has removed the title. Only with `include=room`. */
+  readonly isRoomNameErased?: true
 }
 
 /** The time at which to read the room, on the vendor's clock. */
@@ -97,6 +99,7 @@ const readRoomBeforeOperation = async (timeline: RoomTimeline, operation: Operat
   return {
     owner: keepIfCertain('owner', state.life.owner, (fact) => getReportedOwners(fact).to),
     roomName: keepIfCertain('roomName', state.life.info.roomName ?? null, (fact) => getReportedInfo(fact).roomName),
+    ...(state.life.info.roomName === null && { isRoomNameErased: true }),
   }
 }
 

@@ -95,6 +95,10 @@ const mapAccessRecord = (data: JsonObject, map: FieldMapper): JsonObject =>
     if (field === 'path') {
       return [field, mapAccessPath(String(value), String(data['route']), map)]
     }
+    // A client can choose its request's ID.
+    if (field === 'requestId' && typeof value === 'string') {
+      return [field, map(value, 'text', field)]
+    }
     if (field !== 'query') {
       return [field, mapJson(value, field, undefined, map)]
     }

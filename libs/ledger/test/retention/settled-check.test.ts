@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { erasureRequester, now, openErasureFixture } from '../../../../test/support/fixtures/erasure-fixture.js'
 import { runRetention } from '../../../../test/support/fixtures/rewrite-fixture.js'
-import { pauseRetention, resumeRetention, SettledCheck, type SettledProbes } from '../../src/index.js'
+import { pauseAfterLoss, resumeRetention, SettledCheck, type SettledProbes } from '../../src/index.js'
 
 it.each<[string | undefined, SettledProbes]>([
   [undefined, {}],
@@ -14,7 +14,7 @@ it.each<[string | undefined, SettledProbes]>([
   await fixture.recordLife('hall', 'ann')
   const check = new SettledCheck(fixture.store, probes)
   expect(await runRetention(fixture, ['hall'], { check })).toBe(cause ? 0 : 1)
-  expect(await check.readStatus()).toBe(cause)
+  expect((await check.readStatus()).pauseCause).toBe(cause)
 })
 
 it('checks again before each batch', async () => {
@@ -43,8 +43,9 @@ it('lets silent instances delay each run by 24 hours', async () => {
 
 it('pauses once for each loss', async () => {
   const { store } = await openErasureFixture()
-  const reportLoss = (lossId: string) => pauseRetention(store, 'events-lost', now, lossId).then(() => new SettledCheck(store).findDoubt())
+  const reportLoss = (lossId: string) =>
+    pauseAfterLoss(store, { cause: 'events-lost', lossId }, now).then(() => new SettledCheck(store).findDoubt())
   expect(await reportLoss('first')).toBe('events-lost')
-  await resumeRetention(store, 'Checked', erasureRequester, now)
+  await resumeRetention(store, { reason: 'Checked', by: erasureRequester }, now)
   expect([await reportLoss('first'), await reportLoss('second')]).toEqual([undefined, 'events-lost'])
 })

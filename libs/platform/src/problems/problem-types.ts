@@ -80,6 +80,11 @@ export const problemTypes = {
     'Under legal hold',
     'The erasure would change events that a legal hold covers, so nothing was changed. `holdIds` lists the holds, and `roomIds` the rooms.',
   ),
+  'decisions-unconfirmed': define(
+    409,
+    'Erasures paused',
+    'Erasures are paused, because a restore or a loss of events may have removed legal holds. Nothing was changed. Place any missing holds, and then call `POST /v1/retention/resume`.',
+  ),
   'erasure-running': define(
     409,
     'Erasure already running',

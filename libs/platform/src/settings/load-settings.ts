@@ -108,7 +108,8 @@ export const readSettings = (env: Environment) => {
      * What the retention period applies to. `rooms` covers destroyed rooms. `all` also covers stored callbacks, and the earlier broadcasts
      * of a room ID that is still in use.
      */
-    retentionScope: choice('RETENTION_SCOPE', 'rooms', ['rooms', 'all']),
+    retentionScope: choice('RETENTION_SCOPE', 'all', ['rooms', 'all']),
+    isRetentionScopeSet: string('RETENTION_SCOPE') !== undefined,
     /** How many rooms per second the background drift scan compares with the vendor. 0 turns the scan off. */
     reconcileRate: decimal('RECONCILE_RATE', 1, 0, 200),
     /** Without an explicit rate, the service saves vendor calls: it checks a few rooms less often, and readiness checks add no call. */

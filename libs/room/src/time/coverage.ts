@@ -171,13 +171,22 @@ export const mergeSpans = <Span extends TimeSpan>(spans: readonly Span[]): reado
   return merged
 }
 
-/** Given the runs in a restored store, returns the time from which callbacks may be lost, or undefined if there are no runs. */
-export const findStartOfLoss = (runs: readonly InstanceRun[]): number | undefined => {
+/** How late a callback is assumed to have been, if nothing says which callbacks were lost. */
+const lateCallbackMs = 60_000
+
+/**
+ * Given the runs in a restored store, returns the time from which changes may be lost, or undefined if nothing tells.
+ * @param earliestLostAt The time of the earliest change that is known to be lost.
+ * @param areAllKnown True if no other change is lost.
+ */
+export const findStartOfLoss = (runs: readonly InstanceRun[], earliestLostAt = Infinity, areAllKnown = false): number | undefined => {
   const latestRuns = selectLatestRuns(runs)
   const lastReportAt = Math.max(...latestRuns.map(({ until }) => until))
   // A backlog was recorded after the backup, although it had been received before.
   const backlogStarts = latestRuns.flatMap((run) => (isInstanceGone(run, lastReportAt) ? [] : (run.waitingSince ?? [])))
-  return runs.length === 0 ? undefined : Math.min(lastReportAt - inFlightMs, ...backlogStarts)
+  const recordedUntil = runs.length === 0 ? Infinity : Math.min(lastReportAt, ...backlogStarts)
+  const start = Math.min(recordedUntil - (areAllKnown ? inFlightMs : lateCallbackMs), earliestLostAt)
+  return start === Infinity ? undefined : start
 }
 
 export const toCoverageGap = ({ resolvedAt: _resolvedAt, ...span }: GapSpan): CoverageGap => ({

@@ -65,6 +65,12 @@ export const assertStoreIntegrity = async (
   return undefined
 }
 
+/** Returns true if the store has a `-head` file, and the event that this file names. */
+export const hasAcknowledgedEvents = (path: string): boolean => {
+  const head = readLastPositionFile(path)
+  return typeof head === 'object' && checkSchemaAndHead(path, initialFormatVersion, head) === undefined
+}
+
 const throwIfCorrupt = (path: string, corruption: string | undefined): void => {
   if (corruption !== undefined) {
     throw createDamagedFileError(path, corruption)

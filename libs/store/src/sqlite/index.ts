@@ -1,11 +1,11 @@
 /** The SQLite adapter for the event store. Start reading at `sqlite-event-store.ts`. */
 export { unfinishedStoreSuffix } from './create-file.js'
-export { readLastPositionFile } from './detect-loss.js'
+export { getLastPositionFilePath, readLastPositionFile } from './detect-loss.js'
 export { UnusableStoreFileError, type StoreFileErrorReason } from './errors.js'
 export { isSqliteEventStore } from './inspect-file.js'
 export { openSqliteEventLog } from './open-log.js'
 export { openSqliteEventStore, type SqliteEventStoreOptions } from './sqlite-event-store.js'
-export { backupStoreName, describeSplitStore, identifyFile, isSingleFileStore, isStoreSplit, type StoreMove } from './split-store.js'
+export { backupStoreName, findSplit, identifyFile, isSingleFileStore, type StoreMove } from './split-store.js'
 export {
   findStoreWithStagedRestore,
   getRestorePlanPath,

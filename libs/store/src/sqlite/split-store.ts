@@ -2,6 +2,7 @@
 // only the main file, which lacks the events in the write-ahead log.
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
+import { hasAcknowledgedEvents } from './assert-integrity.js'
 import { UnusableStoreFileError } from './errors.js'
 import { getRestorePlanPath, getStagedRestorePath } from './staged-restore.js'
 
@@ -13,8 +14,8 @@ export interface StoreMove {
   /** The result of `identifyFile` for the store that is replaced, if there is one. */
   readonly oldFileId: string | undefined
   /**
-   * True if the replaced store had nothing in a `-wal` or `-head` file, so that its main file alone is complete. That is the case between a
-   * restore and the service's next start. Plans of releases before 0.14.0 lack this field.
+   * True if the replaced store had nothing in a `-wal` or `-head` file, so that its main file alone is complete. That is the case for a
+   * file that was copied into place, until the service opens it. Plans of releases before 0.14.0 lack this field.
    */
   readonly isSingleFile?: boolean | undefined
   /** The directory that receives the existing data. */
@@ -35,20 +36,20 @@ const companionSuffixes = ['-wal', '-head']
 export const isSingleFileStore = (storePath: string): boolean => !companionSuffixes.some((suffix) => hasContent(storePath + suffix))
 
 /** Returns true if the store lacks a companion file that the restore has moved. */
-export const isStoreSplit = (storePath: string, { destination, oldFileId }: StoreMove): boolean => {
+const isStoreSplit = (storePath: string, { destination, oldFileId }: StoreMove): boolean => {
   if (destination === undefined) {
     return false
   }
   const movedPath = join(destination, backupStoreName)
-  // A move to another file system begins with copies, which may be unfinished. The original is complete while its files are in place.
-  if (existsSync(movedPath) && identifyFile(storePath) === oldFileId && hasContent(`${storePath}-head`)) {
+  // A move to another file system begins with copies, which may be unfinished. The original is complete while it has every event.
+  if (existsSync(movedPath) && identifyFile(storePath) === oldFileId && hasAcknowledgedEvents(storePath)) {
     return false
   }
   return companionSuffixes.some((suffix) => hasContent(movedPath + suffix) && !hasContent(storePath + suffix))
 }
 
 /** Says what is wrong with a store that lacks its companion files, and where its main file belongs. */
-export const describeSplitStore = (storePath: string, destination: string): string => {
+const describeSplitStore = (storePath: string, destination: string): string => {
   const movedPath = join(destination, backupStoreName)
   const remedy = existsSync(movedPath)
     ? `The complete ledger already exists at ${movedPath}. Move ${storePath} to another directory, and repeat room-ledger restore`
@@ -56,33 +57,36 @@ export const describeSplitStore = (storePath: string, destination: string): stri
   return `${storePath} was put back without its other files after an interrupted restore. ${remedy}`
 }
 
-/**
- * Call this before SQLite opens the file, because it would create an empty write-ahead log in place of the missing one.
- * @throws UnusableStoreFileError if only a part of the store has come back from an interrupted restore
- */
-export const assertStoreNotSplit = (storePath: string): void => {
+/** Says what is wrong if only a part of the store has come back from an interrupted restore. Returns undefined otherwise. */
+export const findSplit = (storePath: string): string | undefined => {
   const planPath = getRestorePlanPath(storePath)
   if (![storePath, getStagedRestorePath(storePath), planPath].every((path) => existsSync(path))) {
-    return
+    return undefined
   }
   const move = readMove(planPath)
   if (move?.destination !== undefined && isReadable(move.destination)) {
-    if (isStoreSplit(storePath, move)) {
-      throw new UnusableStoreFileError('split', describeSplitStore(storePath, move.destination))
-    }
-    return
+    return isStoreSplit(storePath, move) ? describeSplitStore(storePath, move.destination) : undefined
   }
-  // The plan or the destination is unreadable, as after a restore by root or in another container. A missing `-head` file is then the only
-  // sign of a split.
+  // The plan or the destination is unreadable, as after a restore by root or in another container. The `-head` file is then the only
+  // evidence.
   const isCompleteOriginal = move?.isSingleFile && identifyFile(storePath) === move.oldFileId
-  if (!isCompleteOriginal && !existsSync(`${storePath}-head`)) {
-    // Unlike `describeSplitStore`, this error must not tell the operator to move the store's main file to the destination. The destination
-    // may already contain the old store's main file, which the move would overwrite.
-    const destination = move?.destination ?? `the "destination" in ${planPath}`
-    throw new UnusableStoreFileError(
-      'split',
-      `${storePath} may lack files that an interrupted restore has moved to ${destination}, which this process cannot read. If this file is a copy, move it to another directory first. Repeat room-ledger restore with access to the restore's destination`,
-    )
+  if (isCompleteOriginal || hasAcknowledgedEvents(storePath)) {
+    return undefined
+  }
+  // Unlike `describeSplitStore`, this must not tell the operator to move the store's main file to the destination. The destination may
+  // already contain the old store's main file, which the move would overwrite.
+  const destination = move?.destination ?? `the "destination" in ${planPath}`
+  return `${storePath} may lack files that an interrupted restore has moved to ${destination}, which this process cannot read. If this file is a copy, move it to another directory first. Repeat room-ledger restore with access to the restore's destination. If that directory is gone, move ${storePath} away, and repeat room-ledger restore`
+}
+
+/**
+ * Call this before SQLite opens the file for writing, because it would start a new write-ahead log in place of the missing one.
+ * @throws UnusableStoreFileError if only a part of the store has come back from an interrupted restore
+ */
+export const assertStoreNotSplit = (storePath: string): void => {
+  const problem = findSplit(storePath)
+  if (problem !== undefined) {
+    throw new UnusableStoreFileError('split', problem)
   }
 }
 

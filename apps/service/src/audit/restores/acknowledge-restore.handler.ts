@@ -1,7 +1,7 @@
 import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import type { CheckpointSigner } from '#audit'
-import { createApiClientEventMetadata, pauseRetention } from '#ledger'
+import { createApiClientEventMetadata, pauseAfterLoss } from '#ledger'
 import { Coverage } from '#ledger/coverage'
 import type { Requester, Settings } from '#platform'
 import type { EventStore } from '#store'
@@ -44,7 +44,7 @@ export class AcknowledgeRestoreHandler implements ICommandHandler<AcknowledgeRes
   }
 
   private async recordLoss(lostSince: string): Promise<void> {
-    await pauseRetention(this.store, 'restored', this.clock.now)
+    await pauseAfterLoss(this.store, { cause: 'restored' }, this.clock.now)
     await this.coverage.declareGap({ from: Date.parse(lostSince), to: Date.parse(this.clock.now()), cause: 'restored' })
   }
 }

@@ -157,6 +157,11 @@ const problems: {
     detail: 'The account is LIVE_ADMIN_ACCOUNT, which the ledger uses to send every command to the vendor. It cannot be erased.',
     errors: { account: ['is LIVE_ADMIN_ACCOUNT'] },
   }),
+  'decisions-unconfirmed': () => ({
+    type: 'decisions-unconfirmed',
+    detail:
+      'Nothing was erased, because legal holds may have been lost. Place any missing holds, call POST /v1/retention/resume, and try again.',
+  }),
   'reason-names-account': () => invalidField('reason', 'must not contain the account, because it is stored permanently'),
   'legal-hold': ({ holdIds, roomIds }) => ({
     type: 'legal-hold',

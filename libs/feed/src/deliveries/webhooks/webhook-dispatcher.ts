@@ -177,6 +177,7 @@ export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
   let state: 'idle' | 'started' | 'stopped' = 'idle'
   /** Incremented by `stopLoops`, so that a sync that is already running can detect that its list of webhooks is stale. */
   let generation = 0
+  let checkForLoss: (() => Promise<void>) | undefined
 
   /** Starts and stops delivery loops so that they match the registered webhooks. */
   const syncLoops = async (): Promise<void> => {
@@ -184,7 +185,12 @@ export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
       return
     }
     const generationAtStart = generation
-    const active = await listDeliverable()
+    let active = await listDeliverable()
+    // A store that has lost events may list a webhook that was deleted. The check then pauses it.
+    if (checkForLoss && active.some(({ id }) => !loops.has(id))) {
+      await checkForLoss()
+      active = await listDeliverable()
+    }
     if (generation !== generationAtStart) {
       return
     }
@@ -226,7 +232,9 @@ export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
   }
   const pause = new DeliveryPauseController({ suspend: stopLoops, resume: sync })
   return {
-    start: (): void => {
+    /** @param lossCheck Runs before a webhook begins to deliver. */
+    start: (lossCheck?: () => Promise<void>): void => {
+      checkForLoss = lossCheck
       activate()
       periodicSync.start()
     },

@@ -206,3 +206,17 @@ describe('webhook delivery loops', () => {
     await webhooks.stop()
   })
 })
+
+it('delivers nothing to a webhook that the check for lost events pauses', async () => {
+  const store = createMemoryStore()
+  const { consumers, webhooks, delivered, stop, state } = await createFixture(store, () => 204)
+  onTestFinished(stop)
+  await appendEvents(store, 'room-a', buildEvent('OwnerChanged', { id: ids[0]! }))
+
+  webhooks.start(async () => void (await consumers.updatePushSettings('one', { state: 'paused' })))
+  await webhooks.syncNow()
+  await webhooks.stop()
+
+  expect(await state()).toMatchObject({ state: 'paused' })
+  expect(delivered).toEqual([])
+})

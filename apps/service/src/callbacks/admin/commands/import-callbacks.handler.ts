@@ -1,14 +1,13 @@
 import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
-import type { CallbackImporter, ImportResult } from '#ledger'
+import type { CallbackImporter, ImportOptions, ImportResult } from '#ledger'
 import { invalidFieldProblem } from '#platform'
 import { CALLBACK_IMPORTER } from '../../tokens.js'
 
 export class ImportCallbacksCommand extends Command<readonly ImportResult[]> {
   constructor(
     readonly lines: readonly string[],
-    readonly lineNumbers: readonly number[] | undefined,
-    readonly credentialId?: string,
+    readonly options: ImportOptions,
   ) {
     super()
   }
@@ -19,10 +18,10 @@ export class ImportCallbacksCommand extends Command<readonly ImportResult[]> {
 export class ImportCallbacksHandler implements ICommandHandler<ImportCallbacksCommand> {
   constructor(@Inject(CALLBACK_IMPORTER) private readonly importLines: CallbackImporter) {}
 
-  async execute({ lines, lineNumbers, credentialId }: ImportCallbacksCommand): Promise<readonly ImportResult[]> {
-    if (lineNumbers && lineNumbers.length !== lines.length) {
+  async execute({ lines, options }: ImportCallbacksCommand): Promise<readonly ImportResult[]> {
+    if (options.lineNumbers && options.lineNumbers.length !== lines.length) {
       throw invalidFieldProblem('lineNumbers', 'must have one number for each line')
     }
-    return this.importLines(lines, lineNumbers, credentialId)
+    return this.importLines(lines, options)
   }
 }

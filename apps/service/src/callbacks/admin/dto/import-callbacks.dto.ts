@@ -1,5 +1,5 @@
 import { ApiProperty, ApiPropertyOptional, ApiSchema } from '@nestjs/swagger'
-import { ArrayMaxSize, ArrayMinSize, IsArray, IsInt, IsString, Min } from 'class-validator'
+import { ArrayMaxSize, ArrayMinSize, IsArray, IsInt, IsNotEmpty, IsString, Min } from 'class-validator'
 import { Optional } from '#platform'
 
 /** Limits the batch size, because other writes must wait while a batch is being stored. */
@@ -32,4 +32,16 @@ export class ImportCallbacksDto {
   @IsInt({ each: true })
   @Min(1, { each: true })
   lineNumbers?: number[]
+
+  @ApiPropertyOptional({
+    type: [String],
+    example: [],
+    description:
+      'The accounts that have been erased, which can be none. Lines that name them are skipped, and the list is not stored. Without it, each new line that is dated before an erasure is rejected.',
+  })
+  @Optional()
+  @IsArray()
+  @IsString({ each: true })
+  @IsNotEmpty({ each: true })
+  erased?: string[]
 }

@@ -39,8 +39,7 @@ const botPrefix = 'live_obs_'
 const cursorPattern = /^([\d_]+(?:_a\d+)?-)?[\w-]{8,}$/
 const personSearchPattern = /^data\.query\.(person|by|subject)$/
 /** The first eraser also took these for accounts or text. */
-const firstEraserFieldPattern =
-  /^(data\.requestedBy\.id|metadata\.actor\.id|data\.vendor\.requestId|data\.(requestId|why)|metadata\.ignored\.\d+)$/
+const firstEraserFieldPattern = /^(data\.requestedBy\.id|metadata\.actor\.id|data\.vendor\.requestId|data\.why|metadata\.ignored\.\d+)$/
 
 const getOwn = (value: object, key: string): unknown => (Object.hasOwn(value, key) ? getField(value, key) : undefined)
 

@@ -19,6 +19,7 @@ const kindsByField = new Map<string, FieldKind>([
   ['data.reason', 'free-text'],
   ['data.requestedBy.name', 'requester-name'],
   ['data.requestedBy.onBehalfOf', 'account'],
+  ['data.requestId', 'text'],
   ['data.eventId', 'reference'],
   ['metadata.$causationId', 'reference'],
   ['metadata.$correlationId', 'reference'],

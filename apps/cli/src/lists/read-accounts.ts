@@ -1,4 +1,5 @@
-import { readIdList } from '../lists/read-id-list.js'
+import { UserError } from '../common/run-command.js'
+import { readIdList } from './read-id-list.js'
 
 /** The maximum length of an account ID in bytes. `POST /v1/erasures` has the same limit. */
 const maxAccountBytes = 1024
@@ -39,21 +40,30 @@ const couldAlsoHoldIds = (other: string, candidate: string): boolean => {
   return mayBeRowNumber || !detailHeader.test(other)
 }
 
+const accountKind = {
+  noun: 'account',
+  header: accountHeader,
+  shortHeaders: [/^((user|owner|host|主播)(s|[\s_-]*(ids?|account))?|user[\s_-]*names?|uid|用户):?$/i, /^ids?:?$/i],
+  isStrict: true,
+  couldAlsoHoldIds,
+  validate: validateAccountId,
+}
+
 /**
  * Reads the distinct accounts from a list, a table, or JSON.
  * @param column the name of the column or field that has the accounts
  * @throws UserError
  */
 export const readAccounts = async (file: string, column?: string): Promise<readonly AccountFileEntry[]> => {
-  const entries = await readIdList(file, {
-    noun: 'account',
-    outcome: 'erased',
-    header: accountHeader,
-    shortHeaders: [/^((user|owner|host|主播)(s|[\s_-]*(ids?|account))?|user[\s_-]*names?|uid|用户):?$/i, /^ids?:?$/i],
-    column,
-    isStrict: true,
-    couldAlsoHoldIds,
-    validate: validateAccountId,
-  })
+  const entries = await readIdList(file, { ...accountKind, outcome: 'erased', column })
   return entries.map(({ line, id }) => ({ line, account: id }))
+}
+
+/** Like `readAccounts`, for the accounts that an import must skip. The file can be empty. */
+export const readErasedAccounts = async (file: string | undefined, column: string | undefined): Promise<readonly string[] | undefined> => {
+  if (column !== undefined && (file === undefined || column.trim() === '')) {
+    throw new UserError('--column must name a column of the table in --erased.')
+  }
+  const kind = { ...accountKind, outcome: 'imported', column, mayBeEmpty: true }
+  return file === undefined ? undefined : (await readIdList(file, kind)).map(({ id }) => id)
 }

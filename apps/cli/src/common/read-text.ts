@@ -5,7 +5,7 @@ import { buffer } from 'node:stream/consumers'
 import { createGunzip } from 'node:zlib'
 import { getBOMEncoding } from '@exodus/bytes/encoding-browser.js'
 import { transcodeToUtf8 } from '#audit/export/verify'
-import { getErrorCode, UserError } from '../common/run-command.js'
+import { getErrorCode, UserError } from './run-command.js'
 
 /** The magic numbers of unsupported compression formats, each with the command that decompresses it. */
 const unsupportedFormats: readonly (readonly [magic: string, command: string])[] = [

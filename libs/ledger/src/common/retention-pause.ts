@@ -1,0 +1,85 @@
+// If decisions may have been lost, retention, erasures, and webhooks wait for an administrator. Every function can throw
+// StoreUnavailableError.
+import type { Requester } from '#room'
+import { createNonRoomEvent, ledgerStreamName, readFirstOwnEvent, readLastOwnEvent, type EventLog, type EventStore } from '#store'
+import { markRestored } from './history-marks.js'
+import { retentionPausesStream, webhooksStream } from './streams.js'
+
+/** Why decisions, such as legal holds or the deletion of a webhook, may have been lost. */
+export type DecisionLossCause = 'restored' | 'events-lost'
+
+interface DecisionLoss {
+  readonly cause: DecisionLossCause
+  /** Identifies a loss that is reported repeatedly. Each loss causes only one pause. */
+  readonly lossId?: string
+  /** When the lost period begins, in Unix milliseconds, if a restore could tell. */
+  readonly lostSince?: number | undefined
+}
+
+export const readRetentionPause = async (log: EventLog): Promise<DecisionLossCause | undefined> => {
+  const last = await readLastOwnEvent(log, retentionPausesStream)
+  if (last?.type !== 'RetentionPaused') {
+    return undefined
+  }
+  return last.data['cause'] === 'restored' ? 'restored' : 'events-lost'
+}
+
+/**
+ * Pauses retention and erasures on all instances, and every webhook. Clients may have seen the lost events, so the ledger is also marked as
+ * restored.
+ */
+export const pauseAfterLoss = async (store: EventStore, { cause, lossId, lostSince }: DecisionLoss, now: () => string): Promise<void> => {
+  const knownIds = await Array.fromAsync(store.readStream(retentionPausesStream), ({ data }) => data['lossId'])
+  if (lossId !== undefined && knownIds.includes(lossId)) {
+    return
+  }
+  // The loss counts as handled once the pause is recorded, so that write comes last.
+  await pauseWebhooks(store, now)
+  await markRestored(store, now, lostSince)
+  await store.append(retentionPausesStream, [createNonRoomEvent('RetentionPaused', { cause, lossId: lossId ?? null }, now())], 'any')
+}
+
+const webhookPause = { state: 'paused', why: 'the ledger may have lost a later change to this webhook, such as its deletion' }
+
+/** Pauses each active webhook. It keeps its waiting events until someone resumes it. */
+export const pauseWebhooks = async (store: EventStore, now: () => string): Promise<void> => {
+  const states = new Map<string, unknown>()
+  for await (const { type, data } of store.readStream(webhooksStream)) {
+    const { name, push } = data as { readonly name: string; readonly push?: { readonly state?: string } }
+    states.set(name, type === 'ConsumerRemoved' ? 'deleted' : (push?.state ?? states.get(name)))
+  }
+  for (const [name, state] of states) {
+    if (state === 'active') {
+      await store.append(webhooksStream, [createNonRoomEvent('ConsumerChanged', { name, push: webhookPause, by: null }, now())], 'any')
+    }
+  }
+}
+
+/**
+ * Up to release 0.14.0, `RETENTION_SCOPE` defaulted to `rooms`, and nothing recorded whether retention ran. So the default of `all` applies
+ * to a ledger from such a release only after an administrator has confirmed it.
+ */
+export const isDefaultScopeConfirmed = async (log: EventLog): Promise<boolean> => {
+  const events = [await readFirstOwnEvent(log, ledgerStreamName), ...(await Array.fromAsync(log.readStream(retentionPausesStream)))]
+  return events.some((event) => event?.data['confirmsDefaultScope'] === true)
+}
+
+interface Resumption {
+  readonly reason: string
+  readonly by: Requester
+  /** True if retention is enabled without `RETENTION_SCOPE`. */
+  readonly usesDefaultScope?: boolean
+}
+
+/** Ends the pause of retention and erasures, and confirms the default scope. Does nothing if neither is needed. */
+export const resumeRetention = async (
+  store: EventStore,
+  { reason, by, usesDefaultScope }: Resumption,
+  now: () => string,
+): Promise<void> => {
+  const confirmsDefaultScope = usesDefaultScope === true && !(await isDefaultScopeConfirmed(store))
+  if (confirmsDefaultScope || (await readRetentionPause(store))) {
+    const data = { reason, requestedBy: { ...by }, ...(confirmsDefaultScope && { confirmsDefaultScope }) }
+    await store.append(retentionPausesStream, [createNonRoomEvent('RetentionResumed', data, now())], 'any')
+  }
+}
