@@ -43,6 +43,7 @@ export const listDamagedInboxFiles = (dataDir: string): readonly string[] =>
 const schema = `
   PRAGMA journal_mode = TRUNCATE;
   PRAGMA synchronous = FULL;
+  PRAGMA fullfsync = ON;
   PRAGMA secure_delete = ON;
   BEGIN;
   CREATE TABLE IF NOT EXISTS callbacks (

@@ -33,7 +33,7 @@ export const createStoreFile = (path: string): void => {
   {
     using db = new DatabaseSync(temporaryPath)
     db.exec(
-      `PRAGMA synchronous = FULL; BEGIN; PRAGMA application_id = ${sqliteApplicationId}; PRAGMA user_version = ${initialFormatVersion}; ${eventsTableSql} COMMIT`,
+      `PRAGMA synchronous = FULL; PRAGMA fullfsync = ON; BEGIN; PRAGMA application_id = ${sqliteApplicationId}; PRAGMA user_version = ${initialFormatVersion}; ${eventsTableSql} COMMIT`,
     )
   }
   enableWriteAheadLog(temporaryPath)

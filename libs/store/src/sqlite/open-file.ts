@@ -164,6 +164,7 @@ const lockStore = (path: string): Disposable => {
 const pragmas = `
   PRAGMA journal_mode = WAL;
   PRAGMA synchronous = FULL;
+  PRAGMA fullfsync = ON; -- Without it, a flush on macOS stops at the drive's cache.
   PRAGMA journal_size_limit = ${64 * 1024 * 1024};
   PRAGMA wal_autocheckpoint = 4000;
   PRAGMA cache_size = ${-8 * 1024};
