@@ -2070,6 +2070,7 @@ var metadataChecks = Object.entries({
 	occurredAfter: optional$2(isTime),
 	claimedAt: optionalString$1,
 	clockOffsetMs: optional$2(Number.isSafeInteger),
+	mayLackPresence: optional$2((value) => value === true),
 	operationId: optionalString$1,
 	callback: optional$2(objectWith({
 		command: isString$1,
@@ -4033,7 +4034,7 @@ var findMisplaced = (sortKeys, changes) => {
 // libs/audit/src/export/verify/comparison/known-fields.ts
 var toSet = (names) => new Set(names.split(/\s+/));
 var metadataFields = toSet(`schema occurredAt recordedAt source timeSource occurredAfter claimedAt roomCreatedAt ignored salt erasure
-  clockOffsetMs actor sdkAppId operationId attribution life callback remains $correlationId $causationId`);
+  clockOffsetMs mayLackPresence actor sdkAppId operationId attribution life callback remains $correlationId $causationId`);
 var callbackFields = toSet(`command clientIp optPlatform receivedFrom importedBy receivedAt bodySha256 contentSha256 body roomId
   eventTime request`);
 /** The data of the ledger's own records, such as access log entries, stored callbacks, erasures, holds, and restores. */

@@ -22,7 +22,7 @@ export const callbackProviders: Provider[] = [
       logger: LOGGER,
       inbox: Inbox,
     },
-    ({ settings: { live, retentionDays, retentionScope }, store, ledger, read, clock, roomIndex, auditLog, logger, inbox }) => {
+    ({ settings: { live, dataDir, retentionDays, retentionScope }, store, ledger, read, clock, roomIndex, auditLog, logger, inbox }) => {
       const warn = createThrottledReporter((reason, _sender, count) =>
         logger.warn({ context: 'on-air', reason, count }, 'Could not process presence reports. They are retried for up to 60 s'),
       )
@@ -46,6 +46,7 @@ export const callbackProviders: Provider[] = [
         // Only the error's name is logged, because its message can contain a room ID.
         onPresenceError: (error) => warn(error instanceof Error ? error.name : 'Error', ''),
       })
+      receiver.presence.persistIn(dataDir, logger)
       store.invalidation.subscribe(() => receiver.presence.clearCaches())
       return receiver
     },

@@ -10,9 +10,14 @@ export const endOfTime = '~'
 
 /** Keeps only the fields that the on-air rules use. The stored callback body is large and not needed. */
 const toOnAirEvent = ({ id, type, data, metadata }: RecordedEvent): IndexedOnAirEvent => {
-  const { occurredAt, occurredAfter, recordedAt, source, timeSource, claimedAt } = metadata
+  const { occurredAt, occurredAfter, recordedAt, source, timeSource, claimedAt, mayLackPresence } = metadata
   const receiptDetails = timeSource === 'received' ? { timeSource, claimedAt } : {}
-  return { id, type, data, metadata: { occurredAt, occurredAfter, recordedAt, source, ...receiptDetails } } as unknown as IndexedOnAirEvent
+  return {
+    id,
+    type,
+    data,
+    metadata: { occurredAt, occurredAfter, recordedAt, source, mayLackPresence, ...receiptDetails },
+  } as unknown as IndexedOnAirEvent
 }
 
 /**

@@ -57,7 +57,7 @@ export class OnAirRecorder {
     }
 
     // 2. Record the seats, and the presence of participants.
-    const reports = await presence.removeViewers(roomId, allReports, isBulk)
+    const reports = (await presence.removeViewers(roomId, allReports, isBulk)).map((report) => presence.markIfIncomplete(report))
     const writeReceipts = (await writer.write(reports.filter(hasContent).map(toOnAirWrite))).values()
     const receipts = reports.map((report): CallbackReceipt => (hasContent(report) ? writeReceipts.next().value! : { kind: 'ignored' }))
 

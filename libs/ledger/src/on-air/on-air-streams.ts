@@ -39,7 +39,7 @@ export interface OnAirState {
   hasMissingEvents: boolean
 }
 
-export type ValidOnAirCallback = SeatsCallback | PresenceCallback
+export type ValidOnAirCallback = (SeatsCallback & Pick<RoomEventMetadata, 'mayLackPresence'>) | PresenceCallback
 
 export type NewOnAirEvent = OnAirReport & {
   readonly id: string
@@ -115,7 +115,7 @@ export const listSeatHolders = ({ data }: Pick<SeatsCallback, 'data'>): readonly
 /** Returns one item for each callback: the event to append, or undefined if the callback is a duplicate or is undefined. */
 export const decideOnAirEvents = (
   state: OnAirState,
-  callbacks: readonly (SeatsCallback | PresenceCallback | undefined)[],
+  callbacks: readonly (ValidOnAirCallback | undefined)[],
 ): readonly (NewOnAirEvent | undefined)[] => {
   const keysInBatch = new Set<string>()
   return callbacks.map((callback) => {
@@ -125,12 +125,17 @@ export const decideOnAirEvents = (
     const { occurredAt, timeSource, claimedAt, ignored, actor } = callback
     const metadata = { occurredAt, timeSource, claimedAt, ...(ignored.length > 0 && { ignored }), source: 'callback', actor } as const
     if (callback.type === 'SeatsChanged') {
-      const { id, type, data } = callback
+      const { id, type, data, mayLackPresence } = callback
       if (state.seatEvents.has(id) || keysInBatch.has(id)) {
         return undefined
       }
       keysInBatch.add(id)
-      return { id, type, data, metadata: { ...metadata, callback: callback.callback } } as NewOnAirEvent
+      return {
+        id,
+        type,
+        data,
+        metadata: { ...metadata, ...(mayLackPresence && { mayLackPresence }), callback: callback.callback },
+      } as NewOnAirEvent
     }
     const toKey = (account: string): string => toPresenceKey(account, callback.data, callback)
     const accounts = callback.data.accounts.filter((account) => !state.presenceKeys.has(toKey(account)) && !keysInBatch.has(toKey(account)))

@@ -1,5 +1,6 @@
 import { DatabaseSync } from 'node:sqlite'
 import type { PresenceCallback } from '#live-engine'
+import { DroppedReports, toBucket } from './dropped-reports.js'
 import { withAccounts } from './on-air-streams.js'
 
 const retentionMs = 60_000
@@ -23,7 +24,9 @@ const toKey = (roomId: string, account: string): string => JSON.stringify([roomI
 const openDatabase = (): DatabaseSync => {
   const db = new DatabaseSync(':memory:')
   db.exec(`
-    CREATE TABLE reports (id INTEGER PRIMARY KEY, key TEXT NOT NULL, expires_at INTEGER NOT NULL, callback TEXT NOT NULL);
+    CREATE TABLE reports (
+      id INTEGER PRIMARY KEY, key TEXT NOT NULL, expires_at INTEGER NOT NULL, callback TEXT NOT NULL, bucket INTEGER NOT NULL, offline_at REAL
+    );
     CREATE INDEX reports_by_key ON reports (key);
   `)
   return db
@@ -38,15 +41,16 @@ const openDatabase = (): DatabaseSync => {
  * every few seconds under load, and each collection delays room callbacks.
  */
 export class PresenceBuffer {
+  readonly dropped = new DroppedReports()
   private readonly db = openDatabase()
-  private readonly insert = this.db.prepare('INSERT INTO reports VALUES (?, ?, ?, ?)')
+  private readonly insert = this.db.prepare('INSERT INTO reports VALUES (?, ?, ?, ?, ?, ?)')
   private readonly selectLatest = this.db.prepare(
     'SELECT id, callback FROM reports WHERE key = ? AND expires_at > ? ORDER BY id DESC LIMIT ?',
   )
   private readonly selectAny = this.db.prepare('SELECT 1 FROM reports LIMIT 1')
   private readonly selectOldestUnexpired = this.db.prepare('SELECT id FROM reports WHERE expires_at > ? ORDER BY id LIMIT 1')
   private readonly deleteById = this.db.prepare('DELETE FROM reports WHERE id = ?')
-  private readonly deleteBefore = this.db.prepare('DELETE FROM reports WHERE id < ?')
+  private readonly deleteBefore = this.db.prepare('DELETE FROM reports WHERE id < ? RETURNING bucket, offline_at')
   private readonly maxBytes: number
   /**
    * The total size of all reports ever added. Each report's ID is the value of this total when it was added, so the difference between two
@@ -69,10 +73,14 @@ export class PresenceBuffer {
   add(callback: PresenceCallback, account: string): void {
     const key = toKey(callback.data.roomId, account)
     const json = JSON.stringify(withAccounts(callback, [account]))
-    this.insert.run(this.totalBytes, key, Date.now() + retentionMs, json)
+    const offlineAt = callback.data.online ? null : Date.parse(callback.occurredAt)
+    this.insert.run(this.totalBytes, key, Date.now() + retentionMs, json, toBucket(callback.data.roomId, account), offlineAt)
+    if (offlineAt !== null) {
+      this.dropped.expectLoss()
+    }
     // The key is stored twice: in the table and in its index.
     this.totalBytes += rowOverheadBytes + 2 * Buffer.byteLength(key) + Buffer.byteLength(json)
-    this.deleteBefore.run(this.totalBytes - this.maxBytes)
+    this.dropBefore(this.totalBytes - this.maxBytes)
   }
 
   /** Returns the account's unexpired reports, oldest first. */
@@ -91,10 +99,24 @@ export class PresenceBuffer {
   }
 
   removeExpired(): void {
-    this.deleteBefore.run(this.selectOldestUnexpired.get(this.getProcessedUntil())?.['id'] ?? this.totalBytes)
+    this.dropBefore(Number(this.selectOldestUnexpired.get(this.getProcessedUntil())?.['id'] ?? this.totalBytes))
+  }
+
+  /** Drops all reports, and saves the loss for the next process. */
+  close(): Promise<void> {
+    this.dropBefore(this.totalBytes)
+    return this.dropped.save()
   }
 
   removeAccount(account: string): void {
     this.db.prepare('DELETE FROM reports WHERE key ->> 1 = ?').run(account)
+  }
+
+  private dropBefore(id: number): void {
+    for (const { bucket, offline_at: offlineAt } of this.deleteBefore.all(id)) {
+      if (offlineAt !== null) {
+        this.dropped.add(Number(bucket), Number(offlineAt))
+      }
+    }
   }
 }

@@ -1,5 +1,8 @@
+import { join } from 'node:path'
+import type { Logger } from 'pino'
 import { PeriodicTask, withTimeout } from '#async'
-import type { InvalidPresenceCallback, PresenceCallback } from '#live-engine'
+import { importedCallbackSource, type InvalidPresenceCallback, type PresenceCallback } from '#live-engine'
+import { StateFile } from '../common/state-file.js'
 import type { RoomLedger } from '../rooms/room-ledger.js'
 import { listSeatHolders, withAccounts, type OnAirStreamStore, type ValidOnAirCallback } from './on-air-streams.js'
 import { ParticipantTracker, type ParticipantIndex } from './participants.js'
@@ -49,6 +52,11 @@ export class PresenceFilter {
     this.sweepTask = new PeriodicTask({ intervalMs: sweepIntervalMs, runOnStart: true, run: () => this.sweep(), onError: deps.onError })
   }
 
+  /** Makes the knowledge of dropped reports outlast a restart. Call it before the first callback. */
+  persistIn(dataDir: string, logger: Logger): void {
+    this.buffer.dropped.persistIn(new StateFile(join(dataDir, 'dropped-presence.json'), logger))
+  }
+
   start(): void {
     this.sweepTask.start()
   }
@@ -56,6 +64,7 @@ export class PresenceFilter {
   async stop(): Promise<void> {
     await this.sweepTask.stop()
     await this.sweep().catch(this.deps.onError)
+    await this.buffer.close()
   }
 
   /** Drops the cached participants. The buffer is not a cache: it has the only copy of its reports. */
@@ -96,6 +105,17 @@ export class PresenceFilter {
     const seatHolders = callbacks.flatMap((callback) => (callback.type === 'SeatsChanged' ? listSeatHolders(callback) : []))
     const participants = new Set([...knownParticipants, ...seatHolders])
     return callbacks.map((callback) => (callback.type === 'SeatsChanged' ? callback : this.bufferViewers(callback, participants)))
+  }
+
+  /** Marks a seat callback if the buffer may have dropped a later report about one of its accounts. An import brings its own reports. */
+  markIfIncomplete(callback: ValidOnAirCallback): ValidOnAirCallback {
+    if (callback.type !== 'SeatsChanged' || callback.callback.receivedFrom === importedCallbackSource) {
+      return callback
+    }
+    this.buffer.removeExpired()
+    const { data, occurredAt } = callback
+    const mayLackPresence = listSeatHolders(callback).some((account) => this.buffer.dropped.mayInclude(data.roomId, account, occurredAt))
+    return mayLackPresence ? { ...callback, mayLackPresence } : callback
   }
 
   mayNameViewer({ roomId, accounts }: InvalidPresenceCallback): boolean {

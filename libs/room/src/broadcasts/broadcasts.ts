@@ -65,7 +65,7 @@ export interface Broadcast extends BroadcastFields, BroadcastOnAirSummary {
   readonly secondsAtLeast: number
   /**
    * Reasons to doubt the time on air. `owner-never-seated`: seats were recorded, but none for an owner, as when a host streams through the
-   * bot `live_obs_{owner}`. `report-missing`: the recorded events show that a seat or presence report was lost.
+   * bot `live_obs_{owner}`. `report-missing`: the recorded events show that a seat or presence report was lost, or may have been.
    */
   readonly onAirWarnings: readonly OnAirWarning[]
   /** True if the vendor closed the room after an idle period of 10 minutes to 24 hours. That period is part of `seconds`. */

@@ -299,6 +299,8 @@ export interface RoomEventMetadata {
   readonly clockOffsetMs?: Integer
   /** The callback fields that were omitted from `data` because they had the wrong type. Uses the vendor's names, such as `RoomInfo.TakeSeatMode`. */
   readonly ignored?: readonly string[]
+  /** Set on a late `SeatsChanged` if the service may have dropped a later report that one of its accounts went offline. */
+  readonly mayLackPresence?: true
   /** 32 random bytes in base64, which allow content to be erased later without invalidating proofs. An erasure removes the salt. */
   readonly salt?: string
   /**

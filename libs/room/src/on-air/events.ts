@@ -36,7 +36,7 @@ export type OnAirReport =
 /** An event from a room's on-air stream, with the metadata that is needed to compute on-air periods. */
 export type OnAirEvent = OnAirReport & {
   readonly id: string
-  readonly metadata: Pick<RoomEventMetadata, 'occurredAt' | 'occurredAfter' | 'recordedAt' | 'source'>
+  readonly metadata: Pick<RoomEventMetadata, 'occurredAt' | 'occurredAfter' | 'recordedAt' | 'source' | 'mayLackPresence'>
 }
 
 export const onAirEventTypes = ['SeatsChanged', 'PresenceChanged'] as const satisfies readonly OnAirReport['type'][]

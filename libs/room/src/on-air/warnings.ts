@@ -48,6 +48,7 @@ export class DoubtTracker {
   noteSeatChange(account: string | null, { metadata }: OnAirEvent): void {
     this.isReportMissing ||= metadata.source === 'reconciliation'
     if (account !== null) {
+      this.isReportMissing ||= metadata.mayLackPresence === true
       this.everSeated.add(account)
       this.seatedSinceLastPresence.add(account)
     }

@@ -22,6 +22,7 @@ const metadataChecks: FieldChecks = Object.entries({
   occurredAfter: optional(isTime),
   claimedAt: optionalString,
   clockOffsetMs: optional(Number.isSafeInteger),
+  mayLackPresence: optional((value) => value === true),
   operationId: optionalString,
   callback: optional(objectWith({ command: isString, body: isString, receivedAt: optional(isTime) })),
 })

@@ -5,7 +5,7 @@ import type { FieldPath } from './field-kinds.js'
 const toSet = (names: string): ReadonlySet<string> => new Set(names.split(/\s+/))
 
 const metadataFields = toSet(`schema occurredAt recordedAt source timeSource occurredAfter claimedAt roomCreatedAt ignored salt erasure
-  clockOffsetMs actor sdkAppId operationId attribution life callback remains $correlationId $causationId`)
+  clockOffsetMs mayLackPresence actor sdkAppId operationId attribution life callback remains $correlationId $causationId`)
 
 const callbackFields = toSet(`command clientIp optPlatform receivedFrom importedBy receivedAt bodySha256 contentSha256 body roomId
   eventTime request`)
