@@ -153,6 +153,7 @@ x-cluster-service: &cluster-service
     LIVE_BASE_URL: http://cluster-sandbox:3001
     # The instances are reachable only on this network, so a request from a private IP address comes from the proxy.
     TRUSTED_PROXIES: 10.0.0.0/8,172.16.0.0/12,192.168.0.0/16
+    PROXY_HOLDS_CALLBACKS: 'true'
     # The two instances share the vendor's limit of 200 calls per second.
     LIVE_RATE_LIMIT: '100'
 

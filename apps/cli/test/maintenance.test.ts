@@ -105,6 +105,16 @@ it('has one remedy for the ID of another application, whether or not the service
   await expectOneRemedy()
 })
 
+it('names PROXY_HOLDS_CALLBACKS only if nothing holds callbacks during a restart', async () => {
+  const env = { ...buildTestSettings(world.directory, world.sandbox.url), ...world.store.env, PROXY_HOLDS_CALLBACKS: '' }
+  const isNamed = async () => (await callProgram(['doctor'], env, directory)).stdout.includes('PROXY_HOLDS_CALLBACKS=true')
+
+  await world.restart({ PROXY_HOLDS_CALLBACKS: '' })
+  expect(await isNamed()).toBe(true)
+  await world.restart()
+  expect(await isNamed()).toBe(false)
+})
+
 it('reports an unusable sink before the first start', async () => {
   const { stdout } = await callProgram(['doctor'], { AUDIT_CHECKPOINT_SINK: join(world.directory, 'keys.json', 'sink') }, directory)
 

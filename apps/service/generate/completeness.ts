@@ -26,7 +26,7 @@ const coverageGapsSchema = {
     seconds: { type: 'integer', description: 'How much of the period lies in a gap, rounded up.' },
     briefRestarts: {
       type: 'integer',
-      description: 'How many of the gaps are brief restarts: clean, under a minute, and neither a reboot nor on Kubernetes.',
+      description: 'How many of the gaps are brief restarts: clean, under a minute, and with a socket or a proxy that held the callbacks.',
     },
   },
   required: ['count', 'seconds', 'briefRestarts'],

@@ -3,10 +3,10 @@ import { imitateReboot } from '../../support/faults/machine-uptime.js'
 import { buildCreateCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
 import { createWorld } from '../../support/service/world.js'
 
-const pod = { KUBERNETES_SERVICE_HOST: 'kubernetes.test' }
+const byDefault = { PROXY_HOLDS_CALLBACKS: '' }
 const pass20Seconds = () => vi.setSystemTime(Date.now() + 20_000)
 
-it('counts a short restart as brief unless it follows a reboot or involves a pod, and keeps the kind of each gap', async () => {
+it('counts a short restart as brief only if a proxy is declared before and after it, without a reboot, and keeps the kind of each gap', async () => {
   vi.useFakeTimers({ toFake: ['Date'] })
   onTestFinished(() => void vi.useRealTimers())
   const world = await createWorld({ RECONCILE_RATE: '0' })
@@ -20,9 +20,9 @@ it('counts a short restart as brief unless it follows a reboot or involves a pod
 
   await restart({})
   expect(await read('/v1/broadcasts')).toMatchObject([{ overlapsGap: false }])
-  await restart(pod)
+  await restart(byDefault)
   expect(await read('/v1/broadcasts')).toMatchObject([{ overlapsGap: true }])
-  await restart(pod)
+  await restart(byDefault)
   await restart({})
   await restart({})
   await restart({}, imitateReboot)

@@ -27,6 +27,8 @@ export const buildTestSettings = (directory: string, vendorUrl = `http://${close
   LIVE_SECRET_KEY: secretKey,
   LIVE_CALLBACK_TOKEN: token,
   RECONCILE_RATE: '0',
+  // Tests send no callback during a restart, so it misses none.
+  PROXY_HOLDS_CALLBACKS: 'true',
 })
 
 /** Writes an API keys file with one key that has every scope. Returns the file's path and the key's secret. */

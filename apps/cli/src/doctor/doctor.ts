@@ -5,6 +5,7 @@ import { formatCount, print } from '../common/run-command.js'
 import { parseUrlOption } from '../common/service-client.js'
 import { loadServeSettings, readEnv, readEnvWarnings, readOverrideWarnings } from '../common/settings.js'
 import { checkAppliedSettings } from './check-applied-settings.js'
+import { checkCallbackHolder } from './check-callback-holder.js'
 import { checkCertificates } from './check-certificates.js'
 import { checkConnection } from './check-connection.js'
 import { checkApiKeys, checkAuditKey, checkDataDir, checkFilePermissions } from './check-files.js'
@@ -125,6 +126,7 @@ async function* checkInstallation(
     yield createSkippedFinding('sink', 'AUDIT_CHECKPOINT_SINK is not set, so checkpoints are stored only in the event store')
   }
   yield* checkInbox(settings)
+  yield* checkCallbackHolder(settings)
   // The service's warning about a lost file must come before the store's check, which then advises a restore or cannot continue.
   yield* await checkRunningService(settings, inSandbox)
   yield* checkVendorAndCallbacks(settings, inSandbox, testTarget, canReadStore)

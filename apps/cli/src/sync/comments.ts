@@ -169,7 +169,7 @@ const comments: Readonly<Record<string, TableComments>> = {
       to: 'When the gap ended. NULL if it continues.',
       cause: 'not-running, not-arriving, declared, rejecting, restored, or instance-silent.',
       brief_restart:
-        'True for a clean restart of under a minute, which marks no broadcast. NULL after a reboot, on Kubernetes, and for all other gaps.',
+        'True for a clean restart of under a minute, which marks no broadcast. NULL if nothing held its callbacks, and for all other gaps.',
       reason: 'Why an administrator declared the gap. NULL for the other causes.',
       resolution:
         'When an administrator stated that the record is complete, who, and why: {at, by, reason}. Such a gap marks no broadcast.',

@@ -63,8 +63,8 @@ export class CallbackGateway {
     const relay = new BeforeHookRelay(live.callbackForwardUrls, recordForwardingAttempt, proxy)
     this.beforeHooks = new BeforeHookService(this.read, relay, this.intake, now, logger)
     this.receivedLog = new ReceivedCallbackLog(join(dataDir, 'derived', 'callbacks.json'))
-    const isOnKubernetes = Boolean(settings.kubernetesHost)
-    this.runTracker = new RunTracker({ dataDir, inbox, now: () => Date.parse(now()), hasBuiltInSandbox, isOnKubernetes, logger })
+    const hasCallbackHolder = settings.inheritedSockets.length > 0 || live.proxyHoldsCallbacks
+    this.runTracker = new RunTracker({ dataDir, inbox, now: () => Date.parse(now()), hasBuiltInSandbox, hasCallbackHolder, logger })
     this.monitor = new CallbackMonitor(settings, rootLogger, this.receivedLog, this.clock, inbox, this.runTracker)
     this.auth = new CallbackAuth(settings, rootLogger, this.monitor)
     registerInboxGauges(inbox, settings)

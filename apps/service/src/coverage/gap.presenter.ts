@@ -2,7 +2,7 @@ import type { DescribedGap } from '#ledger/coverage'
 import { isBriefRestart, toCoverageGap, type CoverageGap } from '#room'
 
 export interface ListedCoverageGap extends Omit<CoverageGap, 'cleanStop'> {
-  /** Present for a clean restart of under a minute, unless the machine rebooted or the service runs on Kubernetes. */
+  /** Present for a clean restart of under a minute, in which a socket or a proxy held the callbacks. */
   readonly briefRestart?: true
   /** Why an administrator declared the gap. */
   readonly reason?: string | undefined

@@ -2844,7 +2844,7 @@ export interface components {
         seconds: number
         /**
          * Format: int64
-         * @description How many of the gaps are brief restarts: clean, under a minute, and neither a reboot nor on Kubernetes.
+         * @description How many of the gaps are brief restarts: clean, under a minute, and with a socket or a proxy that held the callbacks.
          */
         briefRestarts: number
       }
@@ -2976,7 +2976,7 @@ export interface components {
         seconds: number
         /**
          * Format: int64
-         * @description How many of the gaps are brief restarts: clean, under a minute, and neither a reboot nor on Kubernetes.
+         * @description How many of the gaps are brief restarts: clean, under a minute, and with a socket or a proxy that held the callbacks.
          */
         briefRestarts: number
       }
@@ -3285,7 +3285,7 @@ export interface components {
       onAirPeriods?: components['schemas']['OnAirPeriod'][]
       /** @description The minimum time that the room is known to have been open, in seconds. A live broadcast is measured up to the current time. Broadcast summaries add up this value. */
       secondsAtLeast: number
-      /** @description Reasons to doubt the time on air. `owner-never-seated`: seats were recorded, but none for an owner, as when a host streams through the bot `live_obs_{owner}`. `report-missing`: the recorded events show that a seat or presence report was lost. */
+      /** @description Reasons to doubt the time on air. `owner-never-seated`: seats were recorded, but none for an owner, as when a host streams through the bot `live_obs_{owner}`. `report-missing`: the recorded events show that a seat or presence report was lost, or may have been. */
       onAirWarnings: ('owner-never-seated' | 'report-missing')[]
       /** @description True if the vendor closed the room after an idle period of 10 minutes to 24 hours. That period is part of `seconds`. */
       includesIdleTime: boolean
@@ -3365,7 +3365,7 @@ export interface components {
         seconds: number
         /**
          * Format: int64
-         * @description How many of the gaps are brief restarts: clean, under a minute, and neither a reboot nor on Kubernetes.
+         * @description How many of the gaps are brief restarts: clean, under a minute, and with a socket or a proxy that held the callbacks.
          */
         briefRestarts: number
       }
@@ -3476,7 +3476,7 @@ export interface components {
         seconds: number
         /**
          * Format: int64
-         * @description How many of the gaps are brief restarts: clean, under a minute, and neither a reboot nor on Kubernetes.
+         * @description How many of the gaps are brief restarts: clean, under a minute, and with a socket or a proxy that held the callbacks.
          */
         briefRestarts: number
       }
@@ -3552,7 +3552,7 @@ export interface components {
         seconds: number
         /**
          * Format: int64
-         * @description How many of the gaps are brief restarts: clean, under a minute, and neither a reboot nor on Kubernetes.
+         * @description How many of the gaps are brief restarts: clean, under a minute, and with a socket or a proxy that held the callbacks.
          */
         briefRestarts: number
       }
@@ -3685,7 +3685,7 @@ export interface components {
       reason: string | null
     }
     ListedCoverageGap: {
-      /** @description Present for a clean restart of under a minute, unless the machine rebooted or the service runs on Kubernetes. */
+      /** @description Present for a clean restart of under a minute, in which a socket or a proxy held the callbacks. */
       briefRestart?: boolean
       /** @description Why an administrator declared the gap. */
       reason?: string
@@ -5028,7 +5028,7 @@ export interface components {
         seconds: number
         /**
          * Format: int64
-         * @description How many of the gaps are brief restarts: clean, under a minute, and neither a reboot nor on Kubernetes.
+         * @description How many of the gaps are brief restarts: clean, under a minute, and with a socket or a proxy that held the callbacks.
          */
         briefRestarts: number
       }

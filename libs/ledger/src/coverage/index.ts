@@ -11,3 +11,4 @@ export { getTrailEnd, getTrailSpan, readCheckedLookupSpan, readLookupSpan } from
 export { RunTracker } from './run-tracker.js'
 export { statementRoutes, type DescribedGap } from './statements.js'
 export { isCoverageStream } from '../common/streams.js'
+export { readInstanceFile } from './instance-file.js'

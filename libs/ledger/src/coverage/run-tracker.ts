@@ -17,7 +17,8 @@ export interface RunTrackerDeps {
   /** Returns the milliseconds since the machine booted. Unlike `performance.now()`, that includes the time that it was suspended. */
   readonly steadyNow?: () => number
   readonly hasBuiltInSandbox?: boolean
-  readonly isOnKubernetes?: boolean
+  /** True if a socket or a proxy holds callbacks while this process is stopped. */
+  readonly hasCallbackHolder: boolean
   readonly logger: Logger
 }
 
@@ -158,7 +159,7 @@ export class RunTracker {
     this.lastSteadyTime = this.steadyNow()
     this.isStartDoubtful = this.state.runs.some(({ until }) => until > now)
     const run = { id: createId(), instance: this.instance, host: hostname(), startedAt: now, until: now, signedRange: [] }
-    const machine = { uptimeMs: Math.round(this.lastSteadyTime), onKubernetes: this.deps.isOnKubernetes || undefined }
+    const machine = { uptimeMs: Math.round(this.lastSteadyTime), onKubernetes: !this.deps.hasCallbackHolder || undefined }
     this.state.runs = [...this.state.runs, { ...run, ...machine, withSandbox: this.hasBuiltInSandbox || undefined }]
   }
 

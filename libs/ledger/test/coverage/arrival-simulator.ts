@@ -38,7 +38,14 @@ export const simulate = ({ config = correctConfig, isShared = false } = {}) => {
   const losses = { findOutages: async () => [], hasLossIn: async () => outside.hasLoss }
 
   const start = async () => {
-    const tracker = new RunTracker({ dataDir, inbox: { backlog: { waiting: 0, oldestReceivedAt: null } }, now, steadyNow: now, logger })
+    const tracker = new RunTracker({
+      dataDir,
+      inbox: { backlog: { waiting: 0, oldestReceivedAt: null } },
+      now,
+      steadyNow: now,
+      hasCallbackHolder: true,
+      logger,
+    })
     const coverage = new Coverage({ store, tracker, now, logger })
     const sources = {
       losses,

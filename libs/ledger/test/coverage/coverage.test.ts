@@ -37,7 +37,15 @@ const simulate = (store: EventStore = createMemoryStore()) => {
     const dataDir = join(directory, name)
     mkdirSync(dataDir, { recursive: true })
     const inbox = { backlog: { waiting: 0, oldestReceivedAt: null as string | null } }
-    const tracker = new RunTracker({ dataDir, inbox, now, steadyNow: () => clock.seconds * 1000, hasBuiltInSandbox, logger })
+    const tracker = new RunTracker({
+      dataDir,
+      inbox,
+      now,
+      steadyNow: () => clock.seconds * 1000,
+      hasBuiltInSandbox,
+      hasCallbackHolder: true,
+      logger,
+    })
     const coverage = new Coverage({ store, tracker, now, logger })
     await tracker.open()
     await coverage.start()

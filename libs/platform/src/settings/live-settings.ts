@@ -89,6 +89,8 @@ export const readLiveSettings = (reader: SettingsReader, isSandbox: boolean) => 
     previousCallbackPathSecret: pathSecrets[1],
     /** Whether to send a test callback through the public URL after a quiet minute. */
     callbackProbe,
+    /** The operator's statement that a proxy queues callbacks while this process is stopped. */
+    proxyHoldsCallbacks: choice('PROXY_HOLDS_CALLBACKS', 'false', ['true', 'false']) === 'true',
     callbackKeep: list('LIVE_CALLBACK_KEEP'),
     /** The size limit of the inbox. 0 disables it. */
     callbackInboxBytes: integer('LIVE_CALLBACK_INBOX_MB', 1024, 0, 1_048_576) * 1024 * 1024,
