@@ -12,7 +12,7 @@ import { read, readExport, readList, readViews, toRoomPath, untilFinished, verif
 import { clock } from './simulation/clock.js'
 import type { Instance } from './simulation/instance.js'
 import { checkDeniedWrites } from './steps/denials.js'
-import { checkKeyChanges } from './steps/keys.js'
+import { checkKeyChanges, checkWebhooksOfRemovedKeys } from './steps/keys.js'
 import { passDays } from './steps/operations.js'
 import { consume } from './steps/readers.js'
 import { listRepeatable, reconcile, retryCommands } from './steps/traffic.js'
@@ -156,12 +156,15 @@ export const checkEnd = async (system: System): Promise<void> => {
     await checkMovingWebhook(system, instance)
   }
   await untilFinished(() => checkKeyChanges(system, instance))
+  await untilFinished(() => checkWebhooksOfRemovedKeys(instance))
   await untilFinished(async () => checkCoverage(await readList(instance, '/v1/coverage'), system.model, system.firstFaultAt))
   await repeatEverything(system, instance)
   if (system.model.retentionScope) {
     await passDays.run(system, instance, { days: 1.1 })
     await checkSettled(system, instance)
   }
+  // An instance learns of another's run, and of a start that a corrected clock has moved, with the next report.
+  await clock.sleep(3_000)
   const outagesBefore = await listOutageStarts(instance)
   const before = await checkViews(system)
   await consume.run(system, instance, {})
