@@ -84,7 +84,9 @@ it('names a webhook that outlives its key, and the subscribers that a restore af
   })
 
   expect((await world.api('get', '/v1/webhooks/crm')).body.keyRemoved).toBe(true)
-  expect((await run('doctor')).stdout).toMatch(/^note +webhooks +crm .* partner/m)
+  const { stdout: findings } = await run('doctor')
+  expect(findings).toMatch(/^note +webhooks +crm .* partner/m)
+  expect(findings).toMatch(/^note +metrics .*metrics:read/m)
 })
 
 it('has one remedy for the ID of another application, whether or not the service runs', async () => {

@@ -8,6 +8,7 @@ import { detectMisplacedLedger, detectOtherLedger, detectWrongPrefix, openStore 
 import { readLedgerFile } from '../common/stores.js'
 import { checkCheckpoints, checkSigning, checkSinkOfNewLedger } from './check-signing.js'
 import { checkErasedDataOnDisk } from './check-erased-data.js'
+import { checkMetricNames } from './check-metric-names.js'
 import { checkStreams } from './check-streams.js'
 import { checkWebhookKeys } from './check-webhooks.js'
 import { findServiceUrl } from './find-service.js'
@@ -15,7 +16,7 @@ import { createErrorFinding, createOkFinding, createSkippedFinding, type DoctorF
 
 type StoreCheckSettings = Pick<
   Settings,
-  'apiKeysFile' | 'dataDir' | 'eventStore' | 'host' | 'port' | 'audit' | 'ledgerOrigin' | 'live' | 'sandbox'
+  'apiKeysFile' | 'dataDir' | 'eventStore' | 'host' | 'port' | 'audit' | 'ledgerOrigin' | 'live' | 'metricsScope' | 'sandbox'
 >
 
 const skippedProjections = createSkippedFinding('projections', 'not checked until the store can be opened')
@@ -81,6 +82,7 @@ export const checkEventStore = async (settings: StoreCheckSettings): Promise<rea
           : []),
         ...(problem ? [skippedSigning] : await checkSigning(settings, store)),
         ...(await checkWebhookKeys(settings, store)),
+        ...(await checkMetricNames(settings, store)),
       ]
     } finally {
       await store.close()
@@ -94,7 +96,7 @@ export const checkEventStore = async (settings: StoreCheckSettings): Promise<rea
         const signing = mismatch
           ? [createErrorFinding('store', `${mismatch.variable} ${mismatch.message}`), skippedSigning]
           : await checkCheckpoints(settings, log)
-        return [...signing, ...(await checkWebhookKeys(settings, log))]
+        return [...signing, ...(await checkWebhookKeys(settings, log)), ...(await checkMetricNames(settings, log))]
       })
       return [await checkLockHolder(path!, settings), ...findings]
     }

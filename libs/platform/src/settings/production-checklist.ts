@@ -109,7 +109,7 @@ export const buildProductionChecklist = (settings: Settings): readonly Checklist
     ],
     'metrics-closed': [
       metricsScope !== undefined,
-      'METRICS_SCOPE is not set, so anyone who can reach the service can read its metrics, unless your proxy blocks /metrics. A scraper needs a key with metrics:read to get the names of consumers and webhooks',
+      'METRICS_SCOPE is not set, so anyone who can reach the service can read its metrics, unless your proxy blocks /metrics',
     ],
     'store-password': [
       !hasDefaultPassword,
