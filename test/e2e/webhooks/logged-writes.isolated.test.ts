@@ -103,13 +103,14 @@ describe('writes to a webhook, in the access log', () => {
   })
 
   it('has at most 100 rejected or denied writes of a credential in a minute, and each write that runs', async () => {
+    await create('owner', 'coveted').expect(201)
     const now = vi.spyOn(performance, 'now').mockReturnValue(performance.now())
     onTestFinished(() => now.mockRestore())
 
     for (let count = 0; count < 101; count += 1) {
       await requestAs('stubborn', 'put', 'invalid').send({ url: 5 }).expect(400)
     }
-    await requestAs('stubborn', 'delete', 'private').expect(403)
+    await requestAs('stubborn', 'delete', 'coveted').expect(403)
     now.mockRestore()
     await create('stubborn', 'valid').expect(201)
 
