@@ -2377,7 +2377,7 @@ export interface components {
         seconds: number
         /**
          * Format: int64
-         * @description How many of the gaps are brief restarts: clean, under a minute, and neither a reboot nor on Kubernetes.
+         * @description How many of the gaps are brief restarts: clean, under a minute, and with a socket or a proxy that held the callbacks.
          */
         briefRestarts: number
       }
@@ -2478,7 +2478,7 @@ export interface components {
         seconds: number
         /**
          * Format: int64
-         * @description How many of the gaps are brief restarts: clean, under a minute, and neither a reboot nor on Kubernetes.
+         * @description How many of the gaps are brief restarts: clean, under a minute, and with a socket or a proxy that held the callbacks.
          */
         briefRestarts: number
       }
@@ -4716,7 +4716,7 @@ export interface components {
         seconds: number
         /**
          * Format: int64
-         * @description How many of the gaps are brief restarts: clean, under a minute, and neither a reboot nor on Kubernetes.
+         * @description How many of the gaps are brief restarts: clean, under a minute, and with a socket or a proxy that held the callbacks.
          */
         briefRestarts: number
       }
