@@ -57,6 +57,7 @@ describe('loading the settings', () => {
         callbackTokens: tokens,
         callbackPathSecret: undefined,
         callbackProbe: false,
+        proxyHoldsCallbacks: false,
         callbackInboxBytes: 1024 ** 3,
         callbackKeep: [],
         recordOnAir: false,
