@@ -13,6 +13,8 @@ const intendedDifferences: readonly RegExp[] = [
   /\.attribution was "unique" and is "ambiguous"$/,
   // A pause is reported without `RETENTION_DAYS` too, so `days` and `before` can be null.
   /^get \/v1\/status 200\.retention has lost variant 2$/,
+  // A request without a credential is not told why a projection stopped.
+  /^\/health\/ready\.answer\.(info|details)\.projections\.[\w-]+\.stateReason is gone$/,
 ]
 
 export const withoutIntendedDifferences = (differences: readonly string[]): readonly string[] =>
