@@ -89,6 +89,17 @@ it('names a webhook that outlives its key, and the subscribers that a restore af
   expect(findings).toMatch(/^note +metrics .*metrics:read/m)
 })
 
+it('counts the values that an import leaves out, but not those of a duplicate', async () => {
+  const RoomInfo = { RoomId: 'mistyped', Owner_Account: 'anna', RoomName: ['Morning'], IsPublicVisible: 'perhaps' }
+  const line = JSON.stringify({ CallbackCommand: 'Live.CallbackAfterCreateRoom', EventTime: Date.now() - 1_000, RoomInfo })
+  writeFileSync(join(directory, 'mistyped.ndjson'), `${line}\n${line}\n`)
+  writeFileSync(join(directory, 'import.key'), world.secret)
+
+  const { code, stdout } = await run('import', 'mistyped.ndjson', '--service', world.url, '--key-file', 'import.key')
+
+  expect([code, stdout]).toEqual([0, expect.stringMatching(/^1 recorded, 1 duplicate, .* 2 values had the wrong type and were left out/)])
+})
+
 it('has one remedy for the ID of another application, whether or not the service runs', async () => {
   await world.api('get', '/v1/audit/checkpoints')
   const env = {

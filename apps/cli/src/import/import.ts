@@ -42,6 +42,7 @@ const zeroCounts: ImportCounts = {
   rejected: 0,
   erased: 0,
   expired: 0,
+  omittedValues: 0,
   implausible: 0,
   'no-offset': 0,
   beforeErasure: 0,
@@ -108,10 +109,26 @@ const warnAboutTimes = ({ implausible, 'no-offset': withoutOffset }: ImportCount
   }
 }
 
-const formatSummary = ({ recorded, duplicate, quarantined, kept, ignored, rejected, erased, expired }: ImportCounts): string => {
+const formatSummary = ({
+  recorded,
+  duplicate,
+  quarantined,
+  kept,
+  ignored,
+  rejected,
+  erased,
+  expired,
+  omittedValues,
+}: ImportCounts): string => {
   const counts = `${recorded} recorded, ${formatCount(duplicate, 'duplicate')}, ${quarantined} quarantined, ${kept} stored, ${ignored} ignored, ${rejected} rejected`
   const summary = erased > 0 ? `${counts}, ${erased} erased (not imported, because their data was erased).` : `${counts}.`
-  return expired > 0 ? `${summary} Of the ignored lines, ${expired} had expired (older than RETENTION_DAYS).` : summary
+  const sentences = [
+    summary,
+    expired > 0 && `Of the ignored lines, ${expired} had expired (older than RETENTION_DAYS).`,
+    omittedValues > 0 &&
+      `${formatCount(omittedValues, 'value')} had the wrong type and ${omittedValues === 1 ? 'was' : 'were'} left out. Each event's metadata.ignored names the fields.`,
+  ]
+  return sentences.filter(Boolean).join(' ')
 }
 
 /**
@@ -135,6 +152,9 @@ const importBatch = async (importer: Importer, batch: readonly InputRecord[], pr
     }
     if ('expired' in outcome) {
       tally.expired += 1
+    }
+    if ('omittedValues' in outcome) {
+      tally.omittedValues += outcome.omittedValues ?? 0
     }
     if (outcome.result === 'rejected') {
       tally.beforeErasure += outcome.why === erasedListHint ? 1 : 0

@@ -7,7 +7,7 @@ import type { TimeWarning } from '#live-engine'
 import { UserError } from '../common/run-command.js'
 import type { Importer } from './importers.js'
 
-export type ImportCounts = Readonly<Record<ImportResult['result'] | TimeWarning | 'expired' | 'beforeErasure', number>>
+export type ImportCounts = Readonly<Record<ImportResult['result'] | TimeWarning | 'expired' | 'omittedValues' | 'beforeErasure', number>>
 
 /** The saved progress of an import. All input up to the saved offset has been processed and flushed to disk. */
 export interface ImportProgress {

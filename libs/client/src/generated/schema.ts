@@ -3656,6 +3656,11 @@ export interface components {
             timeWarning?: 'implausible' | 'no-offset'
             /** @description Set if the line was ignored, because retention has emptied its period. */
             expired?: boolean
+            /**
+             * Format: int64
+             * @description How many values of a recorded line had the wrong type, and were left out of its event.
+             */
+            omittedValues?: number
           }
         | {
             /** @enum {string} */

@@ -12,6 +12,8 @@ export type ImportResult =
       readonly timeWarning?: TimeWarning
       /** Set if the line was ignored, because retention has emptied its period. */
       readonly expired?: true
+      /** How many values of a recorded line had the wrong type, and were left out of its event. */
+      readonly omittedValues?: number
     }
   /** `why` explains why the callback was not recognized, or why the line cannot be imported. */
   | { readonly result: 'quarantined' | 'rejected'; readonly why: string }
@@ -65,9 +67,10 @@ export const createCallbackImporter =
       if (receipt.cause === 'expired' && receipt.kind === 'ignored') {
         return { result: 'ignored', expired: true }
       }
-      const timeWarning = receipt.kind === 'recorded' ? findTimeWarning(line, time, isPlausibleTime) : undefined
-      if (timeWarning) {
-        return { result: 'recorded', timeWarning }
+      if (receipt.kind === 'recorded') {
+        const timeWarning = findTimeWarning(line, time, isPlausibleTime)
+        const { omittedValues } = receipt
+        return { result: 'recorded', ...(timeWarning && { timeWarning }), ...(omittedValues > 0 && { omittedValues }) }
       }
       return receipt.kind === 'quarantined' ? { result: 'quarantined', why: receipt.why } : { result: receipt.kind }
     })

@@ -17,6 +17,15 @@ export interface CallbackReceiverDeps
   readonly read: CallbackReader
 }
 
+type ImportReceipt = CallbackReceipt & { readonly omittedValues: number }
+
+const countOmittedValues = (callback: ParsedCallback): number => {
+  if (callback.kind === 'fact') {
+    return callback.fact.ignored.length
+  }
+  return 'onAir' in callback && callback.onAir && 'ignored' in callback.onAir ? callback.onAir.ignored.length : 0
+}
+
 /** How long after a rewrite the busy rooms may still have to be loaded again. */
 const reloadPeriodMs = 5_000
 
@@ -99,7 +108,7 @@ export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
     },
 
     /** Records imported callbacks. Streams are written concurrently, each in order. */
-    receiveAll: async (incomingCallbacks: readonly IncomingCallback[]): Promise<readonly CallbackReceipt[]> => {
+    receiveAll: async (incomingCallbacks: readonly IncomingCallback[]): Promise<readonly ImportReceipt[]> => {
       const callbacks = incomingCallbacks.map(parse)
       const receipts = new Map<ParsedCallback, CallbackReceipt>()
       // Seat and member callbacks come last, because a room's facts decide whose presence is recorded.
@@ -111,7 +120,7 @@ export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
           }
         })
       }
-      return callbacks.map((callback) => receipts.get(callback)!)
+      return callbacks.map((callback) => ({ ...receipts.get(callback)!, omittedValues: countOmittedValues(callback) }))
     },
   }
 }
