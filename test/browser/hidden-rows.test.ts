@@ -138,5 +138,28 @@ withRequiredPrograms(['chromium'], 'actions on all rows', () => {
       const resolved = (await listItems('/v1/coverage')).filter(({ resolution }) => resolution)
       expect(resolved.map(({ reason }) => reason)).toEqual(['Proxy', 'Proxy'])
     })
+
+    it('names a gap that the page does not list, but that a resolution would include', async () => {
+      const at = (hours: number): string => new Date(hoursAgo(hours)).toISOString()
+      await setup.world
+        .api('post', '/v1/coverage')
+        .send({ from: at(200), to: at(190), reason: 'Listed' })
+        .expect(201)
+      await setup.world
+        .api('post', '/v1/coverage')
+        .send({ from: at(180), to: at(170), reason: 'Listed' })
+        .expect(201)
+      const page = await openConsoleAs('operator', setup, `/coverage?from=${at(195)}&to=${at(175)}`)
+      const resolveAll = page.getByRole('button', { name: 'Resolve all 2' })
+      await resolveAll.waitFor()
+      await setup.world
+        .api('post', '/v1/coverage')
+        .send({ from: at(186), to: at(185), reason: 'Unseen' })
+        .expect(201)
+
+      await resolveAll.click()
+
+      await expect.poll(() => page.getByRole('dialog').getByRole('listitem').count()).toBe(1)
+    })
   })
 })

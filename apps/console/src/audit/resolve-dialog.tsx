@@ -1,6 +1,6 @@
 import { useQueryClient } from '@tanstack/react-query'
 import { api } from '../api/client.js'
-import type { CoverageGap } from '../api/coverage.js'
+import { useCoverageGaps, type CoverageGap } from '../api/coverage.js'
 import { Dialog, DialogForm, ReasonAndSubmit } from '../components/form.js'
 import { useTimeFormat, useUiStrings } from '../preferences/preferences.js'
 
@@ -27,15 +27,33 @@ export const ResolveDialog = ({ gaps, onClose }: ResolveDialogProps) => {
   }
   const resolution = api.useMutation('post', '/v1/coverage/resolutions', { onSuccess })
   const { from, to } = findSpanOfGaps(gaps)
+  // The page's own list lacks the gaps outside its period, which a long gap can contain.
+  const { query, gaps: overlappingGaps } = useCoverageGaps({ from, to })
+  const isChosen = (gap: CoverageGap): boolean => gaps.some((chosen) => chosen.from === gap.from && chosen.cause === gap.cause)
+  const otherGaps = overlappingGaps.filter(
+    (gap) => !gap.resolution && gap.to !== null && from <= gap.from && gap.to <= to && !isChosen(gap),
+  )
   return (
     <Dialog title={texts.resolveTitle} onClose={onClose}>
       <p>{texts.resolveDetail(formatTime(from), formatTime(to))}</p>
+      {otherGaps.length > 0 && (
+        <>
+          <p>{texts.alsoResolves}</p>
+          <ul>
+            {otherGaps.map((gap) => (
+              <li key={`${gap.from} ${gap.cause}`}>
+                {formatTime(gap.from)} – {formatTime(gap.to!)} {texts.causes[gap.cause]}
+              </li>
+            ))}
+          </ul>
+        </>
+      )}
       <DialogForm error={resolution.error} onSubmit={(read) => resolution.mutate({ body: { from, to, reason: read('reason') } })}>
         <ReasonAndSubmit
           label={texts.resolve}
           maxCharacters={500}
-          error={resolution.error}
-          isPending={resolution.isPending}
+          error={resolution.error ?? query.error}
+          isPending={resolution.isPending || query.isPending || query.hasNextPage}
           onCancel={onClose}
         />
       </DialogForm>

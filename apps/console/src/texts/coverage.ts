@@ -45,6 +45,7 @@ export const coverageTexts = {
       `You state that the record is complete from ${from} to ${to}. The gaps within that period then stop marking trails and totals. Auditors still see them, with your name and reason.`,
       `您将声明 ${from} 至 ${to} 的记录是完整的。此后，该时段内的缺口不再标记房主记录和合计。审计人员仍能看到这些缺口，以及您的身份和原因。`,
     ],
+    alsoResolves: ['That period also contains these gaps, which are resolved too:', '该时段还包含以下缺口，它们也将被核销：'],
     resolved: ['Resolved', '已核销'],
     resolvedGaps: (count: number) => [
       `An administrator has resolved ${pluralize(count, 'gap', 'gaps')} in this period.`,
