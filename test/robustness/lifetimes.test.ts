@@ -11,6 +11,8 @@ import { actAsEmployee, eraseEmployee, mentionPerson } from './steps/names.js'
 import { backUp, loseServer, restore, rotateKey } from './steps/operations.js'
 import { endWhileDown } from './steps/remembered-checks.js'
 import { gift, importLog, retryCommands } from './steps/traffic.js'
+import { removeKeyOfWebhook } from './steps/keys.js'
+import { leaveAsViewer } from './steps/viewers.js'
 import { moveReceiver, moveWebhook, replaceReceiverToken, replaceWebhookHeaders } from './steps/webhooks.js'
 
 const { ROBUSTNESS_SEEDS, ROBUSTNESS_SHRINKS } = process.env
@@ -106,6 +108,14 @@ describe.each(['sqlite', 'eventstoredb'] as const)('a random lifetime on %s', (e
 
     await expect(runLifetime({ seed, engine, maxShrinks, extraSteps })).resolves.toBeUndefined()
   })
+
+  it.each(chooseSeeds(fixedWebhookSeeds[engine]))(
+    'outlasts keys and viewers that leave with seed %i',
+    { timeout: timeoutMs },
+    async (seed) => {
+      await expect(runLifetime({ seed, engine, maxShrinks, extraSteps: { removeKeyOfWebhook, leaveAsViewer } })).resolves.toBeUndefined()
+    },
+  )
 
   it.each(chooseSeeds(fixedAuditSeeds[engine]))(
     'passes its audits across key rotations with seed %i',
