@@ -1,6 +1,6 @@
 import { readConsumerRegistry } from '#feed'
 import { findRemovedKeys, webhookStreamNames, type KeyStatus } from '#feed/deliveries'
-import { readKeyRemovals } from '#ledger'
+import { readLoggedKeys } from '#ledger'
 import { openStore } from '#ledger/open'
 import type { EventStoreSettings } from '#platform/settings'
 import type { EventLog } from '#store'
@@ -9,7 +9,7 @@ import { checkStoreExists, readLedgerFile } from '../common/stores.js'
 /** Returns one entry for each webhook and each of its keys that has lost its access. */
 export const describeWebhooksOfRemovedKeys = async (log: EventLog, keys: KeyStatus['keys']) => {
   const webhooks = await readConsumerRegistry(log, webhookStreamNames.registry)
-  const { removals } = await readKeyRemovals(log)
+  const { removals } = await readLoggedKeys(log)
   return [...webhooks].flatMap(([name, webhook]) =>
     findRemovedKeys(webhook, { keys, removals }).map((keyId) => ({
       keyId,

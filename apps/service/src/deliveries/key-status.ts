@@ -1,5 +1,5 @@
 import type { KeyStatus } from '#feed/deliveries'
-import { readKeyRemovals } from '#ledger'
+import { readLoggedKeys } from '#ledger'
 import type { ApiKeys } from '#platform'
 import type { EventLog } from '#store'
 
@@ -9,7 +9,7 @@ import type { EventLog } from '#store'
  * @throws StoreUnavailableError
  */
 export const readKeyStatus = async (log: EventLog, apiKeys: ApiKeys | undefined): Promise<KeyStatus> => {
-  const { keys, removals } = await readKeyRemovals(log)
+  const { keys, removals } = await readLoggedKeys(log)
   const isUnlogged = ({ id }: { readonly id: string }): boolean => !removals.has(id) && !keys.some((key) => key.id === id)
   return { keys: [...keys, ...(apiKeys?.list().filter(isUnlogged) ?? [])], removals }
 }

@@ -44,7 +44,7 @@ const readResult = (event: RecordedEvent | undefined): KeyVersion | undefined =>
  * Returns the API keys as they were last logged by any instance, and the log position of each key's last removal, by key ID.
  * @throws StoreUnavailableError
  */
-export const readKeyRemovals = async (log: EventLog) => {
+export const readLoggedKeys = async (log: EventLog) => {
   const history = (await Array.fromAsync(log.readStream(apiKeyChangesStream))).filter(isChange)
   const latestById = new Map(history.map((event) => [readChange(event).key.id, event]))
   const removals = history.filter((event) => readChange(event).change === 'removed')

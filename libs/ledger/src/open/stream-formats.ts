@@ -95,7 +95,13 @@ const webhookRegistry = unaudited({
   },
   ConsumerChanged: {
     ...consumer,
-    push: objectWith({ url: optional(isString), secrets: optional(webhookSecrets), headers: webhookHeaders, state: optional(isString) }),
+    push: objectWith({
+      url: optional(isString),
+      secrets: optional(webhookSecrets),
+      headers: webhookHeaders,
+      state: optional(isString),
+      takeover: optional(objectWith({ keyIds: arrayOf(isString), scope: isString })),
+    }),
   },
   ConsumerRemoved: consumer,
 })

@@ -82,7 +82,6 @@ export const readSettings = (env: Environment) => {
     port: integer('PORT', 3000, 0, 65535),
     /** If there are any, the service listens on these sockets instead of opening `host` and `port`. */
     inheritedSockets: listInheritedSockets(env),
-    kubernetesHost: getKubernetesHost(env),
     eventStore: readEventStoreSettings(reader, dataDir, sandboxMode),
     dataDir,
     /** Whether the vendor is simulated. If so, the rooms are not real, and the example secrets from the documentation are allowed. */
@@ -120,9 +119,6 @@ export const readSettings = (env: Environment) => {
 
 /** The settings, which are read and validated once at startup. No other code reads the environment. */
 export type Settings = Readonly<ReturnType<typeof readSettings>['settings']>
-
-/** This is not a setting. Kubernetes sets the variable in every pod. */
-const getKubernetesHost = ({ KUBERNETES_SERVICE_HOST }: Environment): string | undefined => KUBERNETES_SERVICE_HOST
 
 /** Freezes plain objects and arrays recursively. Class instances are left unchanged. */
 const deepFreeze = <Value>(value: Value): Value => {

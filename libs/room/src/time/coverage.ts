@@ -48,7 +48,7 @@ export type InstanceRun = {
   readonly goneAt?: number | undefined
   /** Present if the vendor was the built-in sandbox, which starts and stops with the process. */
   readonly withSandbox?: true | undefined
-  /** Present if the process ran in a Kubernetes pod. */
+  /** Present unless a socket or a proxy is known to hold callbacks while the process is stopped. The field keeps its released name. */
   readonly onKubernetes?: true | undefined
   /** How long the machine had been up at `startedAt`. Releases up to 0.8.0 omit the field. */
   readonly uptimeMs?: number | undefined
@@ -144,7 +144,7 @@ const findUncoveredSpans = (covered: readonly CoveredSpan[]): readonly GapSpan[]
   })
 }
 
-/** A socket or a proxy can hold the callbacks between two runs. Neither outlasts a reboot, and a Kubernetes ingress holds none. */
+/** A socket or a proxy can hold the callbacks between two runs. Both runs must know of one, and neither outlasts a reboot. */
 const mayHaveHeldCallbacks = (stopped: InstanceRun, started: InstanceRun | undefined): boolean => {
   if (stopped.onKubernetes || started?.onKubernetes) {
     return false
