@@ -176,7 +176,7 @@ describe('a restore whose backup has the last report', () => {
     await second.stop()
 
     expect(await (await start(name)).listGaps()).toEqual([
-      ['restored', 98, 120],
+      ['restored', 40, 120],
       ['not-running', 120, 130],
     ])
   })
@@ -188,7 +188,7 @@ describe('a restore whose backup has the last report', () => {
     await pass(120)
     logReplacements.count += 1
     await pass(100)
-    expect(await instance.listGaps()).toEqual([['restored', 98, 130]])
+    expect(await instance.listGaps()).toEqual([['restored', 40, 130]])
   })
 })
 
