@@ -95,6 +95,7 @@ export const erasureProviders: Provider[] = [
           },
           days: settings.retentionDays,
           scope: settings.retentionScope,
+          dataDir: settings.dataDir,
           roomIndex,
           runLogTask,
           readOldEvents: auditLog.readEvents,

@@ -224,3 +224,14 @@ export class ErasurePlanner {
     }
   }
 }
+
+export type HoldRejection = { readonly refused: 'legal-hold'; readonly holdIds: readonly string[]; readonly roomIds: readonly string[] }
+export type PlanRejection = HoldRejection | { readonly refused: 'account-in-use'; readonly roomIds: readonly string[] }
+
+export const findRejection = ({ holdIds, heldRoomIds, blockers }: ErasurePlan): PlanRejection | undefined => {
+  if (holdIds.length > 0) {
+    return { refused: 'legal-hold', holdIds, roomIds: heldRoomIds }
+  }
+  const roomIds = [...new Set(blockers.flatMap(({ roomId }) => roomId ?? []))]
+  return roomIds.length > 0 ? { refused: 'account-in-use', roomIds } : undefined
+}

@@ -18,7 +18,14 @@ import type { ErasureBlocker } from './active-rooms.js'
 import type { Mention } from './eraser.js'
 import { describeErasure, ErasureHistory, type RecordedErasure } from './erasure-history.js'
 import { ErasureJournal } from '../rewrite/erasure-journal.js'
-import { ErasurePlanner, type ErasurePlannerDeps, type ErasurePlan } from './erasure-plan.js'
+import {
+  ErasurePlanner,
+  findRejection,
+  type ErasurePlannerDeps,
+  type ErasurePlan,
+  type HoldRejection,
+  type PlanRejection,
+} from './erasure-plan.js'
 import { ErasureRecorder } from '../rewrite/erasure-recorder.js'
 import { planProgressRewrites, replaceAccountInStreams } from './rewrite-account.js'
 import type { RewritePhase } from '../rewrite/rewrite-job.js'
@@ -69,21 +76,11 @@ export interface ErasureProgress {
   readonly total: number
 }
 
-type HoldRejection = { readonly refused: 'legal-hold'; readonly holdIds: readonly string[]; readonly roomIds: readonly string[] }
-type PlanRejection = HoldRejection | { readonly refused: 'account-in-use'; readonly roomIds: readonly string[] }
 type ErasureResult =
   | RecordedErasure
   | PlanRejection
   | { readonly refused: 'reason-names-account' | 'admin-account' | 'decisions-unconfirmed' }
 type RegistrationListener = (erasure: RecordedErasure) => void
-
-const findRejection = ({ holdIds, heldRoomIds, blockers }: ErasurePlan): PlanRejection | undefined => {
-  if (holdIds.length > 0) {
-    return { refused: 'legal-hold', holdIds, roomIds: heldRoomIds }
-  }
-  const roomIds = [...new Set(blockers.flatMap(({ roomId }) => roomId ?? []))]
-  return roomIds.length > 0 ? { refused: 'account-in-use', roomIds } : undefined
-}
 
 const toCounts = ({ rooms, events, activeRoomsChanged }: ErasureCounts): ErasureCounts =>
   activeRoomsChanged ? { rooms, events, activeRoomsChanged } : { rooms, events }

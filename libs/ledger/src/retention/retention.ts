@@ -24,6 +24,7 @@ import {
 } from './expired-data.js'
 import { inspectBatches, selectBatchesOfOthers, type Instances } from './interrupted-batches.js'
 import { createTaskRunner, type TaskRunner } from '../rewrite/task-runner.js'
+import { CompactionDebt } from './compaction-debt.js'
 import { RetentionCutoffTracker } from './retention-cutoff.js'
 import { defaultTakeoverCheckMs, type RewriteRunner, type RewriteRunnerDeps, type RewriteWork } from '../rewrite/rewrite-runner.js'
 import { toPages } from '../stored-events/stream-pages.js'
@@ -38,6 +39,8 @@ interface RetentionDeps extends Pick<RewriteRunnerDeps, 'store' | 'stamp' | 'log
    * in `LIVE_CALLBACK_KEEP`.
    */
   readonly scope?: 'rooms' | 'all'
+  /** Where to note a compaction that is due, so that it also happens after a restart. */
+  readonly dataDir?: string
   readonly instances?: Instances
   /** Finds the destroyed rooms. It is not needed to finish interrupted batches. */
   readonly roomIndex?: Pick<RoomIndex, 'listRooms' | 'waitFor'>
@@ -91,8 +94,7 @@ export const createRetentionService = (deps: RetentionDeps, runner: RewriteRunne
   const unloggedBatches = new Map<string, { readonly rooms: number; readonly events: number }>()
   const sumUnlogged = (field: 'rooms' | 'events'): number => unloggedBatches.values().reduce((total, counts) => total + counts[field], 0)
   let loggedRooms = 0
-  let endedBatches = 0
-  let compactedBatches = 0
+  const debt = new CompactionDebt(deps.dataDir)
 
   const toWork = (batch: PendingBatch, step: BatchStep): RewriteWork => ({
     ...batch,
@@ -101,7 +103,7 @@ export const createRetentionService = (deps: RetentionDeps, runner: RewriteRunne
     rewrite: (job) => step({ store, batch, job }),
     end: async ({ streams, events }) => {
       unloggedBatches.set(batch.erasureId, { rooms: batch.type === 'RoomsEmptied' ? [...streams].filter(isEmptiedRoom).length : 0, events })
-      await journal.endBatch(batch).finally(() => (endedBatches += 1))
+      await debt.addBatch(() => journal.endBatch(batch))
     },
   })
 
@@ -282,17 +284,15 @@ export const createRetentionService = (deps: RetentionDeps, runner: RewriteRunne
     loadUnfinished,
     continueAfterFailure: async () => (interruption === 'failed' ? runOnce() : undefined),
     compact: async (compactFiles) => {
-      const batchCount = endedBatches
-      if (batchCount > compactedBatches && !stopping.signal.aborted) {
-        await compactFiles()
-        compactedBatches = batchCount
+      if (debt.isDue && !stopping.signal.aborted) {
+        await debt.settle(compactFiles)
       }
     },
   })
   const runAndCompact = async (): Promise<void> => {
-    const batchCount = endedBatches
+    const { batchCount } = debt
     await runOnce()
-    if (endedBatches > batchCount) {
+    if (debt.batchCount > batchCount) {
       runner.compactInBackground()
     }
   }
