@@ -121,7 +121,7 @@ describe('POST /v1/callbacks/import', () => {
       { result: 'recorded' },
       { result: 'rejected', why: expect.stringMatching(/^body is without a time/) },
       { result: 'rejected', why: expect.stringMatching(/^body is without a time/) },
-      { result: 'recorded' },
+      { result: 'recorded', omittedValues: 1 },
     ])
     const { items } = (await world.api('get', '/v1/rooms/r-text/owners').expect(200)).body
     expect(items.map(({ to, since }: { to: string; since: string }) => [to, since])).toEqual([
