@@ -141,3 +141,12 @@ it('says in the list of commands that a title was erased', async () => {
 
   expect(await listTitles()).toEqual([[null, true]])
 })
+
+it("says if a subscriber's name contains the account, without quoting it", async () => {
+  const { world, erase } = await start()
+  const listSteps = async (account: string) => (await erase(account)).remaining.filter((step: string) => step.includes('name or URL'))
+  await world.api('put', `/v1/consumers/payout-${ann}`).send({ from: 'now' }).expect(201)
+
+  expect(await listSteps('benedict')).toEqual([])
+  expect(await listSteps(ann)).toEqual([expect.not.stringContaining(ann)])
+})

@@ -68,6 +68,7 @@ export const eraseAccounts = async (account: string | undefined, options: EraseO
         consumers: consumers(),
         webhooks: consumers(webhookStreamNames),
         expiredBefore: retention.expiredBefore(),
+        mentionsAccount: (text) => accounts.some((listed) => containsAccount(text, listed.account)),
         keepsOriginals: settings.eventStore.kind === 'eventstoredb',
       })
     await retention.refresh()

@@ -1,6 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common'
 import { listManualErasureSteps } from '#feed/deliveries'
 import {
+  containsAccount,
   withRemainingSteps,
   type WithRemainingSteps,
   type AccountErasureService,
@@ -48,13 +49,14 @@ export class ErasureService {
   }
 
   /** Describes what an operator must still do after an erasure, one sentence per step. */
-  async remainingSteps(isDryRun = false): Promise<readonly string[]> {
+  async remainingSteps(isDryRun = false, account?: string): Promise<readonly string[]> {
     const keepsOriginals = this.settings.eventStore.kind === 'eventstoredb'
     const steps = await listManualErasureSteps({
       consumers: this.consumers,
       webhooks: this.webhooks,
       keepsOriginals,
       expiredBefore: this.retention.expiredBefore(),
+      mentionsAccount: account === undefined ? undefined : (text) => containsAccount(text, account),
     })
     const replacedLedgers = await describeReplacedLedgers(this.store, this.settings.dataDir)
     return [...steps, ...replacedLedgers, ...describeInboxRemainder(this.settings.dataDir, isDryRun ? this.inbox.backlog.waiting : 0)]

@@ -1,4 +1,5 @@
 import type { ConsumerStore, ConsumerRegistration } from '#feed'
+import { getWebhookSettings } from './webhook-dispatcher.js'
 
 const excludesErasures = ({ types }: ConsumerRegistration): boolean => types !== undefined && !types.includes('SubjectErased')
 
@@ -9,6 +10,8 @@ interface UnerasedCopiesDeps {
   readonly keepsOriginals: boolean
   /** Set if retention has emptied anything. */
   readonly expiredBefore?: string | undefined
+  /** Returns true if a text contains the account. Omitted once the account has been forgotten. */
+  readonly mentionsAccount?: ((text: string) => boolean) | undefined
 }
 
 /**
@@ -21,6 +24,7 @@ export const listManualErasureSteps = async ({
   webhooks,
   keepsOriginals,
   expiredBefore,
+  mentionsAccount,
 }: UnerasedCopiesDeps): Promise<readonly string[]> => {
   const [allConsumers, allWebhooks] = await Promise.all([consumers.list(), webhooks.list()])
   const unnotifiedReaders = [
@@ -44,6 +48,15 @@ export const listManualErasureSteps = async ({
   if (expiredBefore !== undefined) {
     instructions.push(
       `Retention does not notify subscribers, so their copies of expired data may still name the account. Delete what consumers, webhook targets, and warehouses have from before ${expiredBefore}. The next run of room-ledger sync does this for its own tables.`,
+    )
+  }
+  const labels = [
+    ...[...allConsumers, ...allWebhooks].map(({ name }) => name),
+    ...allWebhooks.map((webhook) => getWebhookSettings(webhook).url),
+  ]
+  if (mentionsAccount && labels.some(mentionsAccount)) {
+    instructions.push(
+      'The name or URL of a consumer or webhook contains the account. An erasure does not change those, because that would break the subscriber. Delete it, so that the API no longer lists it.',
     )
   }
   for (const reader of unnotifiedReaders) {
