@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { pauseRetention } from '#ledger'
+import { pauseAfterLoss } from '#ledger'
 import { openSqliteEventStore } from '#store/sqlite'
 import { withRequiredPrograms } from '../support/runner/required-programs.js'
 import { createRoomSteps } from '../support/steps/room-steps.js'
@@ -98,7 +98,7 @@ withRequiredPrograms(['chromium'], 'personal data in the console', () => {
       const { world } = setup
       await world.restart({ RETENTION_DAYS: '30' }, async () => {
         const store = await openSqliteEventStore(join(world.directory, 'room-ledger.db'))
-        await pauseRetention(store, 'restored', () => new Date().toISOString()).finally(() => store.close())
+        await pauseAfterLoss(store, { cause: 'restored' }, () => new Date().toISOString()).finally(() => store.close())
       })
       const page = await openConsoleAs('operator', setup, '/health')
       await page.getByText('A restore could not carry over the legal holds').waitFor()
