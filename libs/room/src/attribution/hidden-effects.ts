@@ -17,7 +17,7 @@ interface Situation extends Pick<KnownRoom, 'facts' | 'operations'> {
 
 /**
  * True if the room is not as an accepted operation requested, and nothing hides its effect. An update callback hides it, because it has no
- * previous values. So does an end of the room that shows no other value.
+ * previous values. So does an end of the room that shows no other value, and a callback that shows the value of a later command.
  */
 export const seemsIgnored = (operation: Operation, { facts, operations, observed, hasEnded }: Situation): boolean => {
   const fields = getUnexplainedFields(operation, observed, operations)
@@ -28,9 +28,12 @@ export const seemsIgnored = (operation: Operation, { facts, operations, observed
   const end = laterFacts.findIndex(({ type }) => type === 'RoomDestroyed' || type === 'RoomCreated')
   const isSetSince = (field: string): boolean =>
     laterFacts.slice(0, end < 0 ? undefined : end).some((fact) => isUpdateByOthers(fact, operation) && field in getReportedInfo(fact))
-  const hasEndedUnseen = (field: string): boolean =>
-    (hasEnded || end >= 0) && !hasUnexplainedPreviousValue(operation, field, getLaterCommands(operation, operations))
-  return fields.some((field) => !isSetSince(field) && !hasEndedUnseen(field))
+  const hasPreviousValue = (field: string): boolean =>
+    operation.evidence?.some((finding) => finding.kind === 'former-value' && finding.field === field) === true
+  const isExplained = (field: string): boolean =>
+    (hasEnded || end >= 0 || hasPreviousValue(field)) &&
+    !hasUnexplainedPreviousValue(operation, field, getLaterCommands(operation, operations))
+  return fields.some((field) => !isSetSince(field) && !isExplained(field))
 }
 
 const mayFollowRequest = ({ metadata }: RecordedFact, operation: Operation): boolean =>

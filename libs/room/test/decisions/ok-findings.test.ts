@@ -70,6 +70,23 @@ describe('an accepted transfer whose callback is lost', () => {
     expect(state.facts.filter(({ type }) => type === 'OwnerChanged')).toHaveLength(2)
   })
 
+  it("is hidden by a later transfer that only the host's callback shows", () => {
+    const events = [
+      start(),
+      ...transfer('there', 'ben', 10_000),
+      ...transfer('back', 'anna', 14_000),
+      ownerChanged('anna', 'carla').at(18_000),
+    ]
+    const state = resolve(resolve(foldRoom(events), 'there', { owner: 'carla' }), 'back', { owner: 'carla' }, 44_000)
+
+    expect(listTrail(state).map(([owner, , operationId]) => [owner, operationId])).toEqual([
+      ['anna', undefined],
+      ['ben', 'there'],
+      ['anna', 'back'],
+      ['carla', undefined],
+    ])
+  })
+
   it.each([10_050, 11_000])('becomes exact and certain with its callback of %i ms', (ms) => {
     const checked = resolve(foldRoom([start(), ...transfer('op', 'ben', 10_000)]), 'op', { owner: 'ben' })
     const state = receive(checked, ownerChanged('anna', 'ben'), ms)
