@@ -63,6 +63,8 @@ export * from './anomalies/new-anomalies.js'
 export * from './anomalies/unknown-time.js'
 // Broadcasts: the periods from a room's creation to its destruction.
 export * from './broadcasts/broadcasts.js'
+export * from './broadcasts/endings.js'
+export * from './broadcasts/broadcast-events.js'
 export * from './broadcasts/life-lookup.js'
 export * from './broadcasts/known-periods.js'
 export * from './broadcasts/broadcast-view.js'

@@ -14,7 +14,7 @@ import { groupByRoomLife } from './state/life-spans.js'
 import type { Life, RoomState } from './state/room-state.js'
 import { getOwnerPeriodsInLife } from './state/value-periods.js'
 import { buildRoomTimeline, maxVendorClockLeadMs, summarizeFact, type LifecycleState, type RoomTimelineEntry } from './time/timeline.js'
-import { clockToleranceMs } from './time/vendor-time.js'
+import { clockToleranceMs, getVendorRequestTime } from './time/vendor-time.js'
 
 /** Limits on the number of events that a room keeps in memory. */
 export interface CompactionLimits {
@@ -65,7 +65,7 @@ export const compactRoom = (state: RoomState, { min, max } = defaultLimits): Roo
   }
 
   const life = buildRoomLifeState(oldFacts, snapshot)
-  const retainedOperations = findOperationsToRetain(state, facts.slice(end), life)
+  const retainedOperations = findOperationsToRetain(state, facts.slice(end), life, oldFacts)
   const removedOperations = operations.slice(0, operations.length - retainedOperations.length)
   const hasAnomaly =
     removedOperations.some(isAnomalousOperation) || foundOwners.some((change) => !wasOwnerChangeRequested(operations, change))
@@ -215,14 +215,27 @@ const findOperationsToRetain = (
   { operations, life }: RoomState,
   recentFacts: readonly RecordedFact[],
   snapshotLife: Life | undefined,
+  oldFacts: readonly RoomTimelineEntry<RecordedFact>[],
 ): readonly Operation[] => {
   // The snapshot's broadcast is still rebuilt from this state, and may have its statistics from a destroy command.
   const endEventIds = [...(life?.destroyedBy ?? []), ...(snapshotLife?.destroyedBy ?? [])]
+  const lifeStart = oldFacts.find((entry) => entry.life === snapshotLife?.life && entry.beginsLife)?.fact
+  const endOperationIds = oldFacts.flatMap(({ fact }) => (endEventIds.includes(fact.id) ? (fact.metadata.operationId ?? []) : []))
+  // Any destroy during the snapshot's broadcast may turn out to be its ending.
+  const mayEndLife = (operation: Operation): boolean =>
+    operation.kind === 'destroy-room' &&
+    (endOperationIds.includes(operation.operationId) ||
+      (operation.confirmation?.source === 'reconciliation' &&
+        (snapshotLife?.life === 1 ||
+          !lifeStart ||
+          operation.revision > lifeStart.revision ||
+          getVendorRequestTime(operation) >= lifeStart.metadata.occurredAt)))
   const firstRecentRevision = recentFacts.reduce((lowest, { revision }) => Math.min(lowest, revision), Infinity)
   const firstIndex = operations.findIndex(
     (operation) =>
       isOperationOpen(operation) ||
       operation.revision >= firstRecentRevision ||
+      mayEndLife(operation) ||
       endEventIds.includes(operation.confirmation?.eventId ?? ''),
   )
   return firstIndex < 0 ? [] : operations.slice(firstIndex)

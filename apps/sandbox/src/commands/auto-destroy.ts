@@ -2,7 +2,7 @@ import { vendorSystemAccount } from '#live-engine/wire'
 import type { SandboxActor } from '../actor.js'
 import { destroyRoomWithCause } from './change-room.js'
 import type { SandboxRoom } from '../rooms/room.js'
-import type { SandboxContext } from '../rooms/context.js'
+import { withRoom, type SandboxContext } from '../rooms/context.js'
 
 /**
  * The delays, in milliseconds, after which a room is destroyed automatically. Null disables a timer. The vendor's allowed ranges are
@@ -91,3 +91,6 @@ const systemActor: SandboxActor = {
   clientIp: '127.0.0.1',
   responseSent: Promise.resolve(),
 }
+
+/** Destroys a room at once, as an expired timer does. */
+export const autoDestroyRoom = withRoom((context, _actor, room) => destroyRoomWithCause(context, systemActor, room, 'DestroyBySystem'))

@@ -63,6 +63,11 @@ export const destroyRoom = withRoom((context, actor, room) => {
   return destroyRoomWithCause(context, actor, room, 'DestroyByUser')
 })
 
+/** Simulates another program that destroys a room through the REST API, with an admin account of its own. */
+export const takeDownRoom = withRoom((context, actor, room) =>
+  destroyRoomWithCause(context, { ...actor, platform: 'RESTAPI' }, room, 'DestroyByUser'),
+)
+
 const destroyCallbackFields = `RoomName RoomType Owner_Account IsSeatEnabled TakeSeatMode MaxMemberCount MaxSeatCount Category CustomInfo
   IsMessageDisabled CoverURL ActivityStatus IsPublicVisible ViewCount BackgroundURL IsUnlimitedRoomEnabled`
 

@@ -1,4 +1,5 @@
-import { changeOwner, destroyRoom, updateRoom } from '../commands/change-room.js'
+import { autoDestroyRoom } from '../commands/auto-destroy.js'
+import { changeOwner, destroyRoom, takeDownRoom, updateRoom } from '../commands/change-room.js'
 import { createRoom } from '../commands/create-room.js'
 import { leaveSeat, takeSeat } from '../commands/seats.js'
 import { updatableFields } from '../rooms/info-rules.js'
@@ -36,6 +37,8 @@ const actions = new Map<unknown, readonly [CommandHandler, ((body: Fields) => Fi
   ['rename', [updateRoom, ({ roomId, roomName }) => ({ RoomInfo: { RoomId: roomId, RoomName: roomName } })]],
   ['update', [updateRoom, (body) => ({ RoomInfo: toRoomInfo(body) })]],
   ['dissolve', [destroyRoom]],
+  ['takeDown', [takeDownRoom]],
+  ['autoDestroy', [autoDestroyRoom]],
 ])
 
 /**

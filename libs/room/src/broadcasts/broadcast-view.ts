@@ -1,23 +1,23 @@
 /** Builds the API representation of a broadcast by adding the values that depend on the current time, the requested range, or coverage. */
 import type { Broadcast, StoredBroadcast } from './broadcasts.js'
-import { overlapsAnyInterval, type Interval } from '../time/intervals.js'
-import { getEarliestBroadcastEnd, getLatestBroadcastStart } from './known-periods.js'
+import { idleTimeoutCause } from './endings.js'
+import { findLongestServingOwner, getEarliestBroadcastEnd, getKnownOwnerPeriods, getLatestBroadcastStart } from './known-periods.js'
 import { sumOnAirTime } from '../on-air/certain-time.js'
-
-/** The `cause` that the vendor reports when it closes a room after an idle period. */
-export const idleTimeoutCause = 'DestroyBySystem'
+import { overlapsAnyInterval, type Interval } from '../time/intervals.js'
 
 /**
  * Builds the API representation of a stored broadcast.
  * @param now The current time in Unix milliseconds. The duration of a live broadcast is measured up to this time.
  * @param range If set, the result includes `secondsInRange` and `totalsInRange`. Use `-Infinity` or `Infinity` for an unbounded side.
  * @param gaps The coverage gaps that put a broadcast in doubt, as a result of `mergeIntervals`.
+ * @param owners If set, the result includes `ownerSeconds` and `ownerHasTotals`.
  */
 export const toBroadcastView = (
   { onAirPeriods, onAirWarnings = [], ...stored }: StoredBroadcast,
   now: number,
   range?: Interval,
   gaps: readonly Interval[] = [],
+  owners?: readonly string[],
 ): Broadcast => {
   const start = getLatestBroadcastStart(stored)
   const end = getEarliestBroadcastEnd(stored) ?? now
@@ -32,12 +32,20 @@ export const toBroadcastView = (
     onAirWarnings,
     overlapsGap: overlapsAnyInterval(gaps, earliestStart, latestEnd),
   }
-  if (!range) {
-    return broadcast
+  const { from, to } = range ?? { from: -Infinity, to: Infinity }
+  const getMsInRange = (since: number, until: number): number => Math.max(0, Math.min(until, to) - Math.max(since, from))
+  const totalsInRange = from < latestEnd && latestEnd <= to
+  const inRange = range && { secondsInRange: getMsInRange(start, end) / 1000, totalsInRange }
+  if (!owners) {
+    return { ...broadcast, ...inRange }
   }
+  const periods = getKnownOwnerPeriods(stored)
+  const isRequested = (account: string | null): boolean => account !== null && owners.includes(account)
+  const ownedMs = periods.reduce((sum, period) => sum + (isRequested(period.account) ? getMsInRange(period.from, period.to ?? now) : 0), 0)
   return {
     ...broadcast,
-    secondsInRange: Math.max(0, Math.min(end, range.to) - Math.max(start, range.from)) / 1000,
-    totalsInRange: range.from < latestEnd && latestEnd <= range.to,
+    ...inRange,
+    ownerSeconds: ownedMs / 1000,
+    ownerHasTotals: totalsInRange && isRequested(findLongestServingOwner(periods)),
   }
 }

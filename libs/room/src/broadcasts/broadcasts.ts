@@ -1,6 +1,7 @@
 /** Builds a room's broadcasts. Each runs from creation to destruction, and has a duration, owners, and the vendor's statistics. */
 import { precedesRequest } from '../attribution/call-times.js'
 import type { Operation } from '../attribution/operation.js'
+import { findEndings, type Ending } from './endings.js'
 import type { RecordedFact, Statistics } from '../events/events.js'
 import { selectFactTypes } from '../events/fact-types.js'
 import type { BroadcastOnAirSummary } from '../on-air/certain-time.js'
@@ -35,10 +36,14 @@ interface BroadcastFields {
   /** How long the room was open, in seconds. It is `null` while the broadcast is live, or if its exact start or end is unknown. @fraction */
   readonly seconds: number | null
   /**
-   * The vendor's reason for destroying the room, or `null` if none was reported. `Superseded` means that the destroy callback was lost and
-   * the room ID was reused.
+   * The vendor's reason for destroying the room, or `null` if none was reported. The vendor sends `DestroyByUser` for any account or program,
+   * and `DestroyBySystem` for its auto-destroy rules. `Superseded` means that the destroy callback was lost and the room ID was reused.
    */
   readonly cause: string | null
+  /** Who ended the broadcast. It is `null` while the broadcast is live. */
+  readonly ending: Ending | null
+  /** The last known categories of the room, or `null` if none were reported. */
+  readonly category: readonly number[] | null
   readonly owners: readonly OwnerTime[]
   readonly statistics: Statistics | null
   readonly statisticsSource: 'callback' | 'command' | null
@@ -85,6 +90,14 @@ export interface Broadcast extends BroadcastFields, BroadcastOnAirSummary {
    * only if the request specifies `from` or `to`.
    */
   readonly totalsInRange?: boolean
+  /**
+   * How long the requested owners are known to have owned the room within the requested time range. It adds up to `seconds` of their summary.
+   * Present only if the request specifies `owner`.
+   * @fraction
+   */
+  readonly ownerSeconds?: number
+  /** True if the summary of the requested owners and time range counts this broadcast's `statistics`. Present only with `owner`. */
+  readonly ownerHasTotals?: boolean
 }
 
 /** Builds one broadcast for each time the room was created. The running time is proportional to the number of events. */
@@ -103,6 +116,7 @@ export const buildBroadcasts = (
     snapshot?.life?.life === life ? snapshot : undefined
   const lives = spans.map((span) => buildRoomLifeState(factsByLife.get(span.life)!, getLifeSnapshot(span))!)
   const destroys = findDestroysWithStatistics(spans, lives, operations)
+  const endings = findEndings(spans, factsByLife, operations)
   return spans.map((span, index) => {
     const lifeFacts = factsByLife.get(span.life)!
     for (const { fact } of [...lifeFacts, ...findBoundaryFacts(spans, index + 1), ...findFactsThatMoveDestroy(factsByLife, span.life)]) {
@@ -126,6 +140,8 @@ export const buildBroadcasts = (
       ...end,
       seconds: secondsBetween(start.startedAt, end.endedAt),
       cause: span.end && life.status === 'active' ? 'Superseded' : destroyCause,
+      ending: endings[index]?.ending ?? null,
+      category: info.category ?? null,
       owners,
       ...selectStatistics(life, destroys[index]),
       uncertain:
@@ -133,7 +149,7 @@ export const buildBroadcasts = (
         'endedWithin' in end ||
         span.possibleBreaks.length > 0 ||
         owners.some(({ account, since }) => account === null || since === null),
-      recordedAt: maxTimestamp(recordedAt, statisticsRecordedAt ?? ''),
+      recordedAt: [statisticsRecordedAt ?? '', endings[index]?.outcomeRecordedAt ?? ''].reduce(maxTimestamp, recordedAt),
     }
   })
 }

@@ -1,6 +1,8 @@
 /** Computes the periods in which a broadcast is known to have been live. Only these periods count toward broadcast summaries. */
 import type { StoredBroadcast } from './broadcasts.js'
 
+type BroadcastTimes = Pick<StoredBroadcast, 'status' | 'startedAt' | 'startedWithin' | 'endedAt' | 'endedWithin' | 'owners'>
+
 /** A period in which a broadcast is known to have been live under one owner. Times are Unix milliseconds. */
 export interface KnownOwnerPeriod {
   /** `null` if the owner is unknown. */
@@ -11,10 +13,10 @@ export interface KnownOwnerPeriod {
 }
 
 /** Returns the latest time at which a broadcast could have started, in Unix milliseconds. */
-export const getLatestBroadcastStart = ({ startedAt, startedWithin }: StoredBroadcast): number => Date.parse(startedAt ?? startedWithin!.by)
+export const getLatestBroadcastStart = ({ startedAt, startedWithin }: BroadcastTimes): number => Date.parse(startedAt ?? startedWithin!.by)
 
 /** Returns the earliest time at which a broadcast could have ended, in Unix milliseconds, or `null` if it is still live. */
-export const getEarliestBroadcastEnd = (broadcast: StoredBroadcast): number | null => {
+export const getEarliestBroadcastEnd = (broadcast: BroadcastTimes): number | null => {
   if (broadcast.status === 'live') {
     return null
   }
@@ -27,7 +29,7 @@ export const getEarliestBroadcastEnd = (broadcast: StoredBroadcast): number | nu
  * Returns the ownership periods of a broadcast. Their durations add up to `secondsAtLeast`. At least one period is always returned, so that
  * no broadcast is missing from the summaries.
  */
-export const getKnownOwnerPeriods = (broadcast: StoredBroadcast): readonly KnownOwnerPeriod[] => {
+export const getKnownOwnerPeriods = (broadcast: BroadcastTimes): readonly KnownOwnerPeriod[] => {
   const start = getLatestBroadcastStart(broadcast)
   const end = getEarliestBroadcastEnd(broadcast)
   const periods = broadcast.owners.flatMap(({ account, since, until }) => {

@@ -223,6 +223,9 @@ export interface Actor {
   readonly id: string
 }
 
+/** The actor of a change that nobody is known to have made. */
+export const unknownActor: Actor = { kind: 'system', id: 'unknown' }
+
 /** The callback that reported an event, stored byte for byte. */
 export interface CallbackEvidence {
   readonly command: string

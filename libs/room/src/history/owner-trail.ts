@@ -1,6 +1,6 @@
 /** Builds the owner trail, which is the chronological list of a room's owners, from the entries of the `owner-trail` projection. */
 import { getFactAttribution } from '../attribution/certainty.js'
-import { isImported, type Actor, type RecordedFact, type Requester } from '../events/events.js'
+import { isImported, unknownActor, type RecordedFact, type Requester } from '../events/events.js'
 import { isWithinBounds, matchesKnownAtFilter, matchesOccurredAtFilter, type PointInTimeFilter } from '../state/as-of.js'
 import { getInitialLifecycle } from '../state/emptied-lives.js'
 import { groupByRoomLife, type RoomLifeSpan } from '../state/life-spans.js'
@@ -156,12 +156,6 @@ const findLateChanges = <T extends OwnerTrailEntry>(
   }
   return late
 }
-
-/**
- * The placeholder actor for an inferred owner. For example, a change from Anna to Ben shows that Anna was the owner, but not who made her
- * the owner.
- */
-const unknownActor: Actor = { kind: 'system', id: 'unknown' }
 
 const toTrailItem = (life: number, span: FieldValuePeriod<string, OwnerTrailEntry>, isLate: boolean): OwnerTrailItem => {
   const { value: to, from, since, sinceWithin, until, untilWithin, link, reportedBy } = span

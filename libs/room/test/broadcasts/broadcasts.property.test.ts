@@ -13,9 +13,12 @@ describe('buildBroadcasts', () => {
       fc.property(arbitraryLedgers, (ledgerFacts) => {
         const facts = ledgerFacts.map(withStatistics)
         const rows = buildBroadcasts('r', foldRoom([...facts, ...facts.filter((_, index) => index % 3 === 0)])).map(
-          ({ roomId: _id, statisticsSource: _source, recordedAt: _at, ...row }) => row,
+          ({ roomId: _id, statisticsSource: _source, recordedAt: _at, category: _category, ending, ...row }) => ({
+            ...row,
+            hasEnding: ending !== null,
+          }),
         )
-        expect(rows).toEqual(referenceBroadcasts(facts))
+        expect(rows).toEqual(referenceBroadcasts(facts).map((row) => ({ ...row, hasEnding: row.status === 'ended' })))
       }),
       { numRuns: scaleCaseCount(2000) },
     )
