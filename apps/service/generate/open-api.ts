@@ -51,6 +51,7 @@ export const generateOpenApiDocument = async (): Promise<object> => {
     listAuditOwnerChanges: ownerChangesPage,
     listActivity: ['apps/service/src/audit/activity/list-activity.handler.ts', 'ActivityPage'],
     listBroadcasts: ['apps/service/src/broadcasts/queries/list-broadcasts.handler.ts', 'BroadcastsPage'],
+    listAuditBroadcasts: ['apps/service/src/broadcasts/queries/list-broadcasts.handler.ts', 'BroadcastsPage'],
     sumBroadcasts: ['apps/service/src/broadcasts/queries/summarize-broadcasts.handler.ts', 'BroadcastSummary'],
   })
   // Preview mode creates no providers, so the application needs neither settings nor a store.

@@ -136,6 +136,7 @@ const asOf: OperationDetails = { problems: ['not-found', 'room-not-known-at'] }
 const ownerChanges: OperationDetails = {
   textExamples: { 'text/csv': 'at,roomId,roomName,life,from,to\r\n2026-03-26T17:29:16.000Z,live-42,Evening show,1,alice,bob\r\n' },
 }
+const broadcastList = { textExamples: { 'text/csv': 'roomId,life,roomName,status\r\nmorning-show,3,Morning show,ended\r\n' } }
 const operationList: OperationDetails = {
   textExamples: {
     'text/csv': 'requestedAt,roomId,roomName,owner,kind\r\n2026-03-26T17:29:16.000Z,live-42,Evening show,alice,destroy-room\r\n',
@@ -185,7 +186,8 @@ export const operationDetails: { readonly [operationId: string]: OperationDetail
   listAnomalies: { ...notFound, textExamples: { 'text/csv': 'knownAt,kind,roomId\r\n2026-03-26T17:29:16.000Z,owner-gap,live-42\r\n' } },
   reviewAnomaly: notFound,
   reviewAnomalies: notFound,
-  listBroadcasts: { textExamples: { 'text/csv': 'roomId,life,roomName,status\r\nmorning-show,3,Morning show,ended\r\n' } },
+  listBroadcasts: broadcastList,
+  listAuditBroadcasts: broadcastList,
   sumBroadcasts: { textExamples: { 'text/csv': 'key,broadcasts,seconds\r\nmaya,3,22800\r\n' } },
   listAccesses: { textExamples: { 'text/csv': 'at,by,byKind\r\n2026-03-26T17:29:16.000Z,dashboard,apiKey\r\n' } },
   listOwnerChanges: ownerChanges,

@@ -13,6 +13,7 @@ export type { SeriesItem } from './broadcasts/totals/series.js'
 export { totalsSortFields, type TotalsSort } from './broadcasts/totals/totals-order.js'
 export {
   isGroupedByDay,
+  totalsGroupings,
   isGroupedByOwner,
   type GapOptions,
   type TimeBucket,

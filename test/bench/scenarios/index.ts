@@ -8,6 +8,7 @@ import { measureCallbacks } from './callbacks.js'
 import { measureCatchUp } from './catch-up.js'
 import { measureConsole } from './console.js'
 import { measureDashboard } from './dashboard.js'
+import { measureWall } from './wall.js'
 import { measureDeliveries } from './deliveries.js'
 import { measureDriftRecovery } from './drift-recovery.js'
 import { measureEndlessBroadcast } from './endless-broadcast.js'
@@ -78,6 +79,7 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
   verify: measureVerifier,
   'verify-earlier': measureComparison,
   dashboard: measureDashboard,
+  wall: measureWall,
   'idle-watches': measureIdleWatches,
   erasure: measureErasure,
   'erasure-long-room': measureLongRoomErasure,

@@ -1,5 +1,5 @@
 import { writeCsvTable, type CsvColumns, type CsvOptions } from '#formats'
-import type { Broadcast } from '#room'
+import { formatReasonCell, type Broadcast } from '#room'
 
 const columns: CsvColumns<Broadcast> = {
   roomId: ({ roomId }) => roomId,
@@ -31,6 +31,18 @@ const columns: CsvColumns<Broadcast> = {
   onAir: ({ onAir }) => onAir?.map(({ account, seconds }) => `${account}: ${seconds}`).join('; '),
   onAirWarnings: ({ onAirWarnings }) => onAirWarnings.join('; '),
   overlapsGap: ({ overlapsGap }) => overlapsGap,
+  ending: ({ ending }) => ending?.kind,
+  actorKind: ({ ending }) => ending?.actor.kind,
+  actorId: ({ ending }) => ending?.actor.id,
+  requestedBy: ({ ending }) => ending?.requestedBy?.id,
+  requestedByName: ({ ending }) => ending?.requestedBy?.name,
+  onBehalfOf: ({ ending }) => ending?.requestedBy?.onBehalfOf,
+  reason: ({ ending }) => formatReasonCell(ending ?? {}),
+  operationId: ({ ending }) => ending?.operationId,
+  attribution: ({ ending }) => ending?.attribution,
+  category: ({ category }) => category?.join('; '),
+  ownerSeconds: ({ ownerSeconds }) => ownerSeconds,
+  ownerHasTotals: ({ ownerHasTotals }) => ownerHasTotals,
 }
 
 /** Yields a header line and one line per broadcast. An unknown value is an empty cell. */

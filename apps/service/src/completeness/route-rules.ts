@@ -83,6 +83,7 @@ const contentByPath: Readonly<Record<string, ResponseContent>> = {
 const coveragePeriodByPath: Readonly<Record<string, CompletenessRules['coveragePeriod']>> = {
   [accessLogPath]: 'restores',
   '/v1/audit/activity': 'restores',
+  '/v1/audit/broadcasts': 'range',
   '/v1/audit/evidence': 'range',
   '/v1/audit/export': 'range',
   '/v1/audit/operations': 'restores',

@@ -99,6 +99,8 @@ describe('the broadcast series', () => {
             ended: spans.filter(({ until, hasEnded }) => hasEnded && first < until && until <= next).length,
             peakOpen: Math.max(...[first, ...starts].map(countOpen)),
             seconds: spans.reduce((ms, { since, until }) => ms + Math.max(0, Math.min(until, next) - Math.max(since, first)), 0) / 1000,
+            // This test fills no table of owner changes.
+            ownerChanges: 0,
           }
         })
 

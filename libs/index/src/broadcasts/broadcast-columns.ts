@@ -36,6 +36,10 @@ const columnTypes = {
   isUncertain: Uint8Array,
   recorded: Float64Array,
   hasOnAirWarnings: Uint8Array,
+  /** The kind of the ending, or null while the broadcast is live. */
+  ending: Uint32Array,
+  /** The distinct categories, separated by commas, or null if there are none. */
+  categories: Uint32Array,
   /** 1 if the broadcast has separate ownership periods (see `ownersOf`). This column exists only in memory. */
   isShared: Uint8Array,
   /** 1 if seats were recorded for the broadcast (see `onAirOf`). This column exists only in memory. */
@@ -45,7 +49,7 @@ type ColumnName = keyof typeof columnTypes
 type Columns = { [Name in ColumnName]: InstanceType<(typeof columnTypes)[Name]> }
 const columnNames = Object.keys(columnTypes) as readonly ColumnName[]
 const storedColumnNames = columnNames.slice(0, -2)
-const isStringColumn = columnNames.map((name) => ['room', 'cause', 'leader'].includes(name))
+const isStringColumn = columnNames.map((name) => ['room', 'cause', 'leader', 'ending', 'categories'].includes(name))
 const allocateColumns = (length: number) => Object.fromEntries(columnNames.map((name) => [name, new columnTypes[name](length)])) as Columns
 
 /** The number of changed rows to load at a time. One batch takes about a millisecond. */
@@ -53,7 +57,7 @@ const loadBatchSize = 200
 
 /**
  * Caches the numeric data of all broadcasts in memory, in one typed array per column. Scanning a million broadcasts takes a few
- * milliseconds for any filter and sort order, so no SQL index has to be updated when a callback arrives. Each broadcast uses about 130 bytes.
+ * milliseconds for any filter and sort order, so no SQL index has to be updated when a callback arrives. Each broadcast uses about 140 bytes.
  */
 export const createBroadcastColumns = (db: DatabaseSync) => {
   const columns = allocateColumns(1024)
@@ -138,6 +142,7 @@ export const createBroadcastColumns = (db: DatabaseSync) => {
     columns: columns as Readonly<Columns>,
     /** The interned strings, indexed by ID. */
     strings: strings as readonly (string | null)[],
+    intern,
     findStringId: (text: string): number | undefined => stringIds.get(text),
     /** Returns the IDs of a filter's values. A value that appears in no broadcast has no ID, so it matches nothing. */
     findStringIds: (anyOf: AnyOf | undefined): ReadonlySet<number> | undefined =>

@@ -33,9 +33,9 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
   const replaceFigures = db.prepare(
     `INSERT OR REPLACE INTO broadcast_figures (
        change, broadcast, owners, on_air, room_id, life, from_ms, to_ms, earliest_ms, latest_ms, seconds, cause, leader, viewers,
-       gifts_sent, gift_coins, gift_senders, likes, has_totals, is_uncertain, recorded_ms, has_on_air_warnings
+       gifts_sent, gift_coins, gift_senders, likes, has_totals, is_uncertain, recorded_ms, has_on_air_warnings, ending, categories
      )
-     VALUES (NULL, (SELECT id FROM broadcasts WHERE room_id = ? AND life = ?), ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
+     VALUES (NULL, (SELECT id FROM broadcasts WHERE room_id = ? AND life = ?), ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
   )
   const markFiguresDeleted = db.prepare(
     'INSERT OR REPLACE INTO broadcast_figures (broadcast, life) SELECT id, 0 FROM broadcasts WHERE room_id = ? AND life > ?',
@@ -120,6 +120,8 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
       isUncertain: Number(uncertain),
       recorded: parseTime(findLastChangeTime(broadcast)),
       hasOnAirWarnings: Number(broadcast.onAirWarnings !== undefined),
+      ending: broadcast.ending?.kind ?? null,
+      categories: [...new Set(broadcast.category)].join() || null,
     }
     replaceFigures.run(roomId, life, ...Object.values(figures))
   }
@@ -201,7 +203,7 @@ const mayChangeBroadcasts = (
     facts[previousFacts.length - 1] !== previousFacts.at(-1) ||
     added.some((fact, index) => affectsBroadcasts(fact) || fact.revision < (added[index - 1]?.revision ?? 0)) ||
     (life?.status === 'destroyed' && previousOperations !== operations) ||
-    // The response to a destroy command can arrive after the room was opened again.
-    operations.some((operation, index) => operation.vendor?.statistics && operation !== previousOperations[index])
+    // The outcome of a destroy command can arrive after the room was opened again.
+    operations.some((operation, index) => operation.kind === 'destroy-room' && operation !== previousOperations[index])
   )
 }

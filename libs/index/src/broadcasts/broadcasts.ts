@@ -1,9 +1,11 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { compareStrings, mergeIntervals, toBroadcastView, type Broadcast, type Interval } from '#room'
 import { createBroadcastColumns, type BroadcastColumns } from './broadcast-columns.js'
+import { createEndingMatcher, getEndingRange, type EndingFilter } from './ending-filter.js'
 import type { TotalsOrder } from './totals/totals-order.js'
 import type { GapOptions, TimeBucket, TotalsFilter, TotalsGrouping } from './totals/totals-query.js'
 import { createTotalsCalculator, type TotalsCalculation } from './totals/broadcast-totals.js'
+import { countOwnerChanges } from '../owners/count-owner-changes.js'
 import { calculateSeries } from './totals/series.js'
 import { broadcastViewColumns, parseBroadcast } from '../on-air/settled-periods.js'
 import { createTopKSelector } from '../common/top-k.js'
@@ -12,7 +14,7 @@ import { encodePageCursor, decodePageCursor, type AnyOf, type PageResult, type P
 export type BroadcastSort = 'startedAt' | 'seconds' | 'viewers' | 'coins' | '-startedAt' | '-seconds' | '-viewers' | '-coins'
 
 /** The filters and sort order of the broadcast list. Times are RFC 3339, in UTC, with milliseconds. */
-export interface BroadcastFilter {
+export interface BroadcastFilter extends EndingFilter {
   /** Matches broadcasts that were, or may have been, live at or after this time. */
   readonly from?: string | undefined
   /** Matches broadcasts that started before this time. */
@@ -20,7 +22,6 @@ export interface BroadcastFilter {
   /** Matches broadcasts that this account owned at any point. */
   readonly owner?: AnyOf | undefined
   readonly roomId?: AnyOf | undefined
-  readonly status?: 'live' | 'ended' | undefined
   readonly cause?: string | undefined
   /** Matches broadcasts that are known to have lasted at least this many seconds (`secondsAtLeast`). */
   readonly minSeconds?: number | undefined
@@ -71,7 +72,7 @@ export const createBroadcastReader = (db: DatabaseSync) => {
 
     const matches = createMatcher(figures, filter, now)
     const range = toRange(filter)
-    const scannedRange = filter.status === 'live' ? { from: Infinity, to: Infinity } : range
+    const scannedRange = getEndingRange(filter) ?? range
     const candidates = scannedRange && figures.findCandidates(scannedRange.from, scannedRange.to)
     const size = candidates?.length ?? figures.size()
     let total = 0
@@ -103,16 +104,17 @@ export const createBroadcastReader = (db: DatabaseSync) => {
     const page = results.slice(0, limit)
     const end = page.at(-1)
     const mergedGaps = mergeIntervals(gaps)
+    const owners = filter.owner === undefined ? undefined : [filter.owner].flat()
     return {
-      items: page.map((broadcast) => toBroadcastView(parseBroadcast(selectView.get(broadcast)!), now, range, mergedGaps)),
+      items: page.map((broadcast) => toBroadcastView(parseBroadcast(selectView.get(broadcast)!), now, range, mergedGaps, owners)),
       nextCursor: end !== undefined && results.length > limit ? encodePageCursor(listName, [valueOf(end), roomIdOf(end), life[end]]) : null,
       ...(count && { total }),
     }
   }
   return {
     listBroadcasts,
-    /** Loads one batch of changes into memory. Lists and totals also do this on demand. Returns true if there may be more. */
     countRenumberings: figures.countRenumberings,
+    /** Loads one batch of changes into memory. Lists and totals also do this on demand. Returns true if there may be more. */
     loadBroadcasts: figures.loadNextBatch,
     /** Returns the start of the earliest broadcast in Unix milliseconds, or undefined if there are no broadcasts. */
     firstBroadcastStart: (): number | undefined => {
@@ -149,7 +151,7 @@ export const createBroadcastReader = (db: DatabaseSync) => {
     /** Computes one item for each time bucket. The parameters are those of `sumBroadcasts`. */
     calculateBroadcastSeries: (buckets: readonly TimeBucket[], now: number, filter: TotalsFilter = {}) => {
       loadChanges()
-      return calculateSeries(figures, buckets, now, filter)
+      return calculateSeries(figures, buckets, now, filter, countOwnerChanges(db, buckets, filter))
     },
   }
 }
@@ -162,17 +164,15 @@ const toRange = ({ from, to }: BroadcastFilter): Interval | undefined => {
 }
 
 /** Creates a predicate that tests a broadcast against the filter. */
-const createMatcher = (
-  { columns, findStringIds, ownersOf }: BroadcastColumns,
-  filter: BroadcastFilter,
-  now: number,
-): ((broadcast: number) => boolean) => {
+const createMatcher = (figures: BroadcastColumns, filter: BroadcastFilter, now: number): ((broadcast: number) => boolean) => {
+  const { columns, findStringIds, ownersOf } = figures
+  const matchesEnding = createEndingMatcher(figures, filter)
   const { life, room, earliest, latest, leader, isShared, cause, recorded } = columns
   const secondsAtLeast = (broadcast: number): number => {
     const end = Number.isNaN(columns.to[broadcast]) ? now : columns.to[broadcast]!
     return Math.max(0, end - columns.from[broadcast]!) / 1000
   }
-  const { status, minSeconds } = filter
+  const { minSeconds } = filter
   // A time that the filter omits becomes NaN. Every comparison with NaN is false, so the negated comparisons below match every broadcast.
   const [from, to, since] = [filter.from, filter.to, filter.recordedSince].map((time) => (time === undefined ? NaN : Date.parse(time)))
   const [roomIds, owners, causes] = [filter.roomId, filter.owner, filter.cause].map(findStringIds)
@@ -183,7 +183,7 @@ const createMatcher = (
     !(earliest[broadcast]! >= to! && latest[broadcast] !== to) &&
     !(recorded[broadcast]! < since!) &&
     (minSeconds === undefined || secondsAtLeast(broadcast) >= minSeconds) &&
-    (status === undefined || Number.isNaN(latest[broadcast]) === (status === 'live')) &&
+    (matchesEnding === undefined || matchesEnding(broadcast)) &&
     (roomIds === undefined || roomIds.has(room[broadcast]!)) &&
     (causes === undefined || causes.has(cause[broadcast]!)) &&
     (owners === undefined ||

@@ -114,7 +114,7 @@ const countMatches = (db: DatabaseSync, query: PagedQuery): number => {
 }
 
 /** Builds one SELECT for each alternative in `oneOf`, and combines them. */
-const buildSelects = (
+export const buildSelects = (
   { table, index, where, oneOf = [['true']] }: PagedQuery,
   columns: readonly string[],
   extraConditions: readonly SqlCondition[],

@@ -6,33 +6,22 @@ import { sqliteContentSuffixes } from '#formats'
 import type { Logger } from 'pino'
 import type { RawEventLog } from '#store'
 import {
-  assertFreeSpace,
   inTransaction,
   isSqliteBusyError,
   isSqliteError,
   lockSqliteFile,
-  measureUsedBytes,
-  NotEnoughSpaceError,
   acquireFileSwapLock,
   consumeCleanShutdownMarker,
   writeCleanShutdownMarker,
 } from '#store/sqlite-file'
-import { getErrorMessage } from './error-message.js'
 import { isBuiltFromStore, logCheckpointTable, readLogCheckpoint } from './log-checkpoint.js'
-import { listSchemaObjects, migrateTables, type TableMigration } from './migrate-tables.js'
 
 /** The tables of a read-model database, not including the checkpoint table. */
 export interface ReadModelSchema {
-  /** Increment this whenever the tables or their contents change. A file with a different version is migrated or rebuilt. */
+  /** Increment this whenever the tables or their contents change. A file with a different version is rebuilt. */
   readonly formatVersion: number
   /** The SQL that creates the tables. */
   readonly tables: string
-  /** The migrations, by the format version that they start from. */
-  readonly migrations?: Readonly<Record<number, TableMigration>>
-  /** Recomputes the rows that SQL cannot convert. It runs at the end of every migration, in the same transaction. */
-  readonly finishMigration?: (db: DatabaseSync) => void
-  /** Selects the rows of an earlier format version that no migration can convert. A file with such a row is rebuilt. */
-  readonly unmigratableRowsSql?: string
 }
 
 export interface ReadModelFileOptions {
@@ -104,7 +93,7 @@ const openIfUsable = async (options: ReadModelFileOptions, schema: ReadModelSche
   let db: DatabaseSync | undefined
   try {
     db = new DatabaseSync(file)
-    const rebuildReason = await checkAndMigrate(db, options, schema)
+    const rebuildReason = await findReasonToRebuild(db, options, schema)
     // A file without a checkpoint is either empty or only partly built.
     if (rebuildReason === undefined && readLogCheckpoint(db)) {
       db.exec(connectionPragmas)
@@ -126,9 +115,11 @@ const openIfUsable = async (options: ReadModelFileOptions, schema: ReadModelSche
   return undefined
 }
 
-/** Migrates the file if necessary. Returns the reason why it must be rebuilt, or undefined if it is usable. */
-const checkAndMigrate = async (db: DatabaseSync, { file, store, logger }: ReadModelFileOptions, schema: ReadModelSchema) => {
-  const { formatVersion, tables, migrations, unmigratableRowsSql } = schema
+const listSchemaObjects = (db: DatabaseSync): readonly unknown[] =>
+  db.prepare('SELECT type, name, sql FROM sqlite_schema WHERE sql IS NOT NULL ORDER BY name').all()
+
+/** Returns the reason why the file must be rebuilt, or undefined if it is usable. */
+const findReasonToRebuild = async (db: DatabaseSync, { file, store }: ReadModelFileOptions, { formatVersion, tables }: ReadModelSchema) => {
   const pragma = (name: string): unknown => Object.values(db.prepare(`PRAGMA ${name}`).get() ?? {})[0]
   // The caller must hold the file lock. Otherwise, this could read the clean-shutdown marker of a file that another process has open.
   const version = pragma('user_version')
@@ -136,8 +127,7 @@ const checkAndMigrate = async (db: DatabaseSync, { file, store, logger }: ReadMo
   if (marker === 'altered') {
     return 'was modified after it was closed'
   }
-  const migration = migrations?.[Number(version)]
-  if (version !== formatVersion && !migration) {
+  if (version !== formatVersion) {
     return `has format version ${String(version)} instead of ${formatVersion}`
   }
   const check = marker === 'intact' ? 'ok' : pragma('integrity_check(1)')
@@ -146,20 +136,6 @@ const checkAndMigrate = async (db: DatabaseSync, { file, store, logger }: ReadMo
   }
   using expected = new DatabaseSync(':memory:')
   expected.exec(logCheckpointTable + tables)
-  if (migration) {
-    logger?.info({ file }, `Migrating ${file} from format version ${String(version)} to ${formatVersion}`)
-    try {
-      if (unmigratableRowsSql !== undefined && db.prepare(unmigratableRowsSql).get()) {
-        return `lacks data that format version ${formatVersion} needs`
-      }
-      // The new tables, the write-ahead log, and the copy that VACUUM makes can each be as large as the data. A rebuild frees the file first.
-      assertFreeSpace(file, 3 * measureUsedBytes(db))
-      migrateTables(db, migration, listSchemaObjects(expected), formatVersion, schema.finishMigration)
-    } catch (error) {
-      // The message of a JSON error quotes the row, which may name a person.
-      return `could not be migrated (${isSqliteError(error) || error instanceof NotEnoughSpaceError ? getErrorMessage(error) : 'a row is invalid'})`
-    }
-  }
   if (!isDeepStrictEqual(listSchemaObjects(db), listSchemaObjects(expected))) {
     return 'does not have the expected tables'
   }

@@ -1,5 +1,4 @@
 import type { ReadModelSchema } from '#index/projectors'
-import { finishMigration, migrations, unmigratableRowsSql } from './migrations.js'
 
 /**
  * The columns that rooms are filtered by. A search with few matches scans all rooms, so these columns are stored separately from the large
@@ -90,7 +89,7 @@ const tables = `
     change INTEGER PRIMARY KEY, broadcast INTEGER UNIQUE, owners BLOB, on_air BLOB, room_id TEXT, life INTEGER,
     from_ms INTEGER, to_ms INTEGER, earliest_ms INTEGER, latest_ms INTEGER, seconds NUMERIC, cause TEXT, leader TEXT,
     viewers NUMERIC, gifts_sent NUMERIC, gift_coins NUMERIC, gift_senders NUMERIC, likes NUMERIC,
-    has_totals INTEGER, is_uncertain INTEGER, recorded_ms INTEGER, has_on_air_warnings INTEGER
+    has_totals INTEGER, is_uncertain INTEGER, recorded_ms INTEGER, has_on_air_warnings INTEGER, ending TEXT, categories TEXT
   );
   CREATE INDEX deleted_broadcasts ON broadcast_figures (broadcast) WHERE life = 0;
   CREATE TABLE on_air_events (
@@ -151,8 +150,8 @@ export const perRoomTables = [
   'anomalies',
 ]
 
-/** Increment `formatVersion` whenever the tables above or their contents change, and add a migration from the last release. */
-export const roomIndexSchema: ReadModelSchema = { formatVersion: 33, tables, migrations, finishMigration, unmigratableRowsSql }
+/** Increment `formatVersion` whenever the tables above or their contents change. The next start then rebuilds the index. */
+export const roomIndexSchema: ReadModelSchema = { formatVersion: 34, tables }
 
 /** Selects the newest `recorded_at`. This value never decreases, because the indexer corrects for clock skew. */
 export const newestRecordedAtSql = 'SELECT max(recorded_at) AS recorded_at FROM room_views'

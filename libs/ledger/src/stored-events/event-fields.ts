@@ -36,7 +36,8 @@ const parameterKinds = toKindMap({
   'credential-filter': ['by'],
   other: `requestedBy name eventId erasureId operationId cursor after minPosition limit size consistentWith from to at knownAt since zone
     format bom types kind reviewed routine lateMs holdId active automatic dryRun status sort order count ids checkpoint
-    minSeconds wholeSeconds recordedSince include scopes mayActFor rotated retried`.split(/\s+/),
+    minSeconds wholeSeconds recordedSince include scopes mayActFor rotated retried
+    ending endedFrom endedTo cause content script`.split(/\s+/),
 })
 
 /** The access log numbers the further values of a repeated parameter, as in `owner[1]`. */

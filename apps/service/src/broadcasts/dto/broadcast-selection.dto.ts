@@ -1,4 +1,13 @@
-import { OptionalTimeOrDate, QueryBoolean, QueryInteger, QueryTimeZone, RepeatableString } from '../../common/dto/query-fields.js'
+import { endingKinds, type EndingKind } from '#room'
+import { OptionalEnum } from '../../common/dto/optional-field.js'
+import {
+  OptionalTimeOrDate,
+  QueryBoolean,
+  QueryEnumList,
+  QueryInteger,
+  QueryTimeZone,
+  RepeatableString,
+} from '../../common/dto/query-fields.js'
 import { RepeatableRoomId } from '../../common/dto/room-id-field.js'
 
 /** The filters shared by the broadcast list, summary, and series. */
@@ -23,4 +32,19 @@ export class BroadcastFilterDto {
 
   @QueryBoolean('Rounds each duration to a whole second. Spreadsheets in languages with a decimal comma misread fractions.')
   wholeSeconds?: boolean
+}
+
+/** The further filters of the broadcast list and summary. */
+export class EndingFilterDto {
+  @OptionalEnum(['live', 'ended'], 'Only broadcasts with this status. Default: both.')
+  status?: 'live' | 'ended'
+
+  @QueryEnumList(endingKinds, 'Only broadcasts with one of these kinds of `ending`. Takedowns are `command,other`')
+  ending?: EndingKind[]
+
+  @OptionalTimeOrDate('Only broadcasts that ended after this time. If the end is known only within bounds, the upper bound counts.')
+  endedFrom?: string
+
+  @OptionalTimeOrDate('Only broadcasts that ended at or before this time.')
+  endedTo?: string
 }

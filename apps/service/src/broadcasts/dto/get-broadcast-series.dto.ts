@@ -14,7 +14,7 @@ export class GetBroadcastSeriesDto extends IntersectionType(MinPositionDto, Omit
 
   @ApiProperty({
     enum: [...seriesSteps, 'auto'],
-    description: `Steps begin at each full minute, hour, or day in \`zone\`. At most ${maxSteps} steps. \`auto\` selects the smallest step within that limit.`,
+    description: `Steps begin at each full minute, hour, day, Monday, or month in \`zone\`. At most ${maxSteps} steps. \`auto\` selects the smallest step within that limit.`,
   })
   @IsIn([...seriesSteps, 'auto'])
   step!: SeriesStep | 'auto'

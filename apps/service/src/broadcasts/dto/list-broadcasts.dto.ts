@@ -4,13 +4,13 @@ import { CsvFormatDto } from '../../common/dto/csv.dto.js'
 import { OptionalEnum } from '../../common/dto/optional-field.js'
 import { OptionalString, OptionalTime } from '../../common/dto/query-fields.js'
 import { CountDto, PageDto } from '../../common/dto/read.dto.js'
-import { BroadcastFilterDto } from './broadcast-selection.dto.js'
+import { BroadcastFilterDto, EndingFilterDto } from './broadcast-selection.dto.js'
 
 class BroadcastFiltersDto extends BroadcastFilterDto {
-  @OptionalEnum(['live', 'ended'], 'Only broadcasts with this status. Default: both.')
-  status?: 'live' | 'ended'
-
-  @OptionalString(200, 'Only broadcasts that ended for this reason. Use a reason reported by the vendor, or `Superseded`.')
+  @OptionalString(
+    200,
+    'Only broadcasts that ended for this reason: `DestroyByUser` or `DestroyBySystem` from the vendor, or `Superseded`. `ending` tells hosts from staff.',
+  )
   cause?: string
 
   @OptionalTime('Only broadcasts with an event recorded at or after this time.')
@@ -26,4 +26,4 @@ class BroadcastFiltersDto extends BroadcastFilterDto {
   include?: 'details'
 }
 
-export class ListBroadcastsDto extends IntersectionType(PageDto, BroadcastFiltersDto, CsvFormatDto, CountDto) {}
+export class ListBroadcastsDto extends IntersectionType(PageDto, BroadcastFiltersDto, EndingFilterDto, CsvFormatDto, CountDto) {}

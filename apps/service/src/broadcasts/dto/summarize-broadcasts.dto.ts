@@ -1,14 +1,14 @@
 import { IntersectionType } from '@nestjs/swagger'
-import { totalsSortFields, type TotalsGrouping, type TotalsSort } from '#index'
+import { totalsGroupings, totalsSortFields, type TotalsGrouping, type TotalsSort } from '#index'
 import { CsvFormatDto } from '../../common/dto/csv.dto.js'
 import { OptionalEnum } from '../../common/dto/optional-field.js'
 import { QueryInteger } from '../../common/dto/query-fields.js'
 import { MinPositionDto } from '../../common/dto/read.dto.js'
-import { BroadcastFilterDto } from './broadcast-selection.dto.js'
+import { BroadcastFilterDto, EndingFilterDto } from './broadcast-selection.dto.js'
 
-export class SummarizeBroadcastsDto extends IntersectionType(MinPositionDto, BroadcastFilterDto, CsvFormatDto) {
+export class SummarizeBroadcastsDto extends IntersectionType(MinPositionDto, BroadcastFilterDto, EndingFilterDto, CsvFormatDto) {
   @OptionalEnum(
-    ['owner', 'day', 'room', 'owner-day'],
+    totalsGroupings,
     'How to group the totals. `owner-day` returns one item per account and day, which is useful for pay statements. Default: owner.',
   )
   by?: TotalsGrouping

@@ -9,7 +9,7 @@ import {
   isGroupedByOwner,
   isLongEnough,
   matchesOwnerFilter,
-  matchesRoomFilter,
+  matchesRoomAndEnding,
   type TotalsQuery,
 } from './totals-query.js'
 import { totalsFieldOffsets, totalsRowWidth, type TotalsTable } from './totals-table.js'
@@ -28,7 +28,7 @@ const addSimpleBroadcasts = (
   batch: Uint32Array,
 ): readonly number[] => {
   const { by, owners, idleCause, starts, ends, mergedGaps } = query
-  const { room, leader, isShared, from, to, earliest, latest, cause, isUncertain, hasTotals, hasOnAir } = columns
+  const { [query.groupColumn]: group, leader, isShared, from, to, earliest, latest, cause, isUncertain, hasTotals, hasOnAir } = columns
   const { viewers, giftsSent, giftCoins, giftSenders, likes, hasOnAirWarnings } = columns
   const [rangeStart, rangeEnd] = [starts[0]!, ends.at(-1)!]
   const isByOwner = isGroupedByOwner(by) || owners !== undefined
@@ -36,7 +36,7 @@ const addSimpleBroadcasts = (
   let bucket = 0
   for (const broadcast of batch) {
     const latestEnd = latest[broadcast]!
-    if (latestEnd < rangeStart || earliest[broadcast]! > rangeEnd || !matchesRoomFilter(columns, query, broadcast)) {
+    if (latestEnd < rangeStart || earliest[broadcast]! > rangeEnd || !matchesRoomAndEnding(columns, query, broadcast)) {
       continue
     }
     if (
@@ -61,7 +61,7 @@ const addSimpleBroadcasts = (
       remaining.push(broadcast)
       continue
     }
-    const rowStart = totalsRowWidth * table.useRow(bucket, room[broadcast]!, leader[broadcast]!)
+    const rowStart = totalsRowWidth * table.useRow(bucket, group[broadcast]!, leader[broadcast]!)
     const totals = table.values
     totals[rowStart + totalsFieldOffsets.ms]! += to[broadcast]! - from[broadcast]!
     totals[rowStart + totalsFieldOffsets.broadcasts]! += 1
@@ -80,13 +80,13 @@ const addSimpleBroadcasts = (
 /** The slow path: adds one broadcast that may be live, span several buckets, or have several owners or warnings. */
 const addSplitBroadcast = (broadcasts: BroadcastColumns, query: TotalsQuery, table: TotalsTable, broadcast: number): void => {
   const { idleCause } = query
-  const { room, to, cause, hasOnAir } = broadcasts.columns
+  const { [query.groupColumn]: group, to, cause, hasOnAir } = broadcasts.columns
   for (const period of getOpenPeriods(broadcasts, query, broadcast)) {
     if (!matchesOwnerFilter(query, period.account)) {
       continue
     }
     forEachTimeBucket(query, period, (bucket, since, until) => {
-      const row = table.useRow(bucket, room[broadcast]!, period.account)
+      const row = table.useRow(bucket, group[broadcast]!, period.account)
       table.add(row, totalsFieldOffsets.ms, until - since)
       // An account can be the owner more than once during a broadcast. Count the broadcast only once for that account.
       if (table.get(row, totalsFieldOffsets.last) === broadcast + 1) {
@@ -116,7 +116,7 @@ const addStatistics = ({ columns }: BroadcastColumns, query: TotalsQuery, table:
   if (!endsInRange || !matchesOwnerFilter(query, longestOwner)) {
     return
   }
-  const row = table.useRow(findTimeBucket(latestEnd - 1, starts), columns.room[broadcast]!, longestOwner)
+  const row = table.useRow(findTimeBucket(latestEnd - 1, starts), columns[query.groupColumn][broadcast]!, longestOwner)
   table.add(row, totalsFieldOffsets.withoutStatistics, 1 - columns.hasTotals[broadcast]!)
   for (const name of vendorStatistics) {
     table.add(row, totalsFieldOffsets[name], columns[name][broadcast]! || 0)

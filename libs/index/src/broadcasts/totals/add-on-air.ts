@@ -32,7 +32,7 @@ export const addOnAirTimeToTotals = (broadcasts: BroadcastColumns, query: Totals
 const addAccountRows = ({ columns, onAirOf }: BroadcastColumns, query: TotalsQuery, table: TotalsTable, broadcast: number): void => {
   for (const period of onAirOf(broadcast)) {
     if (matchesOwnerFilter(query, period.account)) {
-      forEachTimeBucket(query, period, (bucket) => table.useRow(bucket, columns.room[broadcast]!, period.account))
+      forEachTimeBucket(query, period, (bucket) => table.useRow(bucket, columns[query.groupColumn][broadcast]!, period.account))
     }
   }
 }
@@ -46,7 +46,7 @@ const addBroadcastOnAirTime = (broadcasts: BroadcastColumns, query: TotalsQuery,
   const intervals = onAirOf(broadcast).map(({ from, to }) => ({ from, to: getEndOrNow(from, to, query.now) }))
   for (const interval of mergeIntervals(intervals.filter(({ from, to }) => from < to))) {
     forEachTimeBucket(query, interval, (bucket, since, until) => {
-      const row = table.useRow(bucket, columns.room[broadcast]!, columns.leader[broadcast]!)
+      const row = table.useRow(bucket, columns[query.groupColumn][broadcast]!, columns.leader[broadcast]!)
       table.add(row, totalsFieldOffsets.onAirMs, until - since)
     })
   }

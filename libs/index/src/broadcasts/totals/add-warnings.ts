@@ -21,7 +21,7 @@ export const addWarnings = (broadcasts: BroadcastColumns, query: TotalsQuery, ta
   const countOncePerRow = (field: number, markedPeriods: readonly AccountPeriod[]): void => {
     const rows = new Set<number>()
     for (const period of markedPeriods.filter(({ account }) => matchesOwnerFilter(query, account))) {
-      forEachTimeBucket(query, period, (bucket) => rows.add(table.useRow(bucket, columns.room[broadcast]!, period.account)))
+      forEachTimeBucket(query, period, (bucket) => rows.add(table.useRow(bucket, columns[query.groupColumn][broadcast]!, period.account)))
     }
     for (const row of rows) {
       table.add(row, field, 1)

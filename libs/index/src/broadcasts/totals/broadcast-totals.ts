@@ -15,16 +15,21 @@ import {
 import { totalsFieldOffsets, totalsRowWidth, TotalsTable } from './totals-table.js'
 
 /**
- * The totals of a group of broadcasts.
+ * The totals of a group of broadcasts. Durations and the vendor's statistics add up over adjacent periods, and so does `withoutStatistics`.
+ * The other counts do not, because a broadcast counts in every period that it touches. To count broadcasts over time, use the series.
  * @schemaName BroadcastSum
  */
 export interface BroadcastTotals {
-  /** The account, room ID, day, or `DAY/ACCOUNT` of this group. With `by=owner`, time with an unknown owner is grouped under `null`. */
+  /**
+   * The account, room ID, day, `DAY/ACCOUNT`, kind of ending, or category of this group. It is `null` for time with an unknown owner, for the
+   * ending of live broadcasts, and for broadcasts without a category. A broadcast counts in each of its categories.
+   */
   readonly key: string | null
   /** The account of this group, or `null` if the owner is unknown. Present only with `by=owner-day`. */
   readonly account?: string | null
   /** The date of this group. Present only with `by=owner-day`. */
   readonly day?: string
+  /** The number of broadcasts that touch this group. One that spans midnight counts on both days, so do not add up days. */
   readonly broadcasts: number
   /** How long the rooms are known to have been open, in seconds. @fraction */
   readonly seconds: number
@@ -34,6 +39,7 @@ export interface BroadcastTotals {
   readonly viewers: number
   readonly giftsSent: number
   readonly giftCoins: number
+  /** Each broadcast counts its own senders, so an account counts again in each broadcast. */
   readonly giftSenders: number
   readonly likes: number
   /** The number of ended broadcasts for which the vendor reported no statistics. */
@@ -81,7 +87,7 @@ export const createTotalsCalculator = (broadcasts: BroadcastColumns) => {
     options: TotalsFilter & TotalsOrder,
   ): TotalsCalculation {
     const query = buildTotalsQuery(broadcasts, by, buckets, now, options)
-    const table = new TotalsTable(by, buckets.length, broadcasts.strings.length, spareBuffer)
+    let table = new TotalsTable(by, buckets.length, broadcasts.strings.length, spareBuffer)
     spareBuffer = new Float64Array()
 
     const batches = findCandidateBatches(broadcasts, query)
@@ -91,6 +97,9 @@ export const createTotalsCalculator = (broadcasts: BroadcastColumns) => {
       yield
     }
 
+    if (by === 'category') {
+      table = splitByCategory(broadcasts, table)
+    }
     // An account's own time is costly to measure, so it is measured only for the page, unless it determines the page.
     if (isGroupedByOwner(by) && sortsByAccountTime(options)) {
       yield* addAccountTimeToTotals(
@@ -116,6 +125,20 @@ export const createTotalsCalculator = (broadcasts: BroadcastColumns) => {
     spareBuffer = table.values.fill(0, 0, table.rowCount * totalsRowWidth)
     return totals
   }
+}
+
+/** Turns the rows for each combination of categories into rows for each category. A broadcast has one combination, so the figures add up. */
+const splitByCategory = ({ strings, intern }: BroadcastColumns, combinations: TotalsTable): TotalsTable => {
+  const table = new TotalsTable('category', 1, strings.length, new Float64Array())
+  for (let source = 0; source < combinations.rowCount; source += 1) {
+    for (const category of strings[combinations.getStringId(source)]?.split(',') ?? [null]) {
+      const row = table.useRow(0, intern(category), 0)
+      for (const offset of Object.values(totalsFieldOffsets)) {
+        table.add(row, offset, combinations.get(source, offset))
+      }
+    }
+  }
+  return table
 }
 
 const describeGroup = (

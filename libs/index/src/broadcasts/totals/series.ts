@@ -13,7 +13,7 @@ import {
   type TotalsQuery,
 } from './totals-query.js'
 
-/** The broadcasts during one step of a time series. */
+/** The broadcasts during one step of a time series. Every figure adds up over a longer period, except `peakOpen`. */
 export interface SeriesItem {
   /**
    * When the step begins. It lasts until the next step begins, or until the end of the requested range.
@@ -24,10 +24,12 @@ export interface SeriesItem {
   readonly started: number
   /** The number of broadcasts that ended during the step. An end on a boundary belongs to the earlier step. */
   readonly ended: number
-  /** The largest number of rooms that were open at one moment. */
+  /** The largest number of rooms that were open at one moment. For a longer period, take the maximum. */
   readonly peakOpen: number
   /** How long the rooms are known to have been open during the step, in seconds. With `owner`, only that owner's time counts. @fraction */
   readonly seconds: number
+  /** The number of items of `GET /v1/owner-changes` in the step. With `owner`, only changes from or to that owner count. */
+  readonly ownerChanges: number
 }
 
 /** Stores only the edges of intervals, by time bucket, so that an interval costs the same however many buckets it spans. */
@@ -74,6 +76,7 @@ export function* calculateSeries(
   buckets: readonly TimeBucket[],
   now: number,
   filter: TotalsFilter,
+  ownerChangeCounter: Generator<void, readonly number[]>,
 ): Generator<void, readonly SeriesItem[]> {
   const query = buildTotalsQuery(broadcasts, 'day', buckets, now, filter)
   const [rangeStart, rangeEnd] = [query.starts[0]!, query.ends.at(-1)!]
@@ -104,6 +107,7 @@ export function* calculateSeries(
     yield
   }
 
+  const ownerChanges = yield* ownerChangeCounter
   const items: SeriesItem[] = []
   for (const [bucket, { from }] of buckets.entries()) {
     const open = openTime.measure(bucket)
@@ -114,6 +118,7 @@ export function* calculateSeries(
       ended: ended[bucket]!,
       peakOpen: open.peak,
       seconds: ms / 1000,
+      ownerChanges: ownerChanges[bucket]!,
     })
     yield
   }

@@ -1,8 +1,10 @@
 import { idleTimeoutCause, mergeIntervals, type Interval } from '#room'
 import type { BroadcastColumns, AccountPeriod } from '../broadcast-columns.js'
+import { createEndingMatcher, getEndingRange, type EndingFilter } from '../ending-filter.js'
 import type { AnyOf } from '../../common/paging.js'
 
-export type TotalsGrouping = 'owner' | 'room' | 'day' | 'owner-day'
+export const totalsGroupings = ['owner', 'day', 'room', 'owner-day', 'ending', 'category'] as const
+export type TotalsGrouping = (typeof totalsGroupings)[number]
 
 /** A time range to compute totals for: `[from, to)` in Unix milliseconds. */
 export interface TimeBucket {
@@ -16,7 +18,7 @@ export interface GapOptions {
   readonly gaps?: readonly Interval[]
 }
 
-export interface TotalsFilter extends GapOptions {
+export interface TotalsFilter extends GapOptions, EndingFilter {
   readonly owner?: AnyOf | undefined
   readonly roomId?: AnyOf | undefined
   /** Includes only broadcasts that are known to have lasted at least this many seconds. */
@@ -28,6 +30,11 @@ export interface TotalsQuery {
   readonly by: TotalsGrouping
   readonly owners: ReadonlySet<number> | undefined
   readonly roomIds: ReadonlySet<number> | undefined
+  readonly matchesEnding: ((broadcast: number) => boolean) | undefined
+  /** A period that every matching broadcast touches. */
+  readonly scannedRange: Interval
+  /** The column that has each broadcast's group, unless the summary is grouped by owner or by day. */
+  readonly groupColumn: 'room' | 'ending' | 'categories'
   /** The `cause` value that marks a broadcast as ended for inactivity. */
   readonly idleCause: number
   /** Only broadcasts that are known to have lasted at least this long are included. */
@@ -39,17 +46,22 @@ export interface TotalsQuery {
   readonly ends: Float64Array
 }
 
+const groupColumns: Partial<Record<TotalsGrouping, TotalsQuery['groupColumn']>> = { ending: 'ending', category: 'categories' }
+
 export const buildTotalsQuery = (
-  { findStringId, findStringIds }: BroadcastColumns,
+  broadcasts: BroadcastColumns,
   by: TotalsGrouping,
   buckets: readonly TimeBucket[],
   now: number,
-  { owner, roomId, minSeconds = 0, gaps = [] }: TotalsFilter,
+  { owner, roomId, minSeconds = 0, gaps = [], ...endingFilter }: TotalsFilter,
 ): TotalsQuery => ({
   by,
-  owners: findStringIds(owner),
-  roomIds: findStringIds(roomId),
-  idleCause: findStringId(idleTimeoutCause) ?? -1,
+  owners: broadcasts.findStringIds(owner),
+  roomIds: broadcasts.findStringIds(roomId),
+  matchesEnding: createEndingMatcher(broadcasts, endingFilter),
+  scannedRange: getEndingRange(endingFilter) ?? { from: buckets[0]!.from, to: buckets.at(-1)!.to },
+  groupColumn: groupColumns[by] ?? 'room',
+  idleCause: broadcasts.findStringId(idleTimeoutCause) ?? -1,
   minDurationMs: minSeconds * 1000,
   now,
   mergedGaps: mergeIntervals(gaps),
@@ -61,8 +73,8 @@ export const buildTotalsQuery = (
 export const itemsPerStep = 20_000
 
 /** Returns the numbers of the broadcasts that may fall in the query's time range, in batches of one step each. */
-export const findCandidateBatches = ({ findCandidates }: BroadcastColumns, { starts, ends }: TotalsQuery): readonly Uint32Array[] => {
-  const candidates = findCandidates(starts[0]!, ends.at(-1)!)
+export const findCandidateBatches = ({ findCandidates }: BroadcastColumns, { scannedRange }: TotalsQuery): readonly Uint32Array[] => {
+  const candidates = findCandidates(scannedRange.from, scannedRange.to)
   const length = Math.ceil(candidates.length / itemsPerStep)
   return Array.from({ length }, (_, step) => candidates.subarray(step * itemsPerStep, (step + 1) * itemsPerStep))
 }
@@ -76,15 +88,17 @@ export const isGroupedByDay = (by: TotalsGrouping): boolean => by === 'day' || b
 /** Returns the end of a period, or the current time if the period has not ended yet (`to` is NaN). */
 export const getEndOrNow = (from: number, to: number, now: number): number => (Number.isNaN(to) ? Math.max(now, from) : to)
 
-export const matchesRoomFilter = ({ life, room }: BroadcastColumns['columns'], query: TotalsQuery, broadcast: number): boolean =>
-  life[broadcast] !== 0 && (query.roomIds === undefined || query.roomIds.has(room[broadcast]!))
+export const matchesRoomAndEnding = ({ life, room }: BroadcastColumns['columns'], query: TotalsQuery, broadcast: number): boolean =>
+  life[broadcast] !== 0 &&
+  (query.roomIds === undefined || query.roomIds.has(room[broadcast]!)) &&
+  (query.matchesEnding === undefined || query.matchesEnding(broadcast))
 
 export const isLongEnough = ({ from, to }: BroadcastColumns['columns'], query: TotalsQuery, broadcast: number): boolean =>
   query.minDurationMs === 0 || getEndOrNow(from[broadcast]!, to[broadcast]!, query.now) - from[broadcast]! >= query.minDurationMs
 
-/** Returns true if a broadcast matches the room and minimum duration filters. The time and owner filters are applied separately. */
+/** Returns true if a broadcast matches the room, ending, and minimum duration filters. The time and owner filters are applied separately. */
 export const matchesBroadcastFilters = (columns: BroadcastColumns['columns'], query: TotalsQuery, broadcast: number): boolean =>
-  matchesRoomFilter(columns, query, broadcast) && isLongEnough(columns, query, broadcast)
+  matchesRoomAndEnding(columns, query, broadcast) && isLongEnough(columns, query, broadcast)
 
 /** Returns the periods among which a query divides a broadcast's open time. */
 export const getOpenPeriods = (broadcasts: BroadcastColumns, { by, owners }: TotalsQuery, broadcast: number): readonly AccountPeriod[] => {

@@ -32,7 +32,7 @@ export class TotalsTable {
   values: Float64Array
   private readonly by: TotalsGrouping
   private readonly bucketCount: number
-  /** The key of each row. It combines the time bucket with the interned string ID of the room or account. */
+  /** The key of each row. It combines the time bucket with the interned string ID of the account, room, ending, or category. */
   private readonly keys: number[] = []
   /** The row number plus 1 for each small key. An array is faster than a map, and only account-day keys are usually larger. */
   private readonly rowsOfSmallKeys: Uint32Array
@@ -51,8 +51,8 @@ export class TotalsTable {
   }
 
   /** Returns the row number of a group, or undefined if the group has not been used. */
-  findRow(bucket: number, room: number, account: number): number | undefined {
-    const key = this.toKey(bucket, room, account)
+  findRow(bucket: number, group: number, account: number): number | undefined {
+    const key = this.toKey(bucket, group, account)
     if (key >= this.rowsOfSmallKeys.length) {
       return this.rowsOfLargeKeys.get(key)
     }
@@ -60,8 +60,8 @@ export class TotalsTable {
   }
 
   /** Returns the row number of a group, which then appears in the result. */
-  useRow(bucket: number, room: number, account: number): number {
-    return this.findRow(bucket, room, account) ?? this.addRow(this.toKey(bucket, room, account))
+  useRow(bucket: number, group: number, account: number): number {
+    return this.findRow(bucket, group, account) ?? this.addRow(this.toKey(bucket, group, account))
   }
 
   get(row: number, offset: number): number {
@@ -81,17 +81,19 @@ export class TotalsTable {
     return this.keys[row]! % this.bucketCount
   }
 
-  /** Returns the string ID of a row's account or room. */
+  /** Returns the string ID of a row's account, room, ending, or category. */
   getStringId(row: number): number {
     return Math.floor(this.keys[row]! / this.bucketCount)
   }
 
-  private toKey(bucket: number, room: number, account: number): number {
+  private toKey(bucket: number, group: number, account: number): number {
     switch (this.by) {
       case 'day':
         return bucket
       case 'room':
-        return room
+      case 'ending':
+      case 'category':
+        return group
       case 'owner':
         return account
       case 'owner-day':
