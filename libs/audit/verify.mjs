@@ -1258,6 +1258,7 @@ var englishMessages = {
 	"title-scope": "What this file covers",
 	"all-rooms": "Rooms: all",
 	"one-room": "Room: {roomId}",
+	"one-owner": "Only the broadcasts that this account owned: {owner}",
 	"one-account": "Only events about the account: {account}",
 	period: "Period: from {from} until {to} ({zone})",
 	"first-record": "the first record",
@@ -1310,6 +1311,10 @@ var englishMessages = {
 	"column-from": "Previous owner",
 	"column-to": "New owner",
 	"column-by": "Changed by",
+	"title-takedowns": "Takedowns: {count}",
+	"column-owner": "Last owner",
+	"column-ended-by": "Ended by",
+	"unreported-end": "No callback reported this end.",
 	"column-remarks": "Remarks",
 	unknown: "Unknown",
 	"last-known": "{owner} (last known)",
@@ -1442,6 +1447,11 @@ var toStatedReason = (reason) => {
 };
 /** Formats a reason for a CSV file, in which an empty cell means that none was given. */
 var formatReasonCell = ({ reason, reasonErased }) => reasonErased ? "[erased]" : reason;
+/** The actor of a change that nobody is known to have made. */
+var unknownActor = {
+	kind: "system",
+	id: "unknown"
+};
 /** True if the callback came from an imported file instead of the vendor. It accepts stored events and their in-memory form. */
 var isImported = ({ metadata, backfilled }) => backfilled?.isImported ?? metadata.callback?.receivedFrom === "import";
 // libs/room/src/events/fact-types.ts
@@ -2116,8 +2126,474 @@ var findDefect = (roomId, event, dataChecksByType) => {
 	return roomIdInData !== roomId && !isRenamed ? "data.roomId names another room" : void 0;
 };
 // libs/room/src/events/compare-values.ts
+/** Returns the fields of `requested` that have the same value in `reported`. */
+var getMatchingFields = (requested, reported) => getSharedFields(requested, reported).filter((field) => isSameValue(requested[field], reported[field]));
+/** Returns the fields that appear in both `requested` and `reported` but cannot be compared, because one of the two values was erased. */
+var getErasedFields = (requested, reported) => getSharedFields(requested, reported).filter((field) => requested[field] === null || reported[field] === null);
+/** Returns the fields that appear in both `requested` and `reported`, whether or not their values match. */
+var getSharedFields = (requested, reported) => Object.keys(requested).filter((field) => reported[field] !== void 0);
+/** A callback can say `TakeSeatMode: None`, which no read returns. It does not tell which mode the room has. */
+var withoutUnknownSeatMode = (info) => {
+	if (info.takeSeatMode !== "None") return info;
+	const { takeSeatMode: _, ...otherFields } = info;
+	return otherFields;
+};
 /** Compares two field values, which are scalars or short lists of integers. */
 var isSameValue = (a, b) => Array.isArray(a) && Array.isArray(b) ? a.length === b.length && a.every((value, i) => value === b[i]) : a === b;
+var kindByRequestType = new Map(Object.entries({
+	"create-room": "RoomCreationRequested",
+	"update-room": "RoomUpdateRequested",
+	"change-owner": "OwnerChangeRequested",
+	"destroy-room": "RoomDestructionRequested"
+}).map(([kind, type]) => [type, kind]));
+var outcomeTypes = [
+	"RequestAccepted",
+	"RequestRejected",
+	"RequestUnresolved"
+];
+[
+	...factTypes,
+	...kindByRequestType.keys(),
+	...outcomeTypes
+];
+var requestAndOutcomeTypes = /* @__PURE__ */ new Set([...kindByRequestType.keys(), ...outcomeTypes]);
+var isRequestOrOutcome = ({ type }) => requestAndOutcomeTypes.has(type);
+/** The rejection cause for a request that the vendor accepted but did not carry out. */
+var notAppliedRejectionCause = "accepted-but-not-done";
+/** True if the operation was rejected only because a read did not show its effect. Its callback can still prove the read misleading. */
+var wasRejectedByCheck = ({ status, cause }) => status === "rejected" && (cause === "accepted-but-not-done" || cause === "not-as-requested");
+/** True for a transfer or an edit. */
+var setsValues = ({ kind }) => kind === "change-owner" || kind === "update-room";
+/** True if the operation is still pending, meaning that it has not been confirmed or rejected yet. */
+var isOperationOpen = ({ status }) => status !== "confirmed" && status !== "rejected";
+var isRequest = (event) => kindByRequestType.has(event.type);
+/** Returns the ID of the operation that an event belongs to, if any. */
+var getOperationId = (event) => "operationId" in event.data ? event.data.operationId : event.metadata.operationId;
+/**
+* Returns the names of the requested fields that the vendor's events can confirm. A destroy command has no fields, so the placeholder
+* `destroyed` is returned for it.
+*/
+var getRequestedFields = ({ kind, parameters }) => kind === "destroy-room" ? ["destroyed"] : Object.keys(parameters).filter((field) => field !== "seatTemplate");
+/**
+* Returns the parameters that a room must match for the command to count as successful. The vendor does not document `maxMemberCount` for
+* a create, and documents `maxSeatCount` only for audio rooms, so it may ignore them.
+*/
+var getParametersToVerify = ({ kind, parameters }) => {
+	if (kind !== "create-room") return parameters;
+	const { maxMemberCount: _, maxSeatCount, ...documented } = parameters;
+	return maxSeatCount === void 0 || parameters.seatTemplate?.startsWith("Video") ? documented : {
+		...documented,
+		maxSeatCount
+	};
+};
+/** Returns the names of the requested fields that an event confirms by reporting the requested value. */
+var getFieldsConfirmedBy = ({ kind, parameters }, fact) => {
+	const { newOwner, owner, ...info } = parameters;
+	if (fact.type === "RoomDestroyed") return kind === "destroy-room" ? ["destroyed"] : [];
+	const { to, exists } = getReportedOwners(fact);
+	return [
+		...getMatchingFields(info, getReportedInfo(fact)),
+		...owner !== void 0 && owner === to && fact.type !== "OwnerChanged" ? ["owner"] : [],
+		...newOwner !== void 0 && newOwner === to ? ["newOwner"] : [],
+		...kind === "destroy-room" && exists === false ? ["destroyed"] : []
+	];
+};
+/** @param time The operation's `requestedAt` or `answeredAt`. */
+var toVendorTime = ({ clockOffsetMs }, time) => clockOffsetMs === void 0 ? time : addMilliseconds(time, clockOffsetMs);
+var getVendorRequestTime = (operation) => toVendorTime(operation, operation.requestedAt);
+// libs/room/src/attribution/evidence.ts
+/**
+* Compares an operation's requested values with what the vendor later reported. If a field does not match, the comparison also checks
+* whether a later change could have overwritten the requested value.
+*/
+var fieldMatched = (field) => ({
+	kind: "as-asked",
+	field
+});
+var lifeEnded = { kind: "life-ended" };
+var endReported = { kind: "end-reported" };
+/** Adds evidence from an event that was recorded after the request but is not attributed to the operation. */
+var addEvidenceFromFact = (operation, fact) => {
+	if (fact.metadata.source === "reconciliation" && fact.type !== "RoomObserved") return operation;
+	const { occurredAt, timeSource } = withPlausibleTime(fact.metadata);
+	return occurredAt > getVendorRequestTime(operation) && timeSource !== "received" ? addFindings(operation, extractFindings(operation, fact), occurredAt) : operation;
+};
+/**
+* Adds evidence to a pending operation when the vendor accepts a later command for the same room. For example, an accepted update proves
+* that an earlier create command succeeded, and an accepted create command proves that an earlier destroy command succeeded.
+* @param at When the vendor's acceptance was recorded, by the vendor's clock (RFC 3339).
+*/
+var addEvidenceFromAcceptedCommand = (operation, laterKind, at) => {
+	if (operation.kind === "destroy-room") return addFindings(operation, laterKind === "create-room" ? [fieldMatched("destroyed")] : [], at);
+	return addFindings(operation, operation.kind === "create-room" && laterKind !== "create-room" ? [fieldMatched("created")] : [], at);
+};
+var getFindingKey = ({ kind, field, value }) => JSON.stringify([
+	kind,
+	field,
+	value
+]);
+/** Returns the earliest time at which a finding was true, or undefined if the operation's evidence does not contain the finding. */
+var getFindingTime = ({ evidence }, finding) => evidence?.find((known) => getFindingKey(known) === getFindingKey(finding))?.at;
+var addFindings = (operation, findings, at) => {
+	const newFindings = findings.filter((finding) => {
+		const knownTime = getFindingTime(operation, finding);
+		return knownTime === void 0 || at < knownTime;
+	});
+	if (newFindings.length === 0) return operation;
+	const combined = [...operation.evidence ?? [], ...newFindings.map((finding) => ({
+		...finding,
+		at
+	}))];
+	const findingsByKey = new Map(combined.map((finding) => [getFindingKey(finding), finding]));
+	return {
+		...operation,
+		evidence: [...findingsByKey.keys()].toSorted().map((key) => findingsByKey.get(key))
+	};
+};
+var extractFindings = (operation, fact) => {
+	const isGone = fact.type === "RoomDestroyed" || fact.type === "RoomObserved" && !fact.data.exists;
+	if (operation.kind === "destroy-room") return isGone || fact.type === "RoomCreated" ? [fieldMatched("destroyed")] : [];
+	if (fact.type === "RoomCreated" && !matchesCreate(operation, fact.data)) return [lifeEnded, endReported];
+	const findings = [
+		...isGone ? [lifeEnded] : [],
+		...fact.type === "RoomDestroyed" ? [endReported] : [],
+		...extractValueFindings(operation, fact)
+	];
+	if (operation.kind !== "create-room") return findings;
+	const provenFields = fact.type === "RoomObserved" && isGone ? [] : ["created"];
+	const updatedFields = fact.type === "RoomUpdated" ? getSharedFields(operation.parameters, fact.data.info) : [];
+	return [...findings, ...[...provenFields, ...updatedFields].map(fieldMatched)];
+};
+/** True if a room was created with the values that the operation requested. Otherwise, the new room is unrelated to the operation. */
+var matchesCreate = (operation, { owner, info }) => operation.kind === "create-room" && getMismatchedFields({
+	...operation,
+	seen: []
+}, {
+	exists: true,
+	owner,
+	info: info && withoutUnknownSeatMode(info)
+}).length === 0;
+/** Returns a finding for each requested value that the event confirms, and for each previous value that the event reports. */
+var extractValueFindings = (operation, fact) => {
+	const previousValues = getPreviousValues(fact);
+	const toFinding = (field) => isSameValue(previousValues[field], getRequestedValue(operation, field)) ? fieldMatched(field) : {
+		kind: "former-value",
+		field,
+		value: previousValues[field]
+	};
+	const fieldsWithPreviousValue = getRequestedFields(operation).filter((field) => previousValues[field] !== void 0);
+	return [...getFieldsConfirmedBy(operation, fact).map(fieldMatched), ...fieldsWithPreviousValue.map(toFinding)];
+};
+/** Returns the values that the room had just before its owner changed or it was destroyed, keyed by parameter name. */
+var getPreviousValues = (fact) => {
+	const { from, to } = getReportedOwners(fact);
+	if (fact.type === "OwnerChanged") return {
+		owner: from,
+		newOwner: from
+	};
+	if (fact.type === "RoomDestroyed") return {
+		...getReportedInfo(fact),
+		owner: to,
+		newOwner: to
+	};
+	return {};
+};
+/**
+* Returns the requested fields whose observed value differs from the requested value. A field is excluded if an event since the request has
+* shown that it did have the requested value.
+*/
+var getContradictedFields = (operation, observed) => getMismatchedFields(operation, observed).filter((field) => !isDuringTargetLife(operation, getFindingTime(operation, fieldMatched(field))));
+/**
+* Returns the requested fields whose observed value differs from the requested value. Fields that the vendor did not report are ignored. If
+* the room does not exist, the result is `['created']` for a create command, and all unconfirmed fields for an update.
+*/
+var getMismatchedFields = (operation, { exists, owner, info }) => {
+	const { kind, seen } = operation;
+	if (kind === "destroy-room") return exists ? ["destroyed"] : [];
+	if (!exists && kind === "create-room") return ["created"];
+	const reported = {
+		...info,
+		owner,
+		newOwner: owner
+	};
+	const isMismatch = (field) => !exists || reported[field] !== void 0 && !isSameValue(reported[field], getRequestedValue(operation, field));
+	const bindingFields = getRequestedFields({
+		kind,
+		parameters: getParametersToVerify(operation)
+	});
+	const erasedFields = getErasedFields(operation.parameters, info ?? {});
+	return bindingFields.filter((field) => !seen.includes(field) && !erasedFields.includes(field) && isMismatch(field));
+};
+/**
+* True if a later change may have overwritten the value that the operation requested. In that case, a different current value does not
+* prove that the operation failed. For example, the operation renamed the room to "A", and a later command renamed it to "B". Destroying
+* or re-creating the room also counts as a later change.
+*
+* Returns false if `hasUnexplainedPreviousValue` shows that the operation did not take effect.
+* @param laterCommands The commands that were requested after the operation and were not rejected.
+*/
+var isFieldSuperseded = (operation, field, observed, laterCommands) => {
+	const { kind } = operation;
+	if (kind === "destroy-room" || hasUnexplainedPreviousValue(operation, field, laterCommands)) return false;
+	if (getFindingTime(operation, endReported) !== void 0) return kind !== "create-room" || isDuringTargetLife(operation, getFindingTime(operation, fieldMatched("created")));
+	if (!observed.exists) return laterCommands.some((command) => command.kind === "destroy-room");
+	const observedValue = field === "owner" || field === "newOwner" ? observed.owner : observed.info?.[field];
+	return laterCommands.some((command) => isSameValue(getValueSetBy(command, field), observedValue));
+};
+/**
+* True if a callback shows that the field had a value that neither the operation nor a later command requested. For example, the operation
+* requested Ben as the owner, and a later command requested Carla. If the callback reports a change from Anna to Carla, then Ben never
+* became the owner.
+*/
+var hasUnexplainedPreviousValue = (operation, field, laterCommands) => (operation.evidence ?? []).filter((finding) => finding.kind === "former-value" && finding.field === field && isDuringTargetLife(operation, finding.at)).some(({ value }) => !laterCommands.some((command) => isSameValue(getValueSetBy(command, field), value)));
+/**
+* True if the room that the operation targeted had not yet ended at time `at`. Always false if `at` is undefined. For a destroy command, it
+* does not matter whether the room had ended.
+*/
+var isDuringTargetLife = (operation, at) => {
+	const end = getFindingTime(operation, lifeEnded);
+	return at !== void 0 && (operation.kind === "destroy-room" || end === void 0 || at <= end);
+};
+var getRequestedValue = ({ parameters }, field) => parameters[field];
+/** Returns the value that an update command or an owner change command sets for a field, or undefined if it does not set that field. */
+var getValueSetBy = (command, field) => {
+	if (field === "owner" || field === "newOwner") return command.parameters.newOwner;
+	return command.kind === "update-room" ? getRequestedValue(command, field) : void 0;
+};
+/**
+* True if a reconciliation check shows that an operation was not carried out. Three conditions must hold:
+* - A requested field has a different value.
+* - No event since the request has shown the requested value.
+* - None of our later commands explains the current value.
+*
+* Some later events prove that an operation was carried out, regardless of what the check shows:
+* - `RoomCreated` proves that a destroy command succeeded, and `RoomDestroyed` proves that a create command succeeded.
+* - `OwnerChanged` proves that the account it reports as the previous owner did own the room.
+* - `RoomDestroyed` proves that the final values it reports had been set.
+*
+* Without such an event or another explanation, the result of the check is final, whether or not the room still exists. The vendor's
+* success response alone is not enough to confirm an operation.
+* @param operations All operations of the room, in request order.
+*/
+var isOperationContradicted = (operation, observed, operations) => getUnexplainedFields(operation, observed, operations).length > 0;
+/** Returns the contradicted fields that no later change explains. */
+var getUnexplainedFields = (operation, observed, operations) => {
+	const laterCommands = getLaterCommands(operation, operations);
+	return getContradictedFields(operation, observed).filter((field) => !isFieldSuperseded(operation, field, observed, laterCommands));
+};
+/** Returns the commands that were requested after the operation and were not rejected. */
+var getLaterCommands = ({ operationId }, operations) => operations.slice(operations.findIndex((other) => other.operationId === operationId) + 1).filter(({ status }) => status !== "rejected");
+// libs/room/src/attribution/confirm-operation.ts
+/** Confirms an operation with a fact that is linked to it. */
+/** The event type that confirms each kind of operation, even if the event does not report every requested field. */
+var confirmingFactTypes = {
+	"create-room": "RoomCreated",
+	"change-owner": "OwnerChanged",
+	"destroy-room": "RoomDestroyed"
+};
+/**
+* The room creation options that the create callback may omit or report with a different value. If that happens, the option is listed as
+* unverified, because the room is not fetched again after the callback.
+*/
+var createOptions = /* @__PURE__ */ new Set([
+	"maxMemberCount",
+	"maxSeatCount",
+	"isUnlimitedRoomEnabled",
+	"isCloudRecordEnabled"
+]);
+/** Applies a linked callback, finding, or check to an operation that has no confirmation yet. */
+var confirmOperation = (operation, event, operations) => {
+	const { source, occurredAt, recordedAt, attribution = "unique" } = withPlausibleTime(event.metadata);
+	const isCheck = event.type === "RoomObserved";
+	if (isCheck && attribution === "unique" && isOperationContradicted(operation, event.data, operations)) return operation.status === "accepted" ? {
+		...operation,
+		status: "rejected",
+		answeredAt: recordedAt,
+		confirmation: null,
+		cause: notAppliedRejectionCause
+	} : operation;
+	const erasedFields = getErasedFields(operation.parameters, getReportedInfo(event));
+	const seen = [.../* @__PURE__ */ new Set([
+		...operation.seen,
+		...getFieldsConfirmedBy(operation, event),
+		...erasedFields
+	])];
+	const missing = getRequestedFields(operation).filter((field) => !seen.includes(field));
+	if (missing.length > 0 && !isCheck && event.type !== confirmingFactTypes[operation.kind]) return {
+		...operation,
+		seen
+	};
+	const unverified = isCheck ? missing : missing.filter((field) => createOptions.has(field));
+	return {
+		...operation,
+		...isCheck && hasChangedNothing(operation, event) && { changedNothing: true },
+		status: "confirmed",
+		seen,
+		cause: null,
+		confirmation: {
+			eventId: event.id,
+			source,
+			occurredAt,
+			recordedAt,
+			attribution,
+			...unverified.length > 0 && { unverified }
+		}
+	};
+};
+/**
+* True if the operation's check shows every requested value, and the ledger already had them all. Otherwise, a finding would have been
+* linked to the operation before the check. A check has `occurredAfter` only if the ledger knew the room.
+*/
+var hasChangedNothing = (operation, check) => {
+	const shownFields = [...getFieldsConfirmedBy(operation, check), ...getErasedFields(operation.parameters, getReportedInfo(check))];
+	const hasFinding = operation.seen.length > 0 || operation.hasOkFinding;
+	const showsAll = getRequestedFields(operation).every((field) => shownFields.includes(field));
+	return setsValues(operation) && !hasFinding && showsAll && check.metadata.occurredAfter !== void 0;
+};
+/** Applies a callback that is linked to an operation without having confirmed it: it came after the check, or lacks a field. */
+var addCallback = (operation, callback) => {
+	const marks = {
+		hasCallback: true,
+		...callback.metadata.attribution === "ambiguous" && { hasAmbiguousCallback: true }
+	};
+	if (!operation.confirmation?.unverified) return {
+		...operation,
+		...marks
+	};
+	const { unverified: formerlyUnverified, ...confirmation } = operation.confirmation;
+	const shownFields = getFieldsConfirmedBy(operation, callback);
+	const unverified = formerlyUnverified.filter((field) => !shownFields.includes(field));
+	return {
+		...operation,
+		...marks,
+		confirmation: {
+			...confirmation,
+			...unverified.length > 0 && { unverified }
+		}
+	};
+};
+// libs/room/src/attribution/fold-operations.ts
+/** Folds requests, their outcomes, and vendor-reported events into the state of a room's operations. */
+/** Applies one event to a room's operations. Events must be applied in recording order. */
+var evolveOperations = (operations, event) => {
+	if (isRequest(event)) return operations.some(({ requestEventId }) => requestEventId === event.id) ? operations : [...operations, createOperation(event)];
+	const operationId = getOperationId(event);
+	if (operationId === void 0 && !operations.some(isOperationOpen)) return operations;
+	return operations.map((operation) => {
+		if (operation.operationId === operationId) return dropEvidenceIfEnded(evolveOperation(operation, event, operations));
+		return isOperationOpen(operation) ? collectEvidence(operation, event, operations) : operation;
+	});
+};
+/**
+* Builds all operations from a stream's events, which must be in recording order. A room may have thousands of operations, so an operation
+* is built from its own events alone whenever other events cannot affect its result.
+*/
+var buildOperations = (events) => {
+	let fullyFolded;
+	const eventsByOperationId = Map.groupBy(events, getOperationId);
+	eventsByOperationId.delete(void 0);
+	return [...eventsByOperationId].flatMap(([id, ownEvents]) => {
+		const foldedAlone = ownEvents.reduce(evolveOperations, []);
+		if (!foldedAlone.some(isOperationOpen) && !ownEvents.some(({ type }) => type === "RoomObserved")) return foldedAlone;
+		fullyFolded ??= events.reduce(evolveOperations, []);
+		return fullyFolded.filter(({ operationId }) => operationId === id);
+	});
+};
+/** Drops an operation's `evidence` once it is confirmed or rejected, because the evidence is no longer needed. */
+var dropEvidenceIfEnded = (operation) => {
+	if (isOperationOpen(operation) || !operation.evidence) return operation;
+	const { evidence: _, ...ended } = operation;
+	return ended;
+};
+/** Collects evidence from an event that does not belong to the operation, such as a callback or the acceptance of a later command. */
+var collectEvidence = (operation, event, operations) => {
+	if (isFact(event)) return addEvidenceFromFact(operation, event);
+	if (event.type !== "RequestAccepted" || event.data.vendor.errorCode !== 0) return operation;
+	const acceptedIndex = operations.findIndex(({ operationId }) => operationId === event.data.operationId);
+	if (acceptedIndex <= operations.indexOf(operation)) return operation;
+	return addEvidenceFromAcceptedCommand(operation, operations[acceptedIndex].kind, event.metadata.occurredAt);
+};
+var readClockOffset = ({ occurredAt, recordedAt }) => occurredAt === recordedAt ? {} : { clockOffsetMs: Date.parse(occurredAt) - Date.parse(recordedAt) };
+var createOperation = ({ id, type, data, metadata, revision }) => ({
+	operationId: data.operationId,
+	roomId: data.roomId,
+	kind: kindByRequestType.get(type),
+	status: "requested",
+	requestedBy: data.requestedBy,
+	requestedAt: metadata.recordedAt,
+	...readClockOffset(metadata),
+	reason: data.reason ?? null,
+	...data.reason === null && { reasonErased: true },
+	parameters: data.parameters,
+	vendor: null,
+	confirmation: null,
+	cause: null,
+	answeredAt: null,
+	seen: [],
+	requestEventId: id,
+	revision
+});
+var applyLinkedFact = (operation, fact, operations) => {
+	if (isOkFinding(fact.metadata)) return {
+		...operation,
+		hasOkFinding: true
+	};
+	const isCallback = fact.metadata.source === "callback";
+	const updated = isOperationOpen(operation) || isCallback && wasRejectedByCheck(operation) ? confirmOperation(operation, fact, operations) : operation;
+	return isCallback && updated.confirmation?.eventId !== fact.id ? addCallback(updated, fact) : updated;
+};
+var evolveOperation = (previous, event, operations) => {
+	const operation = {
+		...previous,
+		revision: event.revision
+	};
+	if (isFact(event)) return applyLinkedFact(operation, event, operations);
+	const responded = {
+		...operation.answeredAt === null && readClockOffset(event.metadata),
+		...operation,
+		answeredAt: event.metadata.recordedAt
+	};
+	switch (event.type) {
+		case "RequestAccepted": {
+			const { vendor, statistics } = event.data;
+			const status = isOperationOpen(operation) ? "accepted" : operation.status;
+			return {
+				...responded,
+				status,
+				cause: null,
+				vendor: {
+					...vendor,
+					...statistics && { statistics }
+				}
+			};
+		}
+		case "RequestRejected": {
+			const { vendor, cause = null } = event.data;
+			const response = cause === "accepted-but-not-done" || Object.keys(vendor).length === 0 ? operation.vendor ?? vendor : vendor;
+			const rejected = {
+				...responded,
+				status: "rejected",
+				confirmation: null,
+				vendor: response,
+				cause
+			};
+			return wasRejectedByCheck(rejected) ? {
+				...rejected,
+				answeredAt: operation.answeredAt ?? rejected.answeredAt
+			} : rejected;
+		}
+		case "RequestUnresolved": {
+			const { cause, vendor = operation.vendor } = event.data;
+			return isOperationOpen(operation) ? {
+				...responded,
+				status: "unresolved",
+				cause,
+				vendor
+			} : operation;
+		}
+		default: return operation;
+	}
+};
 // libs/room/src/state/fold.ts
 /** Two instances of an earlier release could both store an event, under the same ID. Only the copy that was recorded first counts. */
 var keepFirstCopies = (events) => {
@@ -2125,6 +2601,7 @@ var keepFirstCopies = (events) => {
 	for (const event of events) if (event.revision < (firstCopies.get(event.id)?.revision ?? 1e400)) firstCopies.set(event.id, event);
 	return firstCopies.size === events.length ? events : [...firstCopies.values()];
 };
+var foldOperations = (facts, calls) => buildOperations([...calls, ...facts].toSorted((a, b) => a.revision - b.revision));
 /**
 * Converts an event to its compact in-memory form, and corrects an implausible timestamp. Metadata that the domain does not read is
 * dropped, because it would use most of the memory (especially the callback body). All results have the same object shape, which speeds up
@@ -2194,6 +2671,20 @@ var omittableFields = /* @__PURE__ */ new Set([
 * @param changedFields The fields that the fact changed.
 */
 var getFactAttribution = ({ source, attribution }, changedFields) => attribution && source === "reconciliation" && changedFields.some((field) => !omittableFields.has(field)) ? "ambiguous" : attribution;
+// libs/room/src/attribution/call-times.ts
+/**
+* True if a fact certainly happened before an operation was requested. The offset of the clocks is only an estimate, so a fact from the last few
+* seconds counts only if it was already recorded, or if one of our earlier operations caused it.
+* @param operations All operations of the room, in request order.
+*/
+var precedesRequest = ({ metadata, revision }, operation, operations) => {
+	const { requestedAt } = operation;
+	if (metadata.recordedAt <= requestedAt && revision < operation.revision) return true;
+	if (metadata.occurredAt <= addMilliseconds(getVendorRequestTime(operation), -5e3)) return true;
+	const findIndex = (id) => operations.findIndex(({ operationId }) => operationId === id);
+	const causeIndex = findIndex(metadata.operationId);
+	return causeIndex >= 0 && causeIndex < findIndex(operation.operationId);
+};
 // libs/room/src/state/life-spans.ts
 /** Groups a room's timeline by broadcast, and finds what is known about the start and the end of each. */
 /** Groups sorted events by broadcast (from the room's creation to its destruction), and determines when each broadcast began and ended. */
@@ -2410,14 +2901,6 @@ var findLateChanges = (placed, spanStarts) => {
 	}
 	return late;
 };
-/**
-* The placeholder actor for an inferred owner. For example, a change from Anna to Ben shows that Anna was the owner, but not who made her
-* the owner.
-*/
-var unknownActor = {
-	kind: "system",
-	id: "unknown"
-};
 var toTrailItem = (life, span, isLate) => {
 	const { value: to, from, since, sinceWithin, until, untilWithin, link, reportedBy } = span;
 	const { timeSource, occurredAfter, claimedAt, source, imported, eventId, recordedAt, clockOffsetMs, revision } = reportedBy.fact;
@@ -2503,6 +2986,74 @@ var findUncertainOwnershipPeriods = (items) => items.flatMap((item, index) => {
 		}
 	});
 	return caveats;
+});
+/**
+* Returns the ending of each life, or undefined for one that is open.
+* @param factsByLife All entries of the timeline. A callback can follow the check that has ended its life.
+*/
+var findEndings = (spans, factsByLife, operations) => {
+	const destroys = operations.filter(({ kind }) => kind === "destroy-room");
+	return spans.map((span, index) => {
+		if (!span.end) return;
+		const ends = factsByLife.get(span.life).filter(({ summary }) => summary.type === "RoomDestroyed");
+		const callback = ends.find(({ summary }) => summary.source === "callback")?.fact;
+		if (callback) return describeReportedEnd(callback, span, destroys);
+		const finding = ends[0]?.fact;
+		const isDuringLife = (destroy) => hadBegun(span, destroy, operations) && !hadBegun(spans[index + 1], destroy, operations);
+		const candidates = destroys.filter((destroy) => mayHaveEndedUnreported(destroy) && isDuringLife(destroy));
+		const command = candidates.findLast(({ vendor }) => vendor?.errorCode === 0) ?? candidates[0];
+		return {
+			ending: command ? toCommandEnding(command, unknownActor, "ambiguous") : {
+				kind: "unknown",
+				actor: unknownActor
+			},
+			fact: finding,
+			outcomeRecordedAt: maxTimestamp(command?.answeredAt ?? "", command?.confirmation?.recordedAt ?? "")
+		};
+	});
+};
+/** True if the life had begun when the operation was requested, or if that operation's OK has revealed the life. */
+var hadBegun = (span, operation, operations) => {
+	if (!span) return false;
+	const { fact, at } = span.placed[0];
+	return span.life === 1 && fact.type !== "RoomCreated" || precedesRequest(fact, operation, operations) || isOkFinding(fact.metadata) && at <= getVendorRequestTime(operation);
+};
+var mayHaveEndedUnreported = ({ status, confirmation, hasCallback }) => (status === "accepted" || confirmation?.source === "reconciliation") && !hasCallback;
+var describeReportedEnd = (callback, { placed }, destroys) => {
+	const { actor, operationId, attribution = "unique" } = callback.metadata;
+	const command = destroys.find((destroy) => destroy.operationId === operationId);
+	if (operationId !== void 0 && command?.status !== "rejected") return {
+		ending: command ? toCommandEnding(command, actor, attribution) : {
+			kind: "command",
+			actor,
+			operationId,
+			attribution
+		},
+		fact: callback,
+		outcomeRecordedAt: ""
+	};
+	return {
+		ending: {
+			kind: classifyActor(callback, getReportedOwners(callback).to ?? placed.findLast(({ summary }) => summary.to !== void 0)?.summary.to),
+			actor
+		},
+		fact: callback,
+		outcomeRecordedAt: command?.answeredAt ?? ""
+	};
+};
+var classifyActor = ({ data, metadata: { actor } }, owner) => {
+	if ("cause" in data && data.cause === "DestroyBySystem" || actor.kind === "system" && actor.id !== unknownActor.id) return "system";
+	if (actor.kind === "system" || actor.kind === "account" && owner === void 0) return "unknown";
+	return actor.id === owner ? "owner" : "other";
+};
+var toCommandEnding = ({ operationId, requestedBy, reason, reasonErased }, actor, attribution) => ({
+	kind: "command",
+	actor,
+	operationId,
+	requestedBy,
+	...reason !== null && { reason },
+	...reasonErased && { reasonErased },
+	attribution
 });
 // libs/room/src/time/coverage.ts
 var briefRestartMs = 6e4;
@@ -2882,6 +3433,7 @@ var filterFields = {
 	roomId: optionalString,
 	account: optionalString,
 	subject: optionalString,
+	owner: optionalString,
 	from: optionalString,
 	to: optionalString,
 	types: optionalStrings
@@ -2922,6 +3474,29 @@ var endFields = {
 	leaves: optionalString,
 	seal: optionalString
 };
+// libs/audit/src/export/verify/takedowns.ts
+/** @param calls The room's destroy requests, and their outcomes. */
+var findTakedowns = (roomId, facts, calls) => {
+	const timeline = buildRoomTimeline(facts, summarizeFact);
+	const spans = groupByRoomLife(timeline);
+	const endings = findEndings(spans, Map.groupBy(timeline, ({ life }) => life), calls.length > 0 ? foldOperations(facts, calls) : []);
+	return spans.flatMap(({ end, placed }, index) => {
+		const { ending, fact } = endings[index] ?? {};
+		if (!end || ending?.kind !== "command" && ending?.kind !== "other") return [];
+		const within = "untilWithin" in end ? end.untilWithin : void 0;
+		const owner = placed.map((entry) => getReportedOwners(entry.fact).to).findLast((account) => account !== void 0);
+		const at = "until" in end ? end.until : end.untilWithin.by;
+		return [{
+			...ending,
+			roomId,
+			at,
+			within,
+			owner,
+			eventId: fact?.id,
+			imported: fact !== void 0 && isImported(fact)
+		}];
+	});
+};
 // libs/audit/src/export/verify/comparison/row-marks.ts
 var rowMarks = ["rewritten", "added"];
 var listBounds = (bounds) => bounds ? [bounds.after, bounds.by] : [];
@@ -2960,6 +3535,10 @@ var createRowMarker = (roomId, facts, context) => {
 				...markTimes(times)
 			]);
 		},
+		markTakedown: ({ eventId, operationId }) => {
+			const fact = factsById.get(eventId);
+			return toDistinctMarks([markFact(fact), markRequest(operationId, fact)]);
+		},
 		/** @param previousEventId The fact that named the previous owner. The row rests on it unless a callback reported that owner again. */
 		markChange: ({ eventId, operationId, sinceWithin }, previousEventId) => {
 			const fact = factsById.get(eventId);
@@ -2976,11 +3555,19 @@ var createRowMarker = (roomId, facts, context) => {
 // libs/audit/src/export/verify/owner-changes.ts
 /** Bounds the verifier's memory. A larger export is still verified, but its owner changes are not listed. */
 var defaultMaxEvents = 1e5;
-/** Collects the events that name owners, and lists the owner changes that they show. It uses the same rules as the owner trail. */
+var requestTypes = ["OwnerChangeRequested", "RoomDestructionRequested"];
+var appendTo = (itemsByRoom, roomId, item) => {
+	const items = itemsByRoom.get(roomId) ?? [];
+	items.push(item);
+	itemsByRoom.set(roomId, items);
+};
+/** Collects the events that name owners, and lists the owner changes and takedowns that they show. It uses the ledger's own rules. */
 var createOwnerChangeCollector = (maxEvents = defaultMaxEvents) => {
 	const factsByRoom = /* @__PURE__ */ new Map();
 	const linesByFact = /* @__PURE__ */ new Map();
 	const requestsByOperation = /* @__PURE__ */ new Map();
+	const destroyCallsByRoom = /* @__PURE__ */ new Map();
+	const destroyIds = /* @__PURE__ */ new Set();
 	let eventCount = 0;
 	const createMarkerContext = (comparison, filter) => ({
 		comparison,
@@ -2990,23 +3577,33 @@ var createOwnerChangeCollector = (maxEvents = defaultMaxEvents) => {
 	});
 	return {
 		add: (content, line) => {
-			const event = (ownerFactTypes.has(content.type) || content.type === "OwnerChangeRequested") && eventCount <= maxEvents ? parseRoomEvent(content) : void 0;
+			const isDestroyOutcome = isRequestOrOutcome(content) && destroyIds.has(getField(content.data, "operationId"));
+			const event = (ownerFactTypes.has(content.type) || requestTypes.includes(content.type) || isDestroyOutcome) && eventCount <= maxEvents ? parseRoomEvent(content) : void 0;
 			if (!event) return;
 			eventCount += 1;
+			const roomId = parseRoomStreamName(content.stream);
 			if (isFact(event)) {
-				const roomId = parseRoomStreamName(content.stream);
+				const data = {
+					...getReportedOwners(event),
+					...event.type === "RoomDestroyed" && { cause: event.data.cause }
+				};
 				const fact = toInMemoryFact({
 					...event,
-					data: getReportedOwners(event)
+					data
 				});
-				const facts = factsByRoom.get(roomId) ?? [];
-				facts.push(fact);
-				factsByRoom.set(roomId, facts);
+				appendTo(factsByRoom, roomId, fact);
 				linesByFact.set(fact, line);
-			} else if (event.type === "OwnerChangeRequested" && !requestsByOperation.has(event.data.operationId)) requestsByOperation.set(event.data.operationId, {
-				data: event.data,
-				line
-			});
+				return;
+			}
+			if (isRequest(event)) {
+				if (requestsByOperation.has(event.data.operationId)) return;
+				requestsByOperation.set(event.data.operationId, {
+					data: event.data,
+					line
+				});
+			}
+			if (event.type === "RoomDestructionRequested") destroyIds.add(event.data.operationId);
+			if (event.type !== "OwnerChangeRequested") appendTo(destroyCallsByRoom, roomId, event);
 		},
 		/** @param statement Its owners, and its changes that no callback reported, replace those that the events show. */
 		summarize: (filter, statement = {}, comparison) => {
@@ -3043,7 +3640,12 @@ var createOwnerChangeCollector = (maxEvents = defaultMaxEvents) => {
 			})).filter(({ marks }) => marks.length > 0);
 			const { uncomparedRooms, backdatedRooms, backdatedFacts } = comparison?.summary ?? {};
 			const changedRooms = rooms.filter(({ roomId }) => uncomparedRooms?.has(roomId) || !backdatedFacts?.length && backdatedRooms?.has(roomId));
+			const takedowns = rooms.flatMap(({ roomId, facts }) => findTakedowns(roomId, facts, destroyCallsByRoom.get(roomId) ?? [])).toSorted((a, b) => compareStrings(a.at, b.at)).map((takedown) => ({
+				...takedown,
+				marks: markers.get(takedown.roomId)?.markTakedown(takedown)
+			}));
 			return {
+				takedowns: filter.types?.includes("RoomDestroyed") === false ? void 0 : takedowns,
 				markedOwners: filter.roomId === void 0 && hasConsecutiveFacts(filter) ? changedRooms.flatMap(listMarkedOwners) : [],
 				changes: changes.toSorted((a, b) => compareStrings(a.at, b.at)).map((change) => ({
 					...change,
@@ -3061,7 +3663,7 @@ var createOwnerChangeCollector = (maxEvents = defaultMaxEvents) => {
 	};
 };
 /** True if the filter skips no event between two that it selects. Otherwise, a skipped event would look like an unreported change. */
-var hasConsecutiveFacts = ({ account, subject, types = [...ownerFactTypes] }) => account === void 0 && subject === void 0 && [...ownerFactTypes].every((type) => types.includes(type));
+var hasConsecutiveFacts = ({ account, subject, owner, types = [...ownerFactTypes] }) => (account ?? subject ?? owner) === void 0 && [...ownerFactTypes].every((type) => types.includes(type));
 var hasWholeTrails = (filter) => hasConsecutiveFacts(filter) && filter.from === void 0;
 var getTrailPeriod = (facts) => {
 	const timeline = buildRoomTimeline(facts, summarizeFact);
@@ -5076,20 +5678,53 @@ var buildRow = (change, wording) => {
 		roomId,
 		from ?? (lastKnownOwner === void 0 ? say("unknown") : say("last-known", { owner: lastKnownOwner })),
 		to,
-		describeAuthor(change, wording),
+		describeAuthor({
+			...change,
+			requestedBy: request?.requestedBy
+		}, wording),
+		remarks.filter(Boolean).join(" ")
+	];
+};
+var takedownColumnTitles = [
+	"column-time",
+	"column-room",
+	"column-owner",
+	"column-ended-by",
+	"column-remarks"
+];
+var buildTakedownTable = (takedowns, wording) => ({
+	columns: takedownColumnTitles.map((code) => wording.say(code)),
+	rows: takedowns.map((takedown) => buildTakedownRow(takedown, wording))
+});
+var buildTakedownRow = (takedown, wording) => {
+	const { at, within, roomId, owner, imported, reason, reasonErased } = takedown;
+	const { say, formatTime, formatBounds } = wording;
+	const remarks = [
+		...describeMarks(takedown, wording),
+		within && say("unreported-end"),
+		imported && say("imported"),
+		reason && say("reason", { reason }),
+		reasonErased && say("reason-erased")
+	];
+	return [
+		within ? formatBounds(within) : formatTime(at),
+		roomId,
+		owner ?? say("unknown"),
+		describeAuthor(takedown, wording),
 		remarks.filter(Boolean).join(" ")
 	];
 };
 var getOperator = ({ actor }) => actor?.kind === "system" ? void 0 : actor?.id;
-var describeAuthor = (change, { say }) => {
-	if (!change.request) return getOperator(change) ?? say("unknown");
-	const { onBehalfOf } = change.request.requestedBy;
-	const id = formatCredential(change.request.requestedBy);
+var describeAuthor = (author, { say }) => {
+	const { requestedBy, attribution } = author;
+	if (!requestedBy) return getOperator(author) ?? say("unknown");
+	const { onBehalfOf } = requestedBy;
+	const id = formatCredential(requestedBy);
 	const requester = onBehalfOf === void 0 ? id : say("on-behalf-of", {
 		id,
 		onBehalfOf
 	});
-	return say(change.attribution === "ambiguous" ? "probably-requested-by" : "requested-by", { requester });
+	return say(attribution === "ambiguous" ? "probably-requested-by" : "requested-by", { requester });
 };
 /** Except for `remarks`, the names match those of `GET /v1/owner-changes?format=csv`, so that an auditor can compare the two files. */
 var csvColumns = {
@@ -5394,6 +6029,7 @@ var messageCatalogs = {
 		"title-scope": "此文件的范围",
 		"all-rooms": "房间：全部",
 		"one-room": "房间：{roomId}",
+		"one-owner": "仅限此账号担任过房主的直播场次：{owner}",
 		"one-account": "仅限与此账号有关的事件：{account}",
 		period: "时段：自 {from} 至 {to}（{zone}）",
 		"first-record": "第一条记录",
@@ -5446,6 +6082,10 @@ var messageCatalogs = {
 		"column-from": "原房主",
 		"column-to": "新房主",
 		"column-by": "操作者",
+		"title-takedowns": "关停：{count} 次",
+		"column-owner": "最后的房主",
+		"column-ended-by": "结束者",
+		"unreported-end": "没有回调上报此次结束。",
 		"column-remarks": "备注",
 		unknown: "未知",
 		"last-known": "{owner}（最后已知）",
@@ -5509,7 +6149,7 @@ var formatLocalTime = (unixMs, zone) => {
 	return `${new Date(unixMs + offsetMs).toISOString().replace(/T(.{8}).*/, " $1")} ${offsetMs < 0 ? "-" : "+"}${new Date(Math.abs(offsetMs)).toISOString().slice(11, 16)}`;
 };
 // libs/audit/src/export/verify/report/report.ts
-/** @param maxRows Limits the lists of owners, owner changes, backdated facts, and rooms. */
+/** @param maxRows Limits the lists of owners, owner changes, takedowns, backdated facts, and rooms. */
 var buildReport = (verdict, language, maxRows = 1e400) => {
 	const wording = createWording(language, verdict.statement.zone);
 	const { say, format } = wording;
@@ -5556,6 +6196,7 @@ var buildReport = (verdict, language, maxRows = 1e400) => {
 				paragraphs: [say("fingerprint", { fingerprint }), say("compare-fingerprint")]
 			},
 			...buildChangesSection(verdict, wording, maxRows),
+			...buildTakedownsSection(verdict, wording, maxRows),
 			{
 				kind: "details",
 				title: say("title-details"),
@@ -5577,7 +6218,7 @@ var buildComparisonSections = (verdict, wording, maxRows) => {
 	}] : [summary];
 };
 var describeScope = ({ filter, statement, comparison }, { say, formatTime, zone }) => {
-	const { roomId, from, to, account = filter.subject } = filter;
+	const { roomId, owner, from, to, account = filter.subject } = filter;
 	const period = {
 		from: from ? formatTime(from) : say("first-record"),
 		to: to ? formatTime(to) : say("export-time"),
@@ -5586,6 +6227,7 @@ var describeScope = ({ filter, statement, comparison }, { say, formatTime, zone 
 	return [
 		roomId === void 0 ? say("all-rooms") : say("one-room", { roomId }),
 		account && say("one-account", { account }),
+		owner && say("one-owner", { owner }),
 		say("period", period),
 		statement.createdAt && say("created", { time: formatTime(statement.createdAt) }),
 		comparison ? void 0 : say("no-comparison")
@@ -5639,6 +6281,16 @@ var buildChangesSection = ({ ownerChanges }, wording, maxRows) => {
 		title: wording.say("title-changes", { count: changes.length }),
 		table: changes.length > 0 ? buildOwnerTable(changes.slice(0, maxRows), wording) : void 0,
 		paragraphs: describeOmitted(changes, maxRows, wording)
+	}];
+};
+var buildTakedownsSection = ({ ownerChanges, filter }, wording, maxRows) => {
+	const takedowns = ownerChanges?.takedowns;
+	if (!takedowns || takedowns.length === 0 && filter.owner === void 0) return [];
+	return [{
+		kind: "takedowns",
+		title: wording.say("title-takedowns", { count: takedowns.length }),
+		table: takedowns.length > 0 ? buildTakedownTable(takedowns.slice(0, maxRows), wording) : void 0,
+		paragraphs: describeOmitted(takedowns, maxRows, wording)
 	}];
 };
 var listDetails = (verdict, wording) => {

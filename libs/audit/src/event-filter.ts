@@ -16,6 +16,8 @@ export interface ExportFilter {
    * determined from a single event. The service selects these events itself.
    */
   readonly subject?: string
+  /** Selects the broadcasts that this account owned, with their commands. Like `subject`, the service selects these events itself. */
+  readonly owner?: string
   /** Matches events whose `occurredAt` is at or after this time: an RFC 3339 UTC timestamp with milliseconds. */
   readonly from?: string
   /** Matches events whose `occurredAt` is before this time. */

@@ -90,10 +90,10 @@ withRequiredPrograms(['python3'], 'the evidence download', () => {
       ({ pendingOperations }) => pendingOperations.length === 0,
     )
 
-    const { verify, read } = await download({ roomId: 'silent' })
+    const { stdout } = (await download({ roomId: 'silent' })).verify()
     expect((await steps.getOwners('silent')).items[1]).toMatchObject({ to: 'ben', reason: 'T-1', attribution: 'ambiguous' })
-    expect(listRows(verify().stdout)).toEqual([expect.stringMatching(/\|ben\|Probably.* all for support\|.*Reason: "T-1"/)])
-    expect(read('export.ndjson')).toMatch(/RoomDestructionRequested.*T-2/)
+    expect(listRows(stdout)).toEqual([expect.stringMatching(/\|ben\|Probably.* all for support\|.*Reason: "T-1"/)])
+    expect(stdout).toMatch(/Takedowns: 1[^]*silent +ben +Probably credential all for moderator .*Reason: "T-2"/)
   })
 
   it("does not let the enclosed checkpoint pass for the auditor's own", async () => {

@@ -34,6 +34,7 @@ export const routes = {
   listBroadcasts: { method: 'get', path: '/v1/broadcasts', mediaTypes: ['application/json', 'text/csv'], field: 'items' },
   sumBroadcasts: { method: 'get', path: '/v1/broadcasts/summary', mediaTypes: ['application/json', 'text/csv'], field: 'items' },
   getBroadcastSeries: { method: 'get', path: '/v1/broadcasts/series', field: 'items' },
+  listAuditBroadcasts: { method: 'get', path: '/v1/audit/broadcasts', mediaTypes: ['application/json', 'text/csv'], field: 'items' },
   listOnAir: { method: 'get', path: '/v1/rooms/{roomId}/on-air', field: 'items' },
   listCoverageGaps: { method: 'get', path: '/v1/coverage', field: 'since' },
   declareCoverageGap: { method: 'post', path: '/v1/coverage', body: { except: [] }, field: 'from' },

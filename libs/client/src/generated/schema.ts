@@ -426,7 +426,7 @@ export interface paths {
       cookie?: never
     }
     /**
-     * Summarize broadcasts by owner, day, room, or owner and day
+     * Summarize broadcasts by owner, day, room, owner and day, ending, or category
      * @description The time that a room was open is split across the days it spans and the accounts that owned the room. The vendor's audience statistics are attributed to the day the broadcast ended and to the account that owned the room the longest.
      */
     get: operations['sumBroadcasts']
@@ -446,10 +446,30 @@ export interface paths {
       cookie?: never
     }
     /**
-     * Get the number of open rooms over time
+     * Get the numbers of open rooms and of owner changes over time
      * @description A broadcast counts for the period that its `secondsAtLeast` covers. `seconds` adds up to the summary for the same range and filters.
      */
     get: operations['getBroadcastSeries']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/audit/broadcasts': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * List broadcasts with who ended them, and record the request in the access log
+     * @description The same list as `GET /v1/broadcasts`. With `owner` and `ending=command,other`, it has every takedown of a host's rooms.
+     */
+    get: operations['listAuditBroadcasts']
     put?: never
     post?: never
     delete?: never
@@ -666,7 +686,7 @@ export interface paths {
     }
     /**
      * Download everything that an outside auditor needs, as a ZIP file
-     * @description The file contains an export, the public key, the checkpoint, the offline verifier, and instructions. With a room or a period, the export has the matching facts, requests, and outcomes. Without either, it is the whole ledger.
+     * @description The file contains an export, the public key, the checkpoint, the offline verifier, and instructions. With a room, an account, or a period, the export has the matching facts, requests, and outcomes. Without any, it is the whole ledger.
      */
     get: operations['getEvidence']
     put?: never
@@ -3243,6 +3263,27 @@ export interface components {
        */
       endedBy: 'reconciliation' | 'left-seat' | 'offline' | 'room-ended' | null
     }
+    /** @description Who ended a broadcast, and why. */
+    Ending: {
+      /**
+       * @description - `owner`: the account that owned the room at that time. - `command`: a command through this service, also if its callback was lost. - `other`: another account, such as another program's admin account. - `system`: the vendor's auto-destroy rules. - `unknown`: the end was not reported, or the record does not show whether its actor owned the room.
+       * @enum {string}
+       */
+      kind: 'owner' | 'command' | 'system' | 'other' | 'unknown'
+      /** @description The operator that the destroy callback names. Without one, this is the system actor `unknown`. */
+      actor: components['schemas']['Actor']
+      /** @description Present for a command. */
+      operationId?: string
+      requestedBy?: components['schemas']['Requester']
+      reason?: string
+      /** @description Present if a reason was given, and an erasure has removed it. */
+      reasonErased?: boolean
+      /**
+       * @description `ambiguous` if the command is only the probable cause.
+       * @enum {string}
+       */
+      attribution?: 'unique' | 'ambiguous'
+    }
     /** @description A period of a broadcast with a single owner. `account` is `null` if the owner is unknown. */
     OwnerTime: {
       account: string | null
@@ -3295,6 +3336,10 @@ export interface components {
       secondsInRange?: number
       /** @description True if the broadcast ended after `from` and no later than `to`, so its `statistics` count toward the requested time range. Present only if the request specifies `from` or `to`. */
       totalsInRange?: boolean
+      /** @description How long the requested owners are known to have owned the room within the requested time range. It adds up to `seconds` of their summary. Present only if the request specifies `owner`. */
+      ownerSeconds?: number
+      /** @description True if the summary of the requested owners and time range counts this broadcast's `statistics`. Present only with `owner`. */
+      ownerHasTotals?: boolean
       roomId: string
       life: number
       /** @description The last known name of the room. */
@@ -3309,8 +3354,12 @@ export interface components {
       endedWithin?: components['schemas']['Within']
       /** @description How long the room was open, in seconds. It is `null` while the broadcast is live, or if its exact start or end is unknown. */
       seconds: number | null
-      /** @description The vendor's reason for destroying the room, or `null` if none was reported. `Superseded` means that the destroy callback was lost and the room ID was reused. */
+      /** @description The vendor's reason for destroying the room, or `null` if none was reported. The vendor sends `DestroyByUser` for any account or program, and `DestroyBySystem` for its auto-destroy rules. `Superseded` means that the destroy callback was lost and the room ID was reused. */
       cause: string | null
+      /** @description Who ended the broadcast. It is `null` while the broadcast is live. */
+      ending: null | components['schemas']['Ending']
+      /** @description The last known categories of the room, or `null` if none were reported. */
+      category: number[] | null
       owners: components['schemas']['OwnerTime'][]
       statistics: null | components['schemas']['Statistics']
       /** @enum {string|null} */
@@ -3380,15 +3429,18 @@ export interface components {
        */
       coveredSince?: string
     }
-    /** @description The totals of a group of broadcasts. */
+    /** @description The totals of a group of broadcasts. Durations and the vendor's statistics add up over adjacent periods, and so does `withoutStatistics`. The other counts do not, because a broadcast counts in every period that it touches. To count broadcasts over time, use the series. */
     BroadcastSum: {
-      /** @description The account, room ID, day, or `DAY/ACCOUNT` of this group. With `by=owner`, time with an unknown owner is grouped under `null`. */
+      /** @description The account, room ID, day, `DAY/ACCOUNT`, kind of ending, or category of this group. It is `null` for time with an unknown owner, for the ending of live broadcasts, and for broadcasts without a category. A broadcast counts in each of its categories. */
       key: string | null
       /** @description The account of this group, or `null` if the owner is unknown. Present only with `by=owner-day`. */
       account?: string | null
       /** @description The date of this group. Present only with `by=owner-day`. */
       day?: string
-      /** Format: int64 */
+      /**
+       * Format: int64
+       * @description The number of broadcasts that touch this group. One that spans midnight counts on both days, so do not add up days.
+       */
       broadcasts: number
       /** @description How long the rooms are known to have been open, in seconds. */
       seconds: number
@@ -3403,7 +3455,10 @@ export interface components {
       giftsSent: number
       /** Format: int64 */
       giftCoins: number
-      /** Format: int64 */
+      /**
+       * Format: int64
+       * @description Each broadcast counts its own senders, so an account counts again in each broadcast.
+       */
       giftSenders: number
       /** Format: int64 */
       likes: number
@@ -3491,7 +3546,7 @@ export interface components {
        */
       coveredSince?: string
     }
-    /** @description The broadcasts during one step of a time series. */
+    /** @description The broadcasts during one step of a time series. Every figure adds up over a longer period, except `peakOpen`. */
     SeriesItem: {
       /**
        * Format: date-time
@@ -3510,11 +3565,16 @@ export interface components {
       ended: number
       /**
        * Format: int64
-       * @description The largest number of rooms that were open at one moment.
+       * @description The largest number of rooms that were open at one moment. For a longer period, take the maximum.
        */
       peakOpen: number
       /** @description How long the rooms are known to have been open during the step, in seconds. With `owner`, only that owner's time counts. */
       seconds: number
+      /**
+       * Format: int64
+       * @description The number of items of `GET /v1/owner-changes` in the step. With `owner`, only changes from or to that owner count.
+       */
+      ownerChanges: number
     }
     BroadcastSeries: {
       /** @description One item per step, including the steps without broadcasts. */
@@ -3523,7 +3583,7 @@ export interface components {
        * @description The step that `step=auto` selected.
        * @enum {string}
        */
-      step?: 'day' | 'minute' | 'hour'
+      step?: 'day' | 'minute' | 'hour' | 'week' | 'month'
       /** @description Present if nothing matched, and a filter seems to list several IDs in one value. */
       hint?: string
       /**
@@ -4260,7 +4320,7 @@ export interface components {
        * @description What `authid` identifies: a vendor account, a credential for this service or the vendor's REST API, the vendor's own system, or an unknown actor.
        * @enum {string}
        */
-      authtype: 'system' | 'app_user' | 'api_key' | 'unknown'
+      authtype: 'system' | 'unknown' | 'app_user' | 'api_key'
       /** @description The actor's ID. */
       authid: string
       /** @description The room ID. Use it as the partition key to keep each room's events in order. */
@@ -7668,9 +7728,7 @@ export interface operations {
         zone?: string
         /** @description Rounds each duration to a whole second. Spreadsheets in languages with a decimal comma misread fractions. */
         wholeSeconds?: boolean
-        /** @description Only broadcasts with this status. Default: both. */
-        status?: 'live' | 'ended'
-        /** @description Only broadcasts that ended for this reason. Use a reason reported by the vendor, or `Superseded`. */
+        /** @description Only broadcasts that ended for this reason: `DestroyByUser` or `DestroyBySystem` from the vendor, or `Superseded`. `ending` tells hosts from staff. */
         cause?: string
         /** @description Only broadcasts with an event recorded at or after this time. Unix milliseconds are also accepted. */
         recordedSince?: string
@@ -7678,6 +7736,14 @@ export interface operations {
         sort?: 'startedAt' | 'seconds' | 'viewers' | 'coins' | '-startedAt' | '-seconds' | '-viewers' | '-coins'
         /** @description Adds `ownerships`, `ownerChanges`, and `onAirPeriods` to each item, except in CSV. */
         include?: 'details'
+        /** @description Only broadcasts with this status. Default: both. */
+        status?: 'live' | 'ended'
+        /** @description Only broadcasts with one of these kinds of `ending`. Takedowns are `command,other`. Comma-separated: owner, command, other, system, unknown. */
+        ending?: string
+        /** @description Only broadcasts that ended after this time. If the end is known only within bounds, the upper bound counts. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
+        endedFrom?: string
+        /** @description Only broadcasts that ended at or before this time. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
+        endedTo?: string
         /** @description `json` (the default) returns one page. `csv` returns all matches as one file. */
         format?: 'json' | 'csv'
         /** @description Starts the CSV file with a byte order mark, so that Excel reads it as UTF-8. */
@@ -7726,6 +7792,18 @@ export interface operations {
            *           "endedAt": "2026-03-26T17:29:16.000Z",
            *           "seconds": 1,
            *           "cause": null,
+           *           "ending": {
+           *             "kind": "owner",
+           *             "actor": {
+           *               "kind": "account",
+           *               "id": "alice"
+           *             },
+           *             "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
+           *             "reason": "Handed over for the evening"
+           *           },
+           *           "category": [
+           *             7
+           *           ],
            *           "owners": [
            *             {
            *               "account": "bob",
@@ -7785,6 +7863,14 @@ export interface operations {
         zone?: string
         /** @description Rounds each duration to a whole second. Spreadsheets in languages with a decimal comma misread fractions. */
         wholeSeconds?: boolean
+        /** @description Only broadcasts with this status. Default: both. */
+        status?: 'live' | 'ended'
+        /** @description Only broadcasts with one of these kinds of `ending`. Takedowns are `command,other`. Comma-separated: owner, command, other, system, unknown. */
+        ending?: string
+        /** @description Only broadcasts that ended after this time. If the end is known only within bounds, the upper bound counts. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
+        endedFrom?: string
+        /** @description Only broadcasts that ended at or before this time. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
+        endedTo?: string
         /** @description `json` (the default) returns one page. `csv` returns all matches as one file. */
         format?: 'json' | 'csv'
         /** @description Starts the CSV file with a byte order mark, so that Excel reads it as UTF-8. */
@@ -7792,7 +7878,7 @@ export interface operations {
         /** @description `spreadsheet` (the default) writes an ID that resembles a number or a date as `="0042"`, so that it opens unchanged. `plain` writes `0042`, for programs. Both guard against formulas. CSV only. */
         ids?: 'spreadsheet' | 'plain'
         /** @description How to group the totals. `owner-day` returns one item per account and day, which is useful for pay statements. Default: owner. */
-        by?: 'owner' | 'day' | 'room' | 'owner-day'
+        by?: 'owner' | 'day' | 'room' | 'owner-day' | 'ending' | 'category'
         /** @description Maximum number of items to return, from 1 to 500. Default: 500, or all items with `format=csv`. */
         limit?: number
         /** @description The `nextCursor` of the previous page. */
@@ -7916,8 +8002,8 @@ export interface operations {
         from: string
         /** @description The end of the last step. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
         to: string
-        /** @description Steps begin at each full minute, hour, or day in `zone`. At most 2000 steps. `auto` selects the smallest step within that limit. */
-        step: 'minute' | 'hour' | 'day' | 'auto'
+        /** @description Steps begin at each full minute, hour, day, Monday, or month in `zone`. At most 2000 steps. `auto` selects the smallest step within that limit. */
+        step: 'minute' | 'hour' | 'day' | 'week' | 'month' | 'auto'
       }
       header?: {
         /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
@@ -7948,12 +8034,152 @@ export interface operations {
            *           "started": 1,
            *           "ended": 1,
            *           "peakOpen": 1,
-           *           "seconds": 1
+           *           "seconds": 1,
+           *           "ownerChanges": 1
            *         }
            *       ]
            *     }
            */
           'application/json': components['schemas']['BroadcastSeries']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  listAuditBroadcasts: {
+    parameters: {
+      query?: {
+        /** @description A `position` from an earlier response. The request waits up to 5 s for the write at that position to become visible. */
+        minPosition?: string
+        /** @description Maximum number of items to return, from 1 to 500. */
+        limit?: number
+        /** @description The `nextCursor` of the previous page. */
+        cursor?: string
+        /** @description Only broadcasts that had not ended by this time. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
+        from?: string
+        /** @description Only broadcasts that started before this time. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
+        to?: string
+        /** @description Only broadcasts that this account owned for at least part of the time. Repeat the parameter up to 100 times to match any of the values. */
+        owner?: string | string[]
+        /** @description Only broadcasts in this room. Repeat the parameter up to 100 times to match any of the values. */
+        roomId?: string | string[]
+        /** @description Only broadcasts whose `secondsAtLeast` is at least this value. */
+        minSeconds?: number
+        /** @description The time zone that determines when each day begins: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
+        zone?: string
+        /** @description Rounds each duration to a whole second. Spreadsheets in languages with a decimal comma misread fractions. */
+        wholeSeconds?: boolean
+        /** @description Only broadcasts that ended for this reason: `DestroyByUser` or `DestroyBySystem` from the vendor, or `Superseded`. `ending` tells hosts from staff. */
+        cause?: string
+        /** @description Only broadcasts with an event recorded at or after this time. Unix milliseconds are also accepted. */
+        recordedSince?: string
+        /** @description The sort field. Prefix it with `-` for descending order. Default: -startedAt. */
+        sort?: 'startedAt' | 'seconds' | 'viewers' | 'coins' | '-startedAt' | '-seconds' | '-viewers' | '-coins'
+        /** @description Adds `ownerships`, `ownerChanges`, and `onAirPeriods` to each item, except in CSV. */
+        include?: 'details'
+        /** @description Only broadcasts with this status. Default: both. */
+        status?: 'live' | 'ended'
+        /** @description Only broadcasts with one of these kinds of `ending`. Takedowns are `command,other`. Comma-separated: owner, command, other, system, unknown. */
+        ending?: string
+        /** @description Only broadcasts that ended after this time. If the end is known only within bounds, the upper bound counts. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
+        endedFrom?: string
+        /** @description Only broadcasts that ended at or before this time. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
+        endedTo?: string
+        /** @description `json` (the default) returns one page. `csv` returns all matches as one file. */
+        format?: 'json' | 'csv'
+        /** @description Starts the CSV file with a byte order mark, so that Excel reads it as UTF-8. */
+        bom?: boolean
+        /** @description `spreadsheet` (the default) writes an ID that resembles a number or a date as `="0042"`, so that it opens unchanged. `plain` writes `0042`, for programs. Both guard against formulas. CSV only. */
+        ids?: 'spreadsheet' | 'plain'
+        /** @description Adds `total`, the number of matches on all pages. */
+        count?: boolean
+      }
+      header?: {
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
+          'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Resolved-Gaps': components['headers']['Ledger-Resolved-Gaps']
+          'Ledger-Coverage-Period': components['headers']['Ledger-Coverage-Period']
+          'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "items": [
+           *         {
+           *           "secondsAtLeast": 1,
+           *           "onAirWarnings": [
+           *             "owner-never-seated"
+           *           ],
+           *           "includesIdleTime": true,
+           *           "overlapsGap": true,
+           *           "roomId": "live-42",
+           *           "life": 1,
+           *           "roomName": "Evening show",
+           *           "status": "live",
+           *           "startedAt": "2026-03-26T17:29:16.000Z",
+           *           "endedAt": "2026-03-26T17:29:16.000Z",
+           *           "seconds": 1,
+           *           "cause": null,
+           *           "ending": {
+           *             "kind": "owner",
+           *             "actor": {
+           *               "kind": "account",
+           *               "id": "alice"
+           *             },
+           *             "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
+           *             "reason": "Handed over for the evening"
+           *           },
+           *           "category": [
+           *             7
+           *           ],
+           *           "owners": [
+           *             {
+           *               "account": "bob",
+           *               "since": "2026-03-26T17:29:16.000Z",
+           *               "until": null,
+           *               "seconds": 1
+           *             }
+           *           ],
+           *           "statistics": null,
+           *           "statisticsSource": null,
+           *           "uncertain": true,
+           *           "recordedAt": "2026-03-26T17:29:16.000Z",
+           *           "onAir": [
+           *             {
+           *               "account": "bob",
+           *               "seconds": 1
+           *             }
+           *           ],
+           *           "onAirSeconds": 1
+           *         }
+           *       ],
+           *       "nextCursor": null
+           *     }
+           */
+          'application/json': components['schemas']['BroadcastsPage']
+          /**
+           * @example roomId,life,roomName,status
+           *     morning-show,3,Morning show,ended
+           */
+          'text/csv': string
         }
       }
       400: components['responses']['invalid-request']
@@ -8609,6 +8835,8 @@ export interface operations {
         zone?: string
         /** @description Only events of this room. Returns 404 if the room is not in the ledger. */
         roomId?: string
+        /** @description Only the broadcasts that this account owned for at least part of the time, with their commands. */
+        account?: string
         /** @description The full text of an earlier checkpoint. The evidence then proves that the log grew from that checkpoint. */
         checkpoint?: string
         /** @description `owner-changes` discloses only owner changes and the requests for them. Default: `all`. */

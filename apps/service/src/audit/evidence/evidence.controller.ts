@@ -23,7 +23,7 @@ export class EvidenceController {
   @ApiOperation({
     summary: 'Download everything that an outside auditor needs, as a ZIP file',
     description:
-      'The file contains an export, the public key, the checkpoint, the offline verifier, and instructions. With a room or a period, the export has the matching facts, requests, and outcomes. Without either, it is the whole ledger.',
+      'The file contains an export, the public key, the checkpoint, the offline verifier, and instructions. With a room, an account, or a period, the export has the matching facts, requests, and outcomes. Without any, it is the whole ledger.',
   })
   async getEvidence(@Query() query: GetEvidenceDto, @Req() request: AuthenticatedRequest, @Res() reply: FastifyReply): Promise<void> {
     const { size, lines, files } = unwrapOrThrow(await this.queryBus.execute(new GetEvidenceQuery(query)))

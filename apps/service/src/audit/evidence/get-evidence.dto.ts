@@ -7,6 +7,9 @@ export class GetEvidenceDto extends PeriodDto {
   @OptionalRoomId('Only events of this room. Returns 404 if the room is not in the ledger.')
   roomId?: string
 
+  @OptionalString(200, 'Only the broadcasts that this account owned for at least part of the time, with their commands.')
+  account?: string
+
   @OptionalString(2000, 'The full text of an earlier checkpoint. The evidence then proves that the log grew from that checkpoint.')
   checkpoint?: string
 

@@ -1,16 +1,17 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryBus, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
+import { yieldIfBusy } from '#async'
 import { parseUnverifiedCheckpoint, readRegisteredSigningKeys, verifyCheckpoint, type AuditLog, type NoteVerifier } from '#audit'
 import { readVerifierPage, readVerifierScript, type StatedOwnerChange } from '#audit/export'
 import { evidenceFileNames as names, normalizeNote } from '#audit/export/verify'
-import type { RoomIndex } from '#index'
-import { isRefusal } from '#ledger'
-import { roomEventTypes } from '#room'
+import type { IndexedOwnerChange, RoomIndex } from '#index'
+import { isRefusal, type RoomLedger } from '#ledger'
+import { listEventIdsOfLives, roomEventTypes } from '#room'
 import type { EventStore } from '#store'
-import type { ApiErrorResult } from '../../common/errors/refusals.js'
+import { unwrapOrThrow, type ApiErrorResult } from '../../common/errors/refusals.js'
 import { readAllPages } from '../../common/streaming/read-all-pages.js'
 import { ReadConsistencyService } from '../../infrastructure/read-consistency.service.js'
-import { AUDIT_LOG, EVENT_STORE, ROOM_INDEX } from '../../infrastructure/tokens.js'
+import { AUDIT_LOG, EVENT_STORE, ROOM_INDEX, ROOM_LEDGER } from '../../infrastructure/tokens.js'
 import type { GetEvidenceDto } from './get-evidence.dto.js'
 import { writeInstructions } from './instructions.js'
 import { invalidFieldError } from '../validation.js'
@@ -34,13 +35,14 @@ export class GetEvidenceHandler implements IQueryHandler<GetEvidenceQuery> {
     @Inject(EVENT_STORE) private readonly store: EventStore,
     @Inject(AUDIT_LOG) private readonly auditLog: AuditLog,
     @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
+    @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
     private readonly readConsistency: ReadConsistencyService,
     private readonly checkpoints: CheckpointsService,
     private readonly queryBus: QueryBus,
   ) {}
 
   async execute({ options }: GetEvidenceQuery): Promise<Evidence | ApiErrorResult> {
-    const { roomId, from, to, zone, checkpoint, content, script: hasScript = true } = options
+    const { roomId, account, from, to, zone, checkpoint, content, script: hasScript = true } = options
     const keys = await readRegisteredSigningKeys(this.store)
     const verifiers = keys.map(({ verifier }) => verifier)
     const earlierNote = checkpoint === undefined ? undefined : normalizeNote(checkpoint)
@@ -49,9 +51,11 @@ export class GetEvidenceHandler implements IQueryHandler<GetEvidenceQuery> {
       return earlier
     }
 
-    const listUnreportedChanges = content === 'owner-changes' ? () => this.listUnreportedChanges(options) : undefined
+    const listUnreportedChanges =
+      content === 'owner-changes' || account !== undefined ? () => this.listUnreportedChanges(options) : undefined
+    const ownedBy = account === undefined ? undefined : { owner: account, listEventIds: () => this.listOwnedEventIds(options) }
     const selection = { roomId, from, to, types: selectTypes(options), consistentWith: earlier?.size }
-    const exported = await this.queryBus.execute(new ExportEventsQuery(selection, { zone, listUnreportedChanges }))
+    const exported = await this.queryBus.execute(new ExportEventsQuery(selection, { zone, listUnreportedChanges, ownedBy }))
     if (isRefusal(exported)) {
       return exported
     }
@@ -63,6 +67,7 @@ export class GetEvidenceHandler implements IQueryHandler<GetEvidenceQuery> {
     const files = {
       'README.txt': writeInstructions({
         roomId,
+        account,
         from,
         to,
         hasEarlierCheckpoint: earlier !== undefined,
@@ -80,33 +85,53 @@ export class GetEvidenceHandler implements IQueryHandler<GetEvidenceQuery> {
   }
 
   /** Proving these changes would take every room's creation and destruction, with the hosts' gift totals. The ledger states them instead. */
-  private async listUnreportedChanges({ roomId, from, to }: GetEvidenceDto): Promise<readonly StatedOwnerChange[] | ApiErrorResult> {
+  private listUnreportedChanges(options: GetEvidenceDto): Promise<readonly StatedOwnerChange[] | ApiErrorResult> {
+    const { roomId, account, from, to } = options
+    return this.readWholeIndex(async () => {
+      const livesByRoom = account === undefined ? undefined : await this.findOwnedLives(options)
+      const unreported: StatedOwnerChange[] = []
+      for (const room of livesByRoom?.keys() ?? [roomId]) {
+        const changes = readAllPages((page) => this.roomIndex.listOwnerChanges({ roomId: room, from, to, order: 'asc', ...page }), {})
+        for await (const change of unwrapOrThrow(changes)) {
+          if (change.sinceWithin && (livesByRoom?.get(change.roomId)!.has(change.life) ?? true)) {
+            unreported.push(toStatedChange(change))
+          }
+        }
+      }
+      return unreported
+    })
+  }
+
+  private listOwnedEventIds(options: GetEvidenceDto): Promise<ReadonlySet<string> | ApiErrorResult> {
+    return this.readWholeIndex(async () => {
+      const eventIds = new Set<string>()
+      for (const [roomId, lives] of await this.findOwnedLives(options)) {
+        await yieldIfBusy()
+        listEventIdsOfLives(await this.ledger.load(roomId), lives).forEach((id) => eventIds.add(id))
+      }
+      return eventIds
+    })
+  }
+
+  /** Returns the numbers of the account's broadcasts, by room. */
+  private async findOwnedLives({ account: owner, roomId, from, to }: GetEvidenceDto): Promise<ReadonlyMap<string, ReadonlySet<number>>> {
+    await this.roomIndex.loadBroadcasts()
+    const livesByRoom = new Map<string, Set<number>>()
+    const broadcasts = readAllPages((page) => this.roomIndex.listBroadcasts({ owner, roomId, from, to, ...page }), {})
+    for await (const broadcast of unwrapOrThrow(broadcasts)) {
+      livesByRoom.set(broadcast.roomId, (livesByRoom.get(broadcast.roomId) ?? new Set()).add(broadcast.life))
+    }
+    return livesByRoom
+  }
+
+  /** A file cannot say that the room index was behind, so the request then fails. */
+  private async readWholeIndex<Result>(read: () => Promise<Result>): Promise<Result | ApiErrorResult> {
     const indexRead = await this.readConsistency.beginRead({ readsIndex: true, content: 'file', minPosition: undefined })
     if (isRefusal(indexRead)) {
       return indexRead
     }
-    const changes = readAllPages((page) => this.roomIndex.listOwnerChanges({ roomId, from, to, order: 'asc', ...page }), {})
-    if (isRefusal(changes)) {
-      return changes
-    }
-    const unreported: StatedOwnerChange[] = []
-    for await (const change of changes) {
-      const { at, sinceWithin, lastKnownOwner, eventId, operationId, attribution, imported } = change
-      if (sinceWithin) {
-        unreported.push({
-          roomId: change.roomId,
-          at,
-          sinceWithin,
-          lastKnownOwner,
-          to: change.to,
-          eventId,
-          operationId,
-          attribution,
-          imported,
-        })
-      }
-    }
-    return indexRead.getLag() === undefined ? unreported : { refused: 'not-caught-up' }
+    const result = await read()
+    return indexRead.getLag() === undefined ? result : { refused: 'not-caught-up' }
   }
 
   /** Rejects a checkpoint that the auditor's verifier would reject, so that the sender finds out first. */
@@ -137,6 +162,11 @@ export class GetEvidenceHandler implements IQueryHandler<GetEvidenceQuery> {
     }
     return { size }
   }
+}
+
+const toStatedChange = (change: IndexedOwnerChange): StatedOwnerChange => {
+  const { roomId, at, sinceWithin, lastKnownOwner, to, eventId, operationId, attribution, imported } = change
+  return { roomId, at, sinceWithin, lastKnownOwner, to, eventId, operationId, attribution, imported }
 }
 
 const selectTypes = ({ content, roomId, from, to }: GetEvidenceDto): string[] | undefined => {

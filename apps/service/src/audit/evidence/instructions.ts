@@ -2,6 +2,7 @@ import { evidenceFileNames as names } from '#audit/export/verify'
 
 interface EvidenceDescription {
   readonly roomId: string | undefined
+  readonly account: string | undefined
   readonly from: string | undefined
   readonly to: string | undefined
   readonly hasEarlierCheckpoint: boolean
@@ -15,7 +16,15 @@ const enclosedCheckpointWarning = {
 }
 
 /** Writes the README of an evidence download. It omits the key's fingerprint, because the auditor must get that from another source. */
-export const writeInstructions = ({ roomId, from, to, hasEarlierCheckpoint, hasScript, expiredBefore }: EvidenceDescription): string => {
+export const writeInstructions = ({
+  roomId,
+  account,
+  from,
+  to,
+  hasEarlierCheckpoint,
+  hasScript,
+  expiredBefore,
+}: EvidenceDescription): string => {
   const checkpointOption = hasEarlierCheckpoint ? ` --checkpoint ${names.earlierCheckpoint}` : ''
   const scriptStep = `
    With Node 20 or later, you can extract all files and run this command instead:
@@ -27,7 +36,7 @@ export const writeInstructions = ({ roomId, from, to, hasEarlierCheckpoint, hasS
     expiredBefore === undefined ? '' : `\nRecords from before ${expiredBefore} may have expired under the retention policy.\n`
   return `Room Ledger evidence
 
-Room:    ${roomId === undefined ? 'all rooms' : JSON.stringify(roomId)}
+Room:    ${roomId === undefined ? 'all rooms' : JSON.stringify(roomId)}${account === undefined ? '' : `\nOwner:   ${JSON.stringify(account)}`}
 From:    ${from ?? 'the first record'}
 Before:  ${to ?? 'the time of the download'}
 ${expiryNotice}
@@ -35,7 +44,7 @@ How to verify it, without a network
 
 1. Extract verify.html from this ZIP file, and open it in a browser.
 2. Under "Export to verify", select the ZIP file itself, or all of its extracted files.${hasScript ? scriptStep : ''}
-3. The report must begin with "Verified". Read "What may be missing", and then the owner changes.
+3. The report must begin with "Verified". Read "What may be missing", and then the owner changes and takedowns.
 4. Compare the key fingerprint in the result with one that you obtained separately. A key inside
    this archive proves nothing by itself. If you do not trust the sender, also take the verifier
    from a release of Room Ledger.
@@ -50,7 +59,7 @@ How to verify it, without a network
 
 1. 从本压缩包中解压出 verify.html，并用浏览器打开。
 2. 在“要验证的导出文件”中选择本压缩包，或解压出的全部文件。
-3. 报告应以“已验证”开头。请先阅读“可能缺失的内容”，再查看房主变更。
+3. 报告应以“已验证”开头。请先阅读“可能缺失的内容”，再查看房主变更和关停记录。
 4. 请将结果中的公钥指纹与您通过其他渠道获得的指纹进行比对。压缩包内的公钥本身不能证明任何事情。
 5. 请同时选择您在上次审计时保存的 ZIP 文件，抹除不可能造成的改动将无法通过验证。请阅读“上次审计以来的变动”，并索取每次抹除的申请。
    没有该文件或其中的 ${names.checkpoint} 时，报告只反映账本今天签名的内容。${warning.zh}

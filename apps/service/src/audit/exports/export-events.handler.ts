@@ -40,6 +40,8 @@ interface EvidenceOptions {
   readonly zone: string | undefined
   /** Called while rewrites are being watched, so that the list cannot name an account that was erased in the meantime. */
   readonly listUnreportedChanges: (() => Promise<readonly StatedOwnerChange[] | ApiErrorResult>) | undefined
+  /** Selects the broadcasts of one account. The function is called like `listUnreportedChanges`. */
+  readonly ownedBy: { readonly owner: string; readonly listEventIds: () => Promise<ReadonlySet<string> | ApiErrorResult> } | undefined
 }
 
 export class ExportEventsQuery extends Query<EventExportStream | ApiErrorResult> {
@@ -112,9 +114,14 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
     if (unreportedChanges && isRefusal(unreportedChanges)) {
       return unreportedChanges
     }
+    const ownedEventIds = await evidence?.ownedBy?.listEventIds()
+    if (ownedEventIds && isRefusal(ownedEventIds)) {
+      return ownedEventIds
+    }
     const startedAt = firstRequest && String(firstRequest.metadata['recordedAt'])
     const knownAt = after !== undefined && firstRequest ? await this.findStartOfDownload(firstRequest, size) : undefined
-    const owners = evidence && (await this.readStatedOwners(options, size))
+    // The owners and the notes of a room cover all its broadcasts, so evidence about one account has neither.
+    const owners = evidence && !ownedEventIds ? await this.readStatedOwners(options, size) : undefined
     const statement = {
       ...(await this.statements.describePeriod({ from, to }, { startedAt, knownAt, relevantSince: owners?.from })),
       ...(evidence && { zone: evidence.zone, createdAt: new Date().toISOString(), unreportedChanges, owners }),
@@ -123,9 +130,9 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
     const origin = this.signingKey.verifier.name
     const source = { store: this.store, log: this.auditLog }
     const selection = {
-      subjectEventIds: subject === undefined ? undefined : await this.erasurePlanner.listEventIds(subject),
-      filter: { roomId, account, subject, from, to, types: types && [...new Set(types)].toSorted() },
-      notes: roomId === undefined ? [] : await this.readOwnerNotes(roomId, size),
+      selectedEventIds: subject === undefined ? ownedEventIds : await this.erasurePlanner.listEventIds(subject),
+      filter: { roomId, account, subject, owner: evidence?.ownedBy?.owner, from, to, types: types && [...new Set(types)].toSorted() },
+      notes: roomId === undefined || ownedEventIds ? [] : await this.readOwnerNotes(roomId, size),
       missingEvents: this.checkpoints.listMissingEvents(),
       isOvertaken: watch.isOvertaken,
     }

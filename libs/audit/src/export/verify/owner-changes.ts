@@ -4,6 +4,8 @@ import {
   getOwnerTrailItems,
   getReportedOwners,
   isFact,
+  isRequest,
+  isRequestOrOutcome,
   parseRoomStreamName,
   sortAndDeduplicate,
   summarizeFact,
@@ -14,16 +16,25 @@ import {
   type Request,
   type RoomEvent,
 } from '#room'
-import type { ExportFilter } from '../../event-filter.js'
+import { getField, type ExportFilter } from '../../event-filter.js'
 import type { ExportRow } from '../format.js'
 import type { LedgerStatement, RoomOwners, StatedOwnerChange, StatedOwnership } from '../statement.js'
 import type { ComparedLines } from './comparison/compare-checkpoint.js'
 import type { VerifierMessage } from './messages.js'
 import { parseRoomEvent } from './parse-line.js'
+import { findTakedowns, type ListedTakedown } from './takedowns.js'
 import { createRowMarker, type MarkedRow, type MarkerContext } from './comparison/row-marks.js'
 
 /** Bounds the verifier's memory. A larger export is still verified, but its owner changes are not listed. */
 const defaultMaxEvents = 100_000
+
+const requestTypes: readonly string[] = ['OwnerChangeRequested', 'RoomDestructionRequested']
+
+const appendTo = <Item>(itemsByRoom: Map<string, Item[]>, roomId: string, item: Item): void => {
+  const items = itemsByRoom.get(roomId) ?? []
+  items.push(item)
+  itemsByRoom.set(roomId, items)
+}
 
 type RequestData = Request['data']
 
@@ -36,6 +47,8 @@ export interface ListedOwnerChange extends StatedOwnerChange, MarkedRow, Partial
 export interface OwnerSummary {
   /** Oldest first. Undefined if there are too many events. */
   readonly changes: readonly ListedOwnerChange[] | undefined
+  /** Oldest first. Undefined if there are too many events, or if the export's filter leaves out every destroy. */
+  readonly takedowns?: readonly ListedTakedown[] | undefined
   /** The owners that the ledger states. Otherwise the owner trail, if the export is of one room and skips none of its facts. */
   readonly owners: readonly (StatedOwnership & MarkedRow)[]
   /** In an export of all rooms, the ownerships that have a remark. */
@@ -46,11 +59,13 @@ export interface OwnerSummary {
   readonly limitation: VerifierMessage | undefined
 }
 
-/** Collects the events that name owners, and lists the owner changes that they show. It uses the same rules as the owner trail. */
+/** Collects the events that name owners, and lists the owner changes and takedowns that they show. It uses the ledger's own rules. */
 export const createOwnerChangeCollector = (maxEvents = defaultMaxEvents) => {
   const factsByRoom = new Map<string, RecordedFact[]>()
   const linesByFact = new Map<RoomEvent, number>()
   const requestsByOperation = new Map<string | undefined, { readonly data: RequestData; readonly line: number }>()
+  const destroyCallsByRoom = new Map<string, RoomEvent[]>()
+  const destroyIds = new Set<unknown>()
   let eventCount = 0
 
   const createMarkerContext = (comparison: ComparedLines, filter: ExportFilter): MarkerContext => ({
@@ -62,22 +77,33 @@ export const createOwnerChangeCollector = (maxEvents = defaultMaxEvents) => {
 
   return {
     add: (content: ExportRow['content'], line: number): void => {
-      const isRelevant = ownerFactTypes.has(content.type) || content.type === 'OwnerChangeRequested'
+      const isDestroyOutcome = isRequestOrOutcome(content) && destroyIds.has(getField(content.data, 'operationId'))
+      const isRelevant = ownerFactTypes.has(content.type) || requestTypes.includes(content.type) || isDestroyOutcome
       const event = isRelevant && eventCount <= maxEvents ? parseRoomEvent(content) : undefined
       if (!event) {
         return
       }
       eventCount += 1
+      const roomId = parseRoomStreamName(content.stream)
       if (isFact(event)) {
-        const roomId = parseRoomStreamName(content.stream)
-        const fact = toInMemoryFact({ ...event, data: getReportedOwners(event) } as RecordedFact)
-        const facts = factsByRoom.get(roomId) ?? []
-        facts.push(fact)
-        factsByRoom.set(roomId, facts)
+        const data = { ...getReportedOwners(event), ...(event.type === 'RoomDestroyed' && { cause: event.data.cause }) }
+        const fact = toInMemoryFact({ ...event, data } as RecordedFact)
+        appendTo(factsByRoom, roomId, fact)
         linesByFact.set(fact, line)
-      } else if (event.type === 'OwnerChangeRequested' && !requestsByOperation.has(event.data.operationId)) {
+        return
+      }
+      if (isRequest(event)) {
         // Only the first request counts, so that an appended copy cannot replace the requester or the reason.
+        if (requestsByOperation.has(event.data.operationId)) {
+          return
+        }
         requestsByOperation.set(event.data.operationId, { data: event.data, line })
+      }
+      if (event.type === 'RoomDestructionRequested') {
+        destroyIds.add(event.data.operationId)
+      }
+      if (event.type !== 'OwnerChangeRequested') {
+        appendTo(destroyCallsByRoom, roomId, event)
       }
     },
 
@@ -105,7 +131,12 @@ export const createOwnerChangeCollector = (maxEvents = defaultMaxEvents) => {
       const changedRooms = rooms.filter(
         ({ roomId }) => uncomparedRooms?.has(roomId) || (!backdatedFacts?.length && backdatedRooms?.has(roomId)),
       )
+      const takedowns = rooms
+        .flatMap(({ roomId, facts }) => findTakedowns(roomId, facts, destroyCallsByRoom.get(roomId) ?? []))
+        .toSorted((a, b) => compareStrings(a.at, b.at))
+        .map((takedown) => ({ ...takedown, marks: markers.get(takedown.roomId)?.markTakedown(takedown) }))
       return {
+        takedowns: filter.types?.includes('RoomDestroyed') === false ? undefined : takedowns,
         markedOwners: filter.roomId === undefined && hasConsecutiveFacts(filter) ? changedRooms.flatMap(listMarkedOwners) : [],
         changes: changes
           .toSorted((a, b) => compareStrings(a.at, b.at))
@@ -123,8 +154,8 @@ export const createOwnerChangeCollector = (maxEvents = defaultMaxEvents) => {
 }
 
 /** True if the filter skips no event between two that it selects. Otherwise, a skipped event would look like an unreported change. */
-const hasConsecutiveFacts = ({ account, subject, types = [...ownerFactTypes] }: ExportFilter): boolean =>
-  account === undefined && subject === undefined && [...ownerFactTypes].every((type) => types.includes(type))
+const hasConsecutiveFacts = ({ account, subject, owner, types = [...ownerFactTypes] }: ExportFilter): boolean =>
+  (account ?? subject ?? owner) === undefined && [...ownerFactTypes].every((type) => types.includes(type))
 
 const hasWholeTrails = (filter: ExportFilter): boolean => hasConsecutiveFacts(filter) && filter.from === undefined
 

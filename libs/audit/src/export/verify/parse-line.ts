@@ -123,6 +123,7 @@ const filterFields: Checks<ExportFilter> = {
   roomId: optionalString,
   account: optionalString,
   subject: optionalString,
+  owner: optionalString,
   from: optionalString,
   to: optionalString,
   types: optionalStrings,

@@ -28,8 +28,8 @@ export interface ExportSource {
 
 export interface ExportRequest {
   readonly filter: ExportFilter
-  /** The IDs of the events that `filter.subject` selects. Required if that filter is set. */
-  readonly subjectEventIds?: ReadonlySet<string> | undefined
+  /** The IDs of the events that `filter.subject` or `filter.owner` selects. Required if one of them is set. */
+  readonly selectedEventIds?: ReadonlySet<string> | undefined
   /** The checkpoint that the export is based on. It is written to the last line, and all proofs refer to its root hash. */
   readonly checkpoint: { readonly size: number; readonly note: string; readonly origin: string }
   /**
@@ -58,7 +58,7 @@ export interface ExportRequest {
  * The fields of an export request that determine which events are included. `checkpoint.note` is omitted while checkpoint signing is
  * suspended.
  */
-export interface EventSelection extends Pick<ExportRequest, 'filter' | 'subjectEventIds' | 'notes' | 'missingEvents' | 'isOvertaken'> {
+export interface EventSelection extends Pick<ExportRequest, 'filter' | 'selectedEventIds' | 'notes' | 'missingEvents' | 'isOvertaken'> {
   readonly checkpoint: { readonly size: number; readonly note?: string }
 }
 
@@ -126,12 +126,12 @@ const openRoomReader = async (store: RawEventLog, roomId: string, types: ExportF
  */
 async function* readThroughIndex(
   log: ExportSource['log'],
-  { filter: { roomId, account, types, from, to }, subjectEventIds, missingEvents }: EventSelection,
+  { filter: { roomId, account, types, from, to }, selectedEventIds, missingEvents }: EventSelection,
   selector: ExportSelector,
   start: bigint | undefined,
 ): AsyncGenerator<RecordedEvent> {
   const streams = roomId === undefined ? undefined : [toRoomStreamName(roomId), toOnAirStreamName(roomId)]
-  const query: EventQuery = { streams, account, types, from, to, eventIds: subjectEventIds && [...subjectEventIds] }
+  const query: EventQuery = { streams, account, types, from, to, eventIds: selectedEventIds && [...selectedEventIds] }
   const onMissing = (): void => {
     if (!missingEvents) {
       throw new LedgerAlteredError('An event of the Merkle tree is missing from the log')
@@ -159,7 +159,7 @@ async function* readThroughIndex(
  * @throws ErasedAfterCheckpointError
  */
 export async function* readEventsForExport({ store, log }: ExportSource, selection: EventSelection, includeErasureRecords: boolean) {
-  const { filter, subjectEventIds, missingEvents } = selection
+  const { filter, selectedEventIds, missingEvents } = selection
   const { size } = selection.checkpoint
   const isFiltered = hasExportFilter(filter)
   const room =
@@ -172,11 +172,11 @@ export async function* readEventsForExport({ store, log }: ExportSource, selecti
   const readsEveryLeaf = !isFiltered && !missingEvents
   const isSelected = (event: RecordedEvent): boolean => {
     const isRestore = event.stream === restoresStream
-    const matchesSubject = isRestore || filter.subject === undefined || subjectEventIds?.has(event.id) === true
+    const isAmongSelected = isRestore || (selectedEventIds?.has(event.id) ?? true)
     if (!includeErasureRecords) {
-      return isRestore || (matchesSubject && matchesExportFilter(filter, event))
+      return isRestore || (isAmongSelected && matchesExportFilter(filter, event))
     }
-    return (matchesSubject || selector.isRequiredErasureRecord(event)) && selector.select(event)
+    return (isAmongSelected || selector.isRequiredErasureRecord(event)) && selector.select(event)
   }
   let scanned = 0
   let last: RecordedEvent | undefined

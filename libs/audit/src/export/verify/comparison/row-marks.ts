@@ -65,6 +65,17 @@ export const createRowMarker = (roomId: string, facts: readonly RecordedFact[], 
       return toDistinctMarks([markFact(fact), markRequest(fact?.metadata.operationId, fact), ...markTimes(times)])
     },
 
+    markTakedown: ({
+      eventId,
+      operationId,
+    }: {
+      readonly eventId: string | undefined
+      readonly operationId?: string
+    }): readonly RowMark[] => {
+      const fact = factsById.get(eventId)
+      return toDistinctMarks([markFact(fact), markRequest(operationId, fact)])
+    },
+
     /** @param previousEventId The fact that named the previous owner. The row rests on it unless a callback reported that owner again. */
     markChange: ({ eventId, operationId, sinceWithin }: StatedOwnerChange, previousEventId?: string): readonly RowMark[] => {
       const fact = factsById.get(eventId)

@@ -1,7 +1,8 @@
 import { formatCsvRow, type CsvColumns } from '#formats'
-import { formatCredential, formatReasonCell, toStatedReason } from '#room'
+import { formatCredential, formatReasonCell, toStatedReason, type Requester } from '#room'
 import { englishMessages } from '../messages.js'
 import type { ListedOwnerChange } from '../owner-changes.js'
+import type { ListedTakedown } from '../takedowns.js'
 import { describeMarks } from './comparison.js'
 import type { Wording } from './wording.js'
 
@@ -32,21 +33,50 @@ const buildRow = (change: ListedOwnerChange, wording: Wording): readonly string[
     roomId,
     from ?? (lastKnownOwner === undefined ? say('unknown') : say('last-known', { owner: lastKnownOwner })),
     to,
-    describeAuthor(change, wording),
+    describeAuthor({ ...change, requestedBy: request?.requestedBy }, wording),
     remarks.filter(Boolean).join(' '),
   ]
 }
 
-const getOperator = ({ actor }: ListedOwnerChange): string | undefined => (actor?.kind === 'system' ? undefined : actor?.id)
+const takedownColumnTitles = ['column-time', 'column-room', 'column-owner', 'column-ended-by', 'column-remarks'] as const
 
-const describeAuthor = (change: ListedOwnerChange, { say }: Wording): string => {
-  if (!change.request) {
-    return getOperator(change) ?? say('unknown')
+export const buildTakedownTable = (takedowns: readonly ListedTakedown[], wording: Wording): ReportTable => ({
+  columns: takedownColumnTitles.map((code) => wording.say(code)),
+  rows: takedowns.map((takedown) => buildTakedownRow(takedown, wording)),
+})
+
+const buildTakedownRow = (takedown: ListedTakedown, wording: Wording): readonly string[] => {
+  const { at, within, roomId, owner, imported, reason, reasonErased } = takedown
+  const { say, formatTime, formatBounds } = wording
+  const remarks = [
+    ...describeMarks(takedown, wording),
+    within && say('unreported-end'),
+    imported && say('imported'),
+    reason && say('reason', { reason }),
+    reasonErased && say('reason-erased'),
+  ]
+  return [
+    within ? formatBounds(within) : formatTime(at),
+    roomId,
+    owner ?? say('unknown'),
+    describeAuthor(takedown, wording),
+    remarks.filter(Boolean).join(' '),
+  ]
+}
+
+type Author = Pick<ListedOwnerChange, 'actor' | 'attribution'> & { readonly requestedBy?: Requester | undefined }
+
+const getOperator = ({ actor }: Author): string | undefined => (actor?.kind === 'system' ? undefined : actor?.id)
+
+const describeAuthor = (author: Author, { say }: Wording): string => {
+  const { requestedBy, attribution } = author
+  if (!requestedBy) {
+    return getOperator(author) ?? say('unknown')
   }
-  const { onBehalfOf } = change.request.requestedBy
-  const id = formatCredential(change.request.requestedBy)
+  const { onBehalfOf } = requestedBy
+  const id = formatCredential(requestedBy)
   const requester = onBehalfOf === undefined ? id : say('on-behalf-of', { id, onBehalfOf })
-  return say(change.attribution === 'ambiguous' ? 'probably-requested-by' : 'requested-by', { requester })
+  return say(attribution === 'ambiguous' ? 'probably-requested-by' : 'requested-by', { requester })
 }
 
 /** Except for `remarks`, the names match those of `GET /v1/owner-changes?format=csv`, so that an auditor can compare the two files. */

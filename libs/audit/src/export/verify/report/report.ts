@@ -4,13 +4,13 @@ import type { MarkedRow } from '../comparison/row-marks.js'
 import type { ExportVerdict } from '../verify-export.js'
 import { describeGap, isProofNote, listCaveats } from './caveats.js'
 import { describeBackdatedFacts, describeComparison, hasChangesToReview } from './comparison.js'
-import { buildOwnerTable, type ReportTable } from './owner-table.js'
+import { buildOwnerTable, buildTakedownTable, type ReportTable } from './owner-table.js'
 import { describeOwners } from './owners.js'
 import { listUnrelatedRestores, splitGaps } from './relevance.js'
 import { createWording, type ReportLanguage, type Wording } from './wording.js'
 
 export interface ReportSection {
-  readonly kind: 'problems' | 'comparison' | 'backdated' | 'scope' | 'caveats' | 'key' | 'owners' | 'changes' | 'details'
+  readonly kind: 'problems' | 'comparison' | 'backdated' | 'scope' | 'caveats' | 'key' | 'owners' | 'changes' | 'takedowns' | 'details'
   readonly title?: string
   readonly table?: ReportTable | undefined
   readonly items?: readonly string[]
@@ -24,7 +24,7 @@ export interface VerifierReport {
   readonly sections: readonly ReportSection[]
 }
 
-/** @param maxRows Limits the lists of owners, owner changes, backdated facts, and rooms. */
+/** @param maxRows Limits the lists of owners, owner changes, takedowns, backdated facts, and rooms. */
 export const buildReport = (verdict: ExportVerdict, language: ReportLanguage, maxRows = Infinity): VerifierReport => {
   const wording = createWording(language, verdict.statement.zone)
   const { say, format } = wording
@@ -56,6 +56,7 @@ export const buildReport = (verdict: ExportVerdict, language: ReportLanguage, ma
       buildCaveatsSection(verdict, wording),
       { kind: 'key', title: say('title-key'), paragraphs: [say('fingerprint', { fingerprint: fingerprint! }), say('compare-fingerprint')] },
       ...buildChangesSection(verdict, wording, maxRows),
+      ...buildTakedownsSection(verdict, wording, maxRows),
       { kind: 'details', title: say('title-details'), paragraphs: listDetails(verdict, wording) },
     ],
   }
@@ -73,11 +74,12 @@ const buildComparisonSections = (verdict: ExportVerdict, wording: Wording, maxRo
 }
 
 const describeScope = ({ filter, statement, comparison }: ExportVerdict, { say, formatTime, zone }: Wording): readonly string[] => {
-  const { roomId, from, to, account = filter.subject } = filter
+  const { roomId, owner, from, to, account = filter.subject } = filter
   const period = { from: from ? formatTime(from) : say('first-record'), to: to ? formatTime(to) : say('export-time'), zone }
   const lines = [
     roomId === undefined ? say('all-rooms') : say('one-room', { roomId }),
     account && say('one-account', { account }),
+    owner && say('one-owner', { owner }),
     say('period', period),
     statement.createdAt && say('created', { time: formatTime(statement.createdAt) }),
     comparison ? undefined : say('no-comparison'),
@@ -123,6 +125,17 @@ const buildChangesSection = ({ ownerChanges }: ExportVerdict, wording: Wording, 
   const title = wording.say('title-changes', { count: changes.length })
   const table = changes.length > 0 ? buildOwnerTable(changes.slice(0, maxRows), wording) : undefined
   return [{ kind: 'changes', title, table, paragraphs: describeOmitted(changes, maxRows, wording) }]
+}
+
+const buildTakedownsSection = ({ ownerChanges, filter }: ExportVerdict, wording: Wording, maxRows: number): readonly ReportSection[] => {
+  const takedowns = ownerChanges?.takedowns
+  // An auditor who asked about one account also needs to read that there were none.
+  if (!takedowns || (takedowns.length === 0 && filter.owner === undefined)) {
+    return []
+  }
+  const title = wording.say('title-takedowns', { count: takedowns.length })
+  const table = takedowns.length > 0 ? buildTakedownTable(takedowns.slice(0, maxRows), wording) : undefined
+  return [{ kind: 'takedowns', title, table, paragraphs: describeOmitted(takedowns, maxRows, wording) }]
 }
 
 const listDetails = (verdict: ExportVerdict, wording: Wording): readonly string[] => {
