@@ -56,18 +56,6 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'the migration of the table
     expect(await warehouse.readHostDays(...week)).toEqual(await readPayStatement(world, ...week))
   })
 
-  it('marks the credit of a finding as probable', async () => {
-    await using warehouse = await openReleasedWarehouse('credited')
-    await warehouse.query(`
-      INSERT INTO owner_changes (room_id, source, attribution) VALUES ('found', 'reconciliation', 'unique'), ('reported', 'callback', 'unique');
-      ${migrations.slice(1).join(';')}`)
-
-    expect(await warehouse.query(`SELECT attribution FROM owner_changes WHERE room_id IN ('found', 'reported') ORDER BY room_id`)).toEqual([
-      { attribution: 'ambiguous' },
-      { attribution: 'unique' },
-    ])
-  })
-
   it("comments every table and column, and keeps an analyst's comments", async () => {
     await using warehouse = await openReleasedWarehouse('commented')
     await warehouse.query(`COMMENT ON TABLE rooms IS 'Ours'; COMMENT ON COLUMN rooms.owner IS 'Ours'`)

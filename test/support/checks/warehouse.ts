@@ -12,7 +12,7 @@ export interface ServiceAccess {
   readonly secret: string
 }
 
-const tableNames = ['events', 'rooms', 'broadcasts', 'ownerships', 'owner_changes', 'on_air', 'coverage_gaps']
+const tableNames = ['events', 'rooms', 'broadcasts', 'ownerships', 'owner_changes', 'on_air', 'coverage_gaps', 'operations', 'room_history']
 const omittedEventFields = { specversion: null, datacontenttype: null, dataschema: null, partitionkey: null }
 
 const normalizeValue = (value: unknown): unknown => {
@@ -75,6 +75,8 @@ export const readExpectedTables = async ({ url, secret }: ServiceAccess): Promis
     ownerships: await listEach('listOwnerships', 'account', new Set(trails.map(({ to }) => to))),
     owner_changes: await list('listOwnerChanges'),
     on_air: await listEach('listOnAir', 'roomId', roomIds),
+    operations: await list('listOperations', { include: 'room' }),
+    room_history: await listEach('getRoomHistory', 'roomId', roomIds),
     coverage_gaps: await list('listCoverageGaps'),
   }
   return Object.fromEntries(Object.entries(tables).map(([name, rows]) => [name, normalizeRows(rows)]))

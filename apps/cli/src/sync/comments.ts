@@ -1,5 +1,6 @@
 import { escapeIdentifier, escapeLiteral } from 'pg'
 import type { Database } from './database.js'
+import { roomLogComments } from './room-log-comments.js'
 
 interface TableComments {
   readonly table: string
@@ -104,6 +105,9 @@ const comments: Readonly<Record<string, TableComments>> = {
       seconds: 'How long the room was open. NULL unless both the start and the end are exact, so add up seconds_at_least instead.',
       seconds_at_least: 'How long the room is known to have been open, under all its owners. NULL while it is live.',
       cause: "The vendor's reason for the end, or Superseded if the destroy was lost and the room ID was reused.",
+      ending:
+        'Who ended the broadcast: {kind, actor, operationId, requestedBy, reason, attribution}. Takedowns have the kind command or other.',
+      category: "The room's last known categories, as a list of numbers.",
       owners: 'The periods of the owners, in order. A period without a known owner has a null account.',
       uncertain: 'True if the exact time of the start, the end, or an owner change is unknown.',
       includes_idle_time: 'True if the vendor closed the room after an idle period, which is part of the duration.',
@@ -175,6 +179,7 @@ const comments: Readonly<Record<string, TableComments>> = {
         'When an administrator stated that the record is complete, who, and why: {at, by, reason}. Such a gap marks no broadcast.',
     },
   },
+  ...roomLogComments,
   sync_stale_rooms: {
     table: 'Internal: the rooms that room-ledger sync must read again.',
     columns: { room_id: 'The ID of the room.' },

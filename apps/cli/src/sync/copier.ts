@@ -7,11 +7,15 @@ import type { Lease } from './lease.js'
 import type { LedgerSource, ListFilter } from './ledger-source.js'
 import { beginningOfTime, startPosition, type Poll, type SyncPosition } from './position.js'
 import { assertSameLedger } from './prepare-schema.js'
+import { RoomLogs, type ChangedRoom } from './room-logs.js'
 import { getProblemType } from './sync-error.js'
 import { getEventVersion, Tables } from './tables.js'
 
 /** The IDs of this many rooms fit in any proxy's limit for a URL. */
 const staleRoomsPerTransaction = 20
+const changedRoomsPerTransaction = 200
+/** Each room's history takes a request of its own. */
+const concurrentRooms = 8
 
 export interface CopierDeps {
   readonly source: LedgerSource
@@ -33,10 +37,12 @@ class LedgerChangedError extends Error {}
 export class Copier {
   readonly #deps: CopierDeps
   readonly #tables: Tables
+  readonly #logs: RoomLogs
 
   constructor(deps: CopierDeps) {
     this.#deps = deps
     this.#tables = new Tables(deps.database)
+    this.#logs = new RoomLogs(deps.database)
   }
 
   /** Brings the tables up to date. Returns the number of callbacks that the service has accepted but not recorded yet. */
@@ -50,6 +56,7 @@ export class Copier {
         await this.#finishPoll()
         // New rooms come first, so that the tables are never empty even if all the old rooms are gone.
         await this.#reloadStaleRooms()
+        await this.#copyChangedLogs()
         await this.#commit({}, async () => {
           await this.#tables.replaceCoverage(await this.#deps.source.readCoverage())
           await this.#tables.markUpToDate()
@@ -117,6 +124,7 @@ export class Copier {
     const notices = events.filter((event) => event.type === 'room-ledger.SubjectErased')
     return this.#commit({ feedCursor, changedSince }, async () => {
       await this.#tables.addEvents(events)
+      await this.#logs.markChanged(events)
       if (notices.length > 0) {
         await this.#tables.markErasedRoomsStale(notices)
       }
@@ -149,6 +157,31 @@ export class Copier {
     }
     for await (const { items } of source.readBroadcasts(filter)) {
       await this.#tables.replaceBroadcasts(items)
+    }
+    await this.#logs.markWhollyChanged(roomIds)
+    await this.#copyLogs(await this.#logs.takeChanged({ roomIds }))
+  }
+
+  #copyChangedLogs(): Promise<void> {
+    return this.#deps.showProgress('Copying the history of', 'rooms', async (advance) => {
+      while (await this.#deps.database.inTransaction(() => this.#logs.hasChanged())) {
+        let rooms: readonly ChangedRoom[] = []
+        await this.#commit({}, async () => {
+          rooms = await this.#logs.takeChanged({ limit: changedRoomsPerTransaction })
+          await this.#copyLogs(rooms)
+        })
+        advance(rooms.length)
+      }
+    })
+  }
+
+  async #copyLogs(rooms: readonly ChangedRoom[]): Promise<void> {
+    const { source } = this.#deps
+    for await (const entries of readAhead(readInRounds(rooms.map((room) => source.readHistory(room))))) {
+      await this.#logs.addHistory(entries)
+    }
+    for await (const operations of readAhead(readInRounds(rooms.map((room) => source.readOperations(room))))) {
+      await this.#logs.addOperations(operations)
     }
   }
 
@@ -210,3 +243,14 @@ export class Copier {
 
 /** Fetches the next page while PostgreSQL stores the current one. */
 const readAhead = <Page>(pages: AsyncIterable<Page>): AsyncIterable<Page> => Readable.from(pages, { highWaterMark: 1 })
+
+/** Reads the next page of several lists at once, and yields the items of those pages together. */
+async function* readInRounds<Item>(lists: readonly AsyncGenerator<readonly Item[]>[]): AsyncGenerator<readonly Item[]> {
+  const unfinished = [...lists]
+  while (unfinished.length > 0) {
+    const round = unfinished.splice(0, concurrentRooms)
+    const pages = await Promise.all(round.map((list) => list.next()))
+    unfinished.push(...round.filter((_, index) => !pages[index]!.done))
+    yield pages.flatMap((page) => (page.done ? [] : page.value))
+  }
+}

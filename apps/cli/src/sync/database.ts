@@ -2,6 +2,7 @@ import { DatabaseError, escapeIdentifier, escapeLiteral, type Client } from 'pg'
 import { getErrorCode } from '../common/run-command.js'
 import { connectToPostgres, disconnectFromPostgres } from './connect-postgres.js'
 import { createAlreadyRunningError, SyncError } from './sync-error.js'
+import { serializeRows } from './serialize-rows.js'
 import { selectTransaction, watchStatement, type ServerTransaction, type WatchOptions } from './watch-statement.js'
 
 /** The SQLSTATE classes for connections, deadlocks, resources, and shutdowns, and the codes for locks and a read-only standby. */
@@ -54,6 +55,14 @@ export class Database implements AsyncDisposable {
       return (await this.#send(sql, values)) as Row[]
     } catch (error) {
       throw toSyncError(error)
+    }
+  }
+
+  /** Inserts API items. Each column is filled from the field of the same name. */
+  async insert(table: string, items: readonly object[], onConflict = ''): Promise<void> {
+    if (items.length > 0) {
+      const sql = `INSERT INTO ${table} SELECT * FROM json_populate_recordset(NULL::${table}, $1) ${onConflict}`
+      await this.query(sql, serializeRows(items))
     }
   }
 

@@ -11,6 +11,7 @@ import { describeConnectionFailure } from '#formats'
 import { onAirEventTypes, roomEventTypes } from '#room'
 import { getErrorCode } from '../common/run-command.js'
 import { assertValidProxySettings, parseUrlOption, readSecret } from '../common/service-client.js'
+import type { ChangedRoom, HistoryRow } from './room-logs.js'
 import { SyncError } from './sync-error.js'
 
 const types = [...roomEventTypes, ...onAirEventTypes]
@@ -25,6 +26,13 @@ export interface ListFilter {
   readonly recordedSince: string
   readonly roomId?: string[] | undefined
   readonly cursor?: string | undefined
+}
+
+const toEmptyPageIfUnknown = (error: unknown): { items: never[]; nextCursor: null } => {
+  if (error instanceof LedgerError && error.status === 404 && error.problem) {
+    return { items: [], nextCursor: null }
+  }
+  throw error
 }
 
 /** The requests that `sync` sends to the service. Every method can throw SyncError. */
@@ -85,6 +93,30 @@ export class LedgerSource {
     return this.#readList(filter.cursor, (cursor, options) =>
       this.#client.listBroadcasts({ ...filter, sort: 'startedAt', include: 'details', limit, cursor }, options),
     )
+  }
+
+  /** Yields nothing for a room that has no fact, or whose ID no URL can hold. */
+  async *readHistory({ roomId, historyFrom: from }: ChangedRoom): AsyncGenerator<readonly HistoryRow[]> {
+    if (roomId === '.' || roomId === '..') {
+      return
+    }
+    const readPage = (cursor: string | undefined, options: { signal: AbortSignal }) =>
+      this.#client.getRoomHistory({ roomId, from, limit, cursor }, options).catch(toEmptyPageIfUnknown)
+    for await (const { items } of this.#readList(undefined, readPage)) {
+      yield items.map((item) => ({ ...item, roomId }))
+    }
+  }
+
+  async *readOperations({ roomId, operationsFrom: from, hasOperations }: ChangedRoom): AsyncGenerator<readonly Schemas['Operation'][]> {
+    if (!hasOperations) {
+      return
+    }
+    const readPage = (cursor: string | undefined, options: { signal: AbortSignal }) =>
+      this.#client.listOperations({ roomId, from, include: 'room', limit, cursor }, options)
+    for await (const { items } of this.#readList(undefined, readPage)) {
+      // The API ignores a blank filter value.
+      yield items.filter((item) => item.roomId === roomId)
+    }
   }
 
   async readCoverage(): Promise<Pick<Schemas['CoveragePage'], 'since' | 'items'>> {

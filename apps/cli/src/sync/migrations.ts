@@ -110,6 +110,27 @@ export const migrations: readonly string[] = [
   'ALTER TABLE coverage_gaps ADD reason text, ADD resolution jsonb',
   // Replacing the function keeps its grants, and the views that use it.
   createHostDays,
-  // Only a command's own callback makes its credit certain.
-  `UPDATE owner_changes SET attribution = 'ambiguous' WHERE attribution = 'unique' AND source = 'reconciliation'`,
+  `
+  ALTER TABLE broadcasts ADD ending jsonb, ADD category jsonb;
+  CREATE TABLE operations (
+    operation_id text PRIMARY KEY, room_id text, kind text, status text, doubtful boolean, requested_by jsonb, requested_at timestamptz,
+    reason text, reason_erased boolean, parameters jsonb, vendor jsonb, confirmation jsonb, cause text, owner text, room_name text,
+    position text
+  );
+  CREATE INDEX ON operations (room_id, requested_at);
+  CREATE INDEX ON operations (requested_at);
+
+  CREATE TABLE room_history (
+    room_id text, revision integer, life integer, event_id text, type text, changes jsonb, erased_fields text[], omitted integer,
+    occurred_at timestamptz, occurred_after timestamptz, claimed_at timestamptz, time_source text, recorded_at timestamptz,
+    clock_offset_ms double precision, source text, imported boolean, actor jsonb, operation_id text, attribution text, requested_by jsonb,
+    reason text, reason_erased boolean, late boolean, after_destroy boolean, position text, PRIMARY KEY (room_id, revision)
+  );
+  CREATE INDEX ON room_history (room_id, occurred_at);
+  CREATE INDEX ON room_history (room_id, life, occurred_at);
+
+  CREATE TABLE sync_changed_rooms (room_id text PRIMARY KEY, since timestamptz NOT NULL, changes_life boolean NOT NULL);
+  INSERT INTO sync_changed_rooms SELECT DISTINCT subject, '-infinity'::timestamptz, true FROM events;
+  UPDATE sync_state SET position = position || '{"changedSince": "${beginningOfTime}", "unfinishedPoll": null}';
+  `,
 ]

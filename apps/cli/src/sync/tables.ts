@@ -41,7 +41,7 @@ export class Tables {
 
   /** Skips the events that the table already has. */
   addEvents(events: readonly FeedEvent[]): Promise<void> {
-    return this.#insert('events', events, 'ON CONFLICT (id) DO NOTHING')
+    return this.#database.insert('events', events, 'ON CONFLICT (id) DO NOTHING')
   }
 
   async deleteEvents(ids: readonly string[]): Promise<void> {
@@ -58,7 +58,7 @@ export class Tables {
   async replaceRooms(rooms: readonly Schemas['ListedRoom'][]): Promise<void> {
     const roomIds = rooms.map(({ roomId }) => roomId)
     await this.#database.query('DELETE FROM rooms WHERE room_id = ANY ($1)', roomIds)
-    await this.#insert('rooms', rooms)
+    await this.#database.insert('rooms', rooms)
     // A late fact can merge two broadcasts, so that the last number is no longer used.
     await this.#deleteBroadcasts(rooms, '>')
   }
@@ -73,7 +73,7 @@ export class Tables {
     }
     await this.#deleteBroadcasts(broadcasts, '=')
     for (const [table, rows] of Object.entries(rowsByTable)) {
-      await this.#insert(table, rows)
+      await this.#database.insert(table, rows)
     }
     await this.#markGapOverlaps(
       `(room_id, life) IN (SELECT * FROM ${livesParameter})`,
@@ -164,13 +164,6 @@ export class Tables {
         lives.map(({ roomId }) => roomId),
         lives.map(({ life }) => life),
       )
-    }
-  }
-
-  async #insert(table: string, items: readonly object[], onConflict = ''): Promise<void> {
-    if (items.length > 0) {
-      const sql = `INSERT INTO ${table} SELECT * FROM json_populate_recordset(NULL::${table}, $1) ${onConflict}`
-      await this.#database.query(sql, serializeRows(items))
     }
   }
 }
