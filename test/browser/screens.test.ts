@@ -25,6 +25,7 @@ const screens = {
   feed: '/feed',
   audit: `/audit?room=${roomId}&at=2099-01-01`,
   'owner-changes': '/audit/owner-changes',
+  takedowns: '/audit/takedowns',
   commands: '/audit/commands',
   people: '/audit/people?person=all',
   evidence: '/audit/evidence',

@@ -41,6 +41,7 @@ const routeTree = root.addChildren([
   lazyRoute('/feed', () => import('./feed/feed.js'), 'FeedPage'),
   auditRoute,
   lazyRoute('/audit/owner-changes', () => import('./audit/owner-changes.js'), 'OwnerChangesPage'),
+  lazyRoute('/audit/takedowns', () => import('./audit/takedowns.js'), 'TakedownsPage'),
   lazyRoute('/audit/commands', () => import('./audit/commands.js'), 'CommandsPage'),
   lazyRoute('/audit/people', () => import('./audit/people.js'), 'PeoplePage'),
   lazyRoute('/audit/evidence', () => import('./audit/evidence.js'), 'EvidencePage'),

@@ -29,13 +29,12 @@ withRequiredPrograms(['curl'], 'the list of rooms that staff have ended', () => 
     expect(await steps.waitForOutcome(unclear.operationId)).toMatchObject({ status: 'confirmed' })
 
     const env = { LEDGER_URL: world.url, API_KEY: world.secret }
-    const request = (await readCodeBlock('docs/tutorial/audit-a-room.md', 'takedowns.csv')).replace('to=2026-04-01', 'to=2100-01-01')
+    const request = (await readCodeBlock('docs/tutorial/audit-a-room.md', 'takedowns.csv')).replace('2026-04-01', '2100-01-01')
     expect(await startExternalProgram('sh', ['-euc', request], { cwd: world.directory, env }).ended).toEqual([0, null])
     expect(parse(await readFile(join(world.directory, 'takedowns.csv')), { columns: true })).toMatchObject([
-      { roomId: 'unclear', owner: 'anna', onBehalfOf: 'staff-17', reason: 'Gambling', doubtful: 'true' },
-      { roomId: 'by-leaver', owner: 'anna', onBehalfOf: 'erased:1', reason: '[erased]', doubtful: 'false' },
-      { roomId: 'by-key', owner: 'anna', requestedBy: 'all', reason: '', doubtful: 'false' },
-      { roomId: 'by-staff', owner: 'anna', onBehalfOf: 'staff-17', reason: 'Spam,\n"again"', doubtful: 'false' },
+      { roomId: 'by-leaver', ending: 'command', onBehalfOf: 'erased:1', reason: '[erased]' },
+      { roomId: 'by-key', ending: 'command', requestedBy: 'all', reason: '' },
+      { roomId: 'by-staff', ending: 'command', onBehalfOf: 'staff-17', reason: 'Spam,\n"again"' },
     ])
   })
 })

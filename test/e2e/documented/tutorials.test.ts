@@ -84,6 +84,9 @@ withRequiredPrograms(['bash', 'curl', 'node'], 'the tutorials', () => {
       { ...moderated, kind: 'destroy-room', roomName: 'Lucky draw' },
       { ...moderated, kind: 'update-room', roomName: 'Send a gift, win a phone', parameters: { roomName: 'Lucky draw' } },
     ])
+    expect((await ledger.listAuditBroadcasts({ owner: 'prize_king', ending: 'command,other' })).items).toMatchObject([
+      { roomId: 'lucky-draw', ending: { requestedBy: { onBehalfOf: 'moderator-mia' }, reason: moderated.reason } },
+    ])
   })
 
   it("the auditor's commands verify the record against an earlier checkpoint, and detect a forged one", async () => {

@@ -28,7 +28,7 @@ import { PersonalData } from './personal-data.js'
 /** Shows a vendor account: its totals in a period, the rooms that it owns now, its broadcasts, and the events that mention it. */
 export const AccountPage = () => {
   const { account } = useParams({ from: '/accounts/$account' })
-  const { account: texts, broadcasts, operations, copyId } = useUiStrings()
+  const { account: texts, broadcasts, operations, takedowns, copyId } = useUiStrings()
   const hasScope = useHasScope()
   const [search] = useFilters()
   const period = usePeriod(search)
@@ -47,6 +47,11 @@ export const AccountPage = () => {
           {hasScope('audit:read') && (
             <Link className="button" to="/audit/people" search={{ person: account }}>
               {texts.activity}
+            </Link>
+          )}
+          {hasScope('audit:read') && (
+            <Link className="button" to="/audit/takedowns" search={{ owner: account }}>
+              {takedowns.title}
             </Link>
           )}
           <Link className="button" to="/broadcasts" search={{ owner: account }}>

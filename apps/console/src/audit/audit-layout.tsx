@@ -10,12 +10,13 @@ import { SigningStoppedAlert } from '../health/signing-stopped.js'
 
 /** The layout shared by the audit pages. It shows a tab for each page, and a warning if the ledger cannot be trusted. */
 export const AuditLayout = ({ children }: { readonly children: ReactNode }) => {
-  const { layout, audit: texts, ownerChanges, auditCommands, people, evidenceDownload, legalHolds, erasures } = useUiStrings()
+  const { layout, audit: texts, ownerChanges, takedowns, auditCommands, people, evidenceDownload, legalHolds, erasures } = useUiStrings()
   const hasScope = useHasScope()
   const tabList = useCenteredItem('[aria-current]')
   const tabs = [
     ['/audit', texts.tabs.lookup],
     ['/audit/owner-changes', ownerChanges.title],
+    ['/audit/takedowns', takedowns.title],
     ['/audit/commands', auditCommands.title],
     ['/audit/people', people.title],
     ['/audit/evidence', evidenceDownload.title],

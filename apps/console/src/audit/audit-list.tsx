@@ -54,12 +54,13 @@ const PrintedScope = ({ filter }: { readonly filter: SearchParams }) => {
   const formatTime = useTimeFormat()
   const { data } = useIntegrityCheck()
   const checkpoint = data && 'last' in data ? data.last : undefined
-  const { from, to, kind, status } = filter
+  const { from = filter['endedFrom'], to = filter['endedTo'], kind, status } = filter
   const labels = {
     kind: operations.command,
     status: fields.status,
     roomId: fields.roomId,
     account: ownerChanges.account,
+    owner: fields.owner,
     by: trail.changedBy,
     person: people.person,
     requestedBy: operations.requestedBy,

@@ -27,24 +27,32 @@ const downloadEvidence = async (query: SearchParams): Promise<void> => {
   downloadText(fileName ?? 'evidence.zip', 'application/zip', data)
 }
 
-/** Downloads the evidence for a room or a period, and shows the fingerprint that the auditor must get separately. */
+/** Downloads the evidence for a room, an owner, or a period, and shows the fingerprint that the auditor must get separately. */
 export const EvidencePage = () => {
   const { evidenceDownload: texts, fields } = useUiStrings()
-  const [{ roomId }] = useFilters()
+  const [{ roomId, account }] = useFilters()
   const { period, range } = useAuditPeriod()
   const zone = useTimeZoneName()
-  // One room's events disclose little, and also show who owned it if it never changed hands.
-  const [isChangesOnly, setChangesOnly] = useState(roomId === undefined)
+  // The events of one room or one owner disclose little, and also show the takedowns, and who owned a room that never changed hands.
+  const [isChangesOnly, setChangesOnly] = useState((roomId ?? account) === undefined)
   const content = isChangesOnly ? 'owner-changes' : 'all'
   const { mutate, error, isPending } = useMutation({ mutationFn: downloadEvidence })
   const submit = (read: FieldReader) =>
-    mutate({ ...range, zone, content, roomId: read('roomId') || undefined, checkpoint: read('checkpoint') || undefined })
+    mutate({
+      ...range,
+      zone,
+      content,
+      roomId: read('roomId') || undefined,
+      account: read('account') || undefined,
+      checkpoint: read('checkpoint') || undefined,
+    })
   return (
     <AuditLayout>
       <Section title={texts.title} description={texts.description} isCard>
         <Form className="stack" onSubmit={submit}>
           <div className="fields">
-            <IdField key={roomId} suggest="rooms" label={fields.roomId} name="roomId" value={roomId} />
+            <IdField key={`room ${roomId}`} suggest="rooms" label={fields.roomId} name="roomId" value={roomId} />
+            <IdField key={`account ${account}`} suggest="accounts" label={fields.owner} name="account" value={account} />
             <PeriodPicker period={period} allowsAllTime />
           </div>
           <Checkbox label={texts.changesOnly} checked={isChangesOnly} onChange={({ target }) => setChangesOnly(target.checked)} />

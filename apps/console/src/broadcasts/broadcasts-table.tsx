@@ -9,19 +9,10 @@ import { Badge, RoomLink } from '../components/inline.js'
 import { PagedTable, type TableColumn } from '../components/table.js'
 import { useTimeZoneName, useUiStrings } from '../preferences/preferences.js'
 import { TimeOrRange } from '../components/provenance.js'
+import { EndedBy } from './ended-by.js'
 import { Quantity, OwnerLink, toCsvUrl, type BroadcastFilter } from './totals.js'
 
 type Broadcast = Schemas['Broadcast']
-
-/** Returns how many seconds of a broadcast fall within the period. If an owner is selected, only that owner's time is counted. */
-const secondsInSelection = (broadcast: Broadcast, { from, to, owner }: BroadcastFilter): number => {
-  if (!owner) {
-    return broadcast.secondsInRange!
-  }
-  const [start, end] = [Date.parse(from), Date.parse(to)]
-  const times = getKnownOwnerPeriods(broadcast).filter(({ account }) => account === owner)
-  return times.reduce((sum, time) => sum + Math.max(0, Math.min(time.to ?? end, end) - Math.max(time.from, start)), 0) / 1000
-}
 
 /** Shows the time on air of a whole broadcast. If an owner is selected, only that account's time is shown. */
 const OnAirCell = ({ broadcast, owner }: { readonly broadcast: Broadcast; readonly owner: string | undefined }) => {
@@ -42,10 +33,28 @@ const OnAirCell = ({ broadcast, owner }: { readonly broadcast: Broadcast; readon
   )
 }
 
+/** Shows when a broadcast ended, and who took it down. */
+const EndCell = ({ broadcast: { endedAt, endedWithin, ending } }: { readonly broadcast: Broadcast }) => {
+  const { broadcasts: texts } = useUiStrings()
+  if (!ending) {
+    return <Badge tone="good">{texts.live}</Badge>
+  }
+  return (
+    <>
+      <TimeOrRange at={endedAt} within={endedWithin} isRelative />
+      {(ending.kind === 'command' || ending.kind === 'other') && (
+        <span className="line quiet">
+          <EndedBy ending={ending} />
+        </span>
+      )}
+    </>
+  )
+}
+
 const maxListedOwners = 3
 
 /** Lists a broadcast's last owners. The room's page has the full list. */
-const OwnersCell = ({ broadcast: { owners, roomId, life } }: { readonly broadcast: Broadcast }) => {
+export const OwnersCell = ({ broadcast: { owners, roomId, life } }: { readonly broadcast: Broadcast }) => {
   const { duration, trail } = useUiStrings()
   if (owners.length <= 1) {
     return <OwnerLink account={owners[0]?.account ?? null} />
@@ -143,8 +152,7 @@ export const BroadcastsTable = ({ title, selection, pageSize = 20 }: BroadcastsT
     {
       title: trail.end,
       className: 'recent corner badge-only',
-      cell: ({ status, endedAt, endedWithin }) =>
-        status === 'live' ? <Badge tone="good">{texts.live}</Badge> : <TimeOrRange at={endedAt} within={endedWithin} isRelative />,
+      cell: (broadcast) => <EndCell broadcast={broadcast} />,
     },
     {
       title: texts.duration,
@@ -152,7 +160,7 @@ export const BroadcastsTable = ({ title, selection, pageSize = 20 }: BroadcastsT
       sort: '-seconds',
       cell: (broadcast) => {
         const { status, seconds, secondsAtLeast, includesIdleTime, overlapsGap } = broadcast
-        const counted = secondsInSelection(broadcast, selection)
+        const counted = broadcast.ownerSeconds ?? broadcast.secondsInRange!
         const isLowerBound = status === 'ended' && seconds === null
         const isPartlyCounted = status === 'ended' && Math.round(secondsAtLeast) !== Math.round(counted)
         const length = duration(secondsAtLeast)

@@ -26,6 +26,31 @@ export const auditListTexts = {
       '没有符合筛选条件的房主变更。人员和账号须完全一致，房间须填写房间号而非名称。',
     ],
   },
+  takedowns: {
+    title: ['Takedowns', '关停记录'],
+    description: [
+      'The broadcasts that a command or another account has ended. An owner’s takedowns include the rooms that staff took over first.',
+      '被命令或其他账号结束的直播场次。按房主筛选时，也包括先被工作人员接管再关停的房间。',
+    ],
+    endedBy: ['Ended by', '结束者'],
+    kinds: {
+      owner: ['The owner', '房主'],
+      command: ['A command', '命令'],
+      other: ['Another account', '其他账号'],
+      system: ['The vendor', '服务商'],
+      unknown: ['Unknown', '未知'],
+    },
+    count: (count: number) => [pluralize(count, 'takedown', 'takedowns'), `${formatNumber(count)} 次关停`],
+    evidence: ['Evidence for this owner', '此房主的证据包'],
+    searchHint: [
+      'The search covers the takedowns that match the filters, except for their times.',
+      '搜索范围是符合筛选条件的关停记录，不包括时间。',
+    ],
+    empty: [
+      'No takedowns match these filters. An owner must match exactly, and a room needs its ID, not its name.',
+      '没有符合筛选条件的关停记录。房主须完全一致，房间须填写房间号而非名称。',
+    ],
+  },
   auditCommands: {
     title: ['Commands', '命令'],
     description: [
@@ -98,8 +123,8 @@ export const auditListTexts = {
       '其他所有事件的同类数据，以及房间名称、公告、元数据、管理员和每位主播的直播时间、观众人数与礼物总额。',
     ],
     wholeLedger: [
-      'Without a room or a period, the file has the whole ledger, including the access log, legal holds, who was on air, and viewers’ stored callbacks.',
-      '如不指定房间或时段，文件将包含整个账本，包括访问日志、法律保全、上麦记录和保存的观众回调。',
+      'Without a room, an owner, or a period, the file has the whole ledger, including the access log, legal holds, who was on air, and viewers’ stored callbacks.',
+      '如不指定房间、房主或时段，文件将包含整个账本，包括访问日志、法律保全、上麦记录和保存的观众回调。',
     ],
     download: ['Download evidence', '下载证据包'],
     preparing: ['Preparing the file', '正在生成文件'],
