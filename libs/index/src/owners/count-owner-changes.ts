@@ -36,7 +36,7 @@ export function* countOwnerChanges(
     }
     yield
   }
-  const times = Float64Array.from(timesByKey.values()).sort()
+  const times = Float64Array.from(timesByKey.values()).toSorted()
   let next = 0
   return periods.map(({ to }) => {
     const first = next
