@@ -3012,6 +3012,22 @@ var findEndings = (spans, factsByLife, operations) => {
 		};
 	});
 };
+/**
+* Ends an open life if the vendor has accepted a destroy since its last fact. Evidence about one account needs this, because it lacks the
+* next host's create, which may be the only fact that shows the end.
+*/
+var endAtAcceptedDestroy = (span, operations) => {
+	const { fact, at } = span.placed.at(-1);
+	const destroy = operations.find((operation) => operation.kind === "destroy-room" && operation.vendor?.errorCode === 0 && mayHaveEndedUnreported(operation) && precedesRequest(fact, operation, operations));
+	if (span.end || !destroy?.answeredAt) return span;
+	return {
+		...span,
+		end: { untilWithin: {
+			after: at,
+			by: maxTimestamp(at, toVendorTime(destroy, destroy.answeredAt))
+		} }
+	};
+};
 /** True if the life had begun when the operation was requested, or if that operation's OK has revealed the life. */
 var hadBegun = (span, operation, operations) => {
 	if (!span) return false;
@@ -3478,8 +3494,9 @@ var endFields = {
 /** @param calls The room's destroy requests, and their outcomes. */
 var findTakedowns = (roomId, facts, calls) => {
 	const timeline = buildRoomTimeline(facts, summarizeFact);
-	const spans = groupByRoomLife(timeline);
-	const endings = findEndings(spans, Map.groupBy(timeline, ({ life }) => life), calls.length > 0 ? foldOperations(facts, calls) : []);
+	const operations = calls.length > 0 ? foldOperations(facts, calls) : [];
+	const spans = groupByRoomLife(timeline).map((span) => endAtAcceptedDestroy(span, operations));
+	const endings = findEndings(spans, Map.groupBy(timeline, ({ life }) => life), operations);
 	return spans.flatMap(({ end, placed }, index) => {
 		const { ending, fact } = endings[index] ?? {};
 		if (!end || ending?.kind !== "command" && ending?.kind !== "other") return [];

@@ -4,6 +4,7 @@ import { parse } from 'csv-parse/sync'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createWorld, eventually, type World } from '../../support/service/world.js'
 import { createAuditSteps } from '../../support/steps/audit-steps.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
 import { host, moderator, playTakedowns, takedowns } from '../../support/steps/takedown-steps.js'
 
 let world: World
@@ -146,6 +147,40 @@ describe('the evidence about an account', () => {
 
   it('says that an account without broadcasts had no takedown', async () => {
     expect(await verifyEvidence('account=nobody')).toContain('Takedowns: 0')
+  })
+})
+
+describe('a takedown during an outage', () => {
+  const open = async (roomId: string, account: string) => {
+    const steps = createRoomSteps(world)
+    await steps.setFaults()
+    await steps.actAtVendor('create', roomId, { account })
+    await eventually(async () => (await steps.getRoom(roomId)).owner === account)
+    return steps
+  }
+  const expectFound = async (account: string, roomId: string) => {
+    await eventually(async () => (await get(`/v1/rooms/${roomId}`)).pendingOperations.length === 0)
+    expect(await list(`/v1/broadcasts?owner=${account}&ending=command`)).toMatchObject([{ roomId, ending: { reason: 'Fraud' } }])
+    expect(await verifyEvidence(`account=${account}`)).toMatch(/Takedowns: 1\n[^]*Probably credential all\|.*Reason: "Fraud"/)
+  }
+
+  it('is found for a host who is known for only a moment', async () => {
+    const steps = await open('brief', 'brief_host')
+    await steps.setFaults({ drop: 1 })
+    await steps.actAtVendor('transferOwner', 'brief', { account: 'brief_host', newOwner: 'successor' })
+    await steps.reconcile('brief').expect(200)
+    await steps.destroy('brief').query({ reason: 'Fraud' })
+
+    await expectFound('brief_host', 'brief')
+  })
+
+  it('is found if another host reopens the room before the check', async () => {
+    const steps = await open('reopened', 'first_host')
+    await steps.setFaults({ drop: 1 })
+    await steps.destroy('reopened').query({ reason: 'Fraud' })
+    await open('reopened', 'next_host')
+
+    await expectFound('first_host', 'reopened')
   })
 })
 

@@ -5,7 +5,7 @@ import { unknownActor, type Actor, type RecordedFact, type Requester } from '../
 import { isOkFinding } from '../events/ok-finding.js'
 import type { RoomLifeSpan } from '../state/life-spans.js'
 import { getReportedOwners, maxTimestamp, type RoomTimelineEntry } from '../time/timeline.js'
-import { getVendorRequestTime } from '../time/vendor-time.js'
+import { getVendorRequestTime, toVendorTime } from '../time/vendor-time.js'
 
 export const endingKinds = ['owner', 'command', 'other', 'system', 'unknown'] as const
 export type EndingKind = (typeof endingKinds)[number]
@@ -75,6 +75,25 @@ export const findEndings = (
       outcomeRecordedAt: maxTimestamp(command?.answeredAt ?? '', command?.confirmation?.recordedAt ?? ''),
     }
   })
+}
+
+/**
+ * Ends an open life if the vendor has accepted a destroy since its last fact. Evidence about one account needs this, because it lacks the
+ * next host's create, which may be the only fact that shows the end.
+ */
+export const endAtAcceptedDestroy = (span: Span, operations: readonly Operation[]): Span => {
+  const { fact, at } = span.placed.at(-1)!
+  const destroy = operations.find(
+    (operation) =>
+      operation.kind === 'destroy-room' &&
+      operation.vendor?.errorCode === 0 &&
+      mayHaveEndedUnreported(operation) &&
+      precedesRequest(fact, operation, operations),
+  )
+  if (span.end || !destroy?.answeredAt) {
+    return span
+  }
+  return { ...span, end: { untilWithin: { after: at, by: maxTimestamp(at, toVendorTime(destroy, destroy.answeredAt)) } } }
 }
 
 /** True if the life had begun when the operation was requested, or if that operation's OK has revealed the life. */

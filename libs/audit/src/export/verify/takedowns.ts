@@ -1,6 +1,7 @@
 // Finds the broadcasts that a command or another account has ended. It uses the same rules as the list of broadcasts.
 import {
   buildRoomTimeline,
+  endAtAcceptedDestroy,
   findEndings,
   foldOperations,
   getReportedOwners,
@@ -28,11 +29,12 @@ export interface ListedTakedown extends Ending, MarkedRow {
 /** @param calls The room's destroy requests, and their outcomes. */
 export const findTakedowns = (roomId: string, facts: readonly RecordedFact[], calls: readonly RoomEvent[]): readonly ListedTakedown[] => {
   const timeline = buildRoomTimeline(facts, summarizeFact)
-  const spans = groupByRoomLife(timeline)
+  const operations = calls.length > 0 ? foldOperations(facts, calls) : []
+  const spans = groupByRoomLife(timeline).map((span) => endAtAcceptedDestroy(span, operations))
   const endings = findEndings(
     spans,
     Map.groupBy(timeline, ({ life }) => life),
-    calls.length > 0 ? foldOperations(facts, calls) : [],
+    operations,
   )
   return spans.flatMap(({ end, placed }, index) => {
     const { ending, fact } = endings[index] ?? {}
