@@ -12,7 +12,7 @@ it('waits for the callback of an accepted command, even if the process pauses wh
   const runCheck = vi.fn<() => Promise<string>>().mockResolvedValue('ended')
   const reconciler = createOperationReconciler({
     now,
-    ledger: { loadCurrent: async () => ({ life: { owner: 'anna' } }) },
+    ledger: { loadCurrent: async () => ({ life: { owner: 'anna' }, operations: openOperations }) },
     roomMutex: { runExclusive: runCheck },
     roomsToReconcile: () => [],
     openOperations: ({ after }) => {

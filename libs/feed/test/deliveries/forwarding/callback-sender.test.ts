@@ -13,7 +13,7 @@ it.each([
   const target = await startReceiver(() => ({ status, body: '{"ActionStatus":"FAIL"}' }))
   const client = createDeliveryClient(undefined)
   onTestFinished(() => client.closeAfter(target.close()))
-  const send = createCallbackSender(client, `${target.url}?own`, () => renewedQuery)
+  const send = createCallbackSender(client, `${target.url}?own`, ({ query, headers }) => ({ query: renewedQuery ?? query, headers }))
 
   expect(await send({ query: 'original', headers: {}, body: 'body' })).toEqual({ status })
 
