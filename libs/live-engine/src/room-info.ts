@@ -55,7 +55,10 @@ export type UpdatableRoomInfo = Pick<RoomInfo, (typeof settableFields)[number]>
 export interface NewRoomInfo extends Omit<UpdatableRoomInfo, UpdateOnlyField> {
   /** The number of seats for the `AudioSalon` and `Karaoke` seat templates. A video template may use its own seat count instead. */
   readonly maxSeatCount?: number
-  /** If true, the room is eligible for the vendor's automatic recording and paid mixing. Default: true, except for voice templates. */
+  /**
+   * If true, the room is eligible for the vendor's automatic recording and paid mixing. Default: true, except for a voice template without
+   * `isCloudRecordEnabled: true`.
+   */
   readonly isUnlimitedRoomEnabled?: boolean
   /** Whether the vendor records the room. It requires `isUnlimitedRoomEnabled`. If omitted, the setting in the vendor's console applies. */
   readonly isCloudRecordEnabled?: boolean
@@ -113,10 +116,12 @@ const voiceTemplates: readonly string[] = ['AudioSalon', 'Karaoke']
 /** Converts the attributes of a new room to the vendor's field names. */
 export const toVendorNewRoomInfo = (info: NewRoomInfo, seatTemplate: string): VendorNewRoomInfo => {
   const sharedFields = toVendorRoomUpdate({ ...info, ...clearedOnCreate })
+  // Without mixing, the vendor would not record a voice room although the request says so.
+  const isUnlimitedByDefault = !voiceTemplates.includes(seatTemplate) || info.isCloudRecordEnabled === true
   const createOptions = omitUndefined([
     ['MaxSeatCount', info.maxSeatCount],
     // The REST API defaults to false, but the vendor's own clients send true for video, and our rooms should behave like theirs.
-    ['IsUnlimitedRoomEnabled', info.isUnlimitedRoomEnabled ?? !voiceTemplates.includes(seatTemplate)],
+    ['IsUnlimitedRoomEnabled', info.isUnlimitedRoomEnabled ?? isUnlimitedByDefault],
     ['IsCloudRecordEnabled', info.isCloudRecordEnabled],
   ])
   return { ...sharedFields, ...createOptions }

@@ -68,6 +68,16 @@ describe('the REST client', () => {
     ])
   })
 
+  it.each([
+    [{ isCloudRecordEnabled: true }, true],
+    [{ isCloudRecordEnabled: false }, false],
+    [{ isCloudRecordEnabled: true, isUnlimitedRoomEnabled: false }, false],
+  ])('enables mixing in a voice room by default only if a requested recording needs it: %j', async (info, isEnabled) => {
+    const { live, vendor } = await startClient([ok()])
+    await live.createRoom({ roomId: 'r', seatTemplate: 'Karaoke', info })
+    expect(vendor.calls[0]?.body).toMatchObject({ RoomInfo: { IsUnlimitedRoomEnabled: isEnabled } })
+  })
+
   it('sends only documented fields for an update and an owner change', async () => {
     const { live, vendor } = await startClient([ok()])
     await live.updateRoomInfo({ roomId: 'r', info: { notice: '', category: [] } })

@@ -1757,7 +1757,7 @@ export interface components {
       owner?: string
       /** @description Number of seats for the AudioSalon and Karaoke templates. A video template may override it. */
       maxSeatCount?: number
-      /** @description Enables stream mixing for large audiences. Defaults to true, and to false for the AudioSalon and Karaoke templates, as in the vendor's own clients. It makes the room eligible for automatic recording and for paid mixing, and the vendor bills for both. */
+      /** @description Enables stream mixing for large audiences. Defaults to true. For the AudioSalon and Karaoke templates, it defaults to false as in the vendor's own clients, unless isCloudRecordEnabled is true. It makes the room eligible for automatic recording and for paid mixing, and the vendor bills for both. */
       isUnlimitedRoomEnabled?: boolean
       /** @description Whether the vendor records the room. Takes effect only if isUnlimitedRoomEnabled is true. If omitted, the recording setting in the vendor's console applies. */
       isCloudRecordEnabled?: boolean

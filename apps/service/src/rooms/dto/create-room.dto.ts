@@ -22,7 +22,7 @@ class NewRoomDto {
   maxSeatCount?: number
 
   @OptionalBoolean(
-    "Enables stream mixing for large audiences. Defaults to true, and to false for the AudioSalon and Karaoke templates, as in the vendor's own clients. It makes the room eligible for automatic recording and for paid mixing, and the vendor bills for both.",
+    "Enables stream mixing for large audiences. Defaults to true. For the AudioSalon and Karaoke templates, it defaults to false as in the vendor's own clients, unless isCloudRecordEnabled is true. It makes the room eligible for automatic recording and for paid mixing, and the vendor bills for both.",
   )
   isUnlimitedRoomEnabled?: boolean
 
