@@ -7,6 +7,7 @@ import { findFilesContaining } from '../../../../test/support/checks/file-search
 import { buildCreateCallback } from '../../../../test/support/steps/on-air-steps.js'
 import { collectMessages } from '../../../../test/support/service/test-logger.js'
 import { createMemoryStore } from '../../../store/test/support/memory-store.js'
+import { openInboxFile } from '../../src/inbox/inbox-file.js'
 import { addUnevenEntries, findOldestTrace } from './inbox-traces.js'
 import { createDataDir, openIntake } from './intake-fixture.js'
 
@@ -21,6 +22,12 @@ const fillInbox = async () => {
 }
 
 describe('the inbox file', () => {
+  it("flushes through the drive's cache, which macOS does only on request", () => {
+    using db = openInboxFile(getInboxPath(createDataDir()))
+
+    expect(db.prepare('PRAGMA fullfsync').get()).toEqual({ fullfsync: 1 })
+  })
+
   it('has no trace of a removed callback while others still wait', async () => {
     const { inbox, dataDir } = await fillInbox()
     for (let removed = 30; removed < count; removed += 30) {

@@ -4,6 +4,7 @@ import { DatabaseSync } from 'node:sqlite'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { appendOk, numberedEvent, numberedEvents } from '../support/store-fixture.js'
 import { openSqliteEventStore } from '../../src/sqlite/index.js'
+import { openStoreFile } from '../../src/sqlite/open-file.js'
 import { createDirectoryForTest } from './temporary-directory.js'
 
 const openForTest = async () => {
@@ -35,6 +36,13 @@ describe('the SQLite store', () => {
     })
     await appendOk(store, 'room-räume/1', [numberedEvent()])
     expect(db.prepare('SELECT count(*) AS n FROM events').get()).toEqual({ n: 3 })
+  })
+
+  it("flushes through the drive's cache, which macOS does only on request", async () => {
+    const file = await openStoreFile(join(createDirectoryForTest(), 'store.db'))
+    onTestFinished(() => file.close(true))
+
+    expect(file.db.prepare('PRAGMA fullfsync').get()).toEqual({ fullfsync: 1 })
   })
 
   it('leaves only the database, head file, lock file, and shutdown marker after closing', async () => {
