@@ -1,4 +1,5 @@
-import { copyFile, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { copyFile, cp, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { openSqliteEventStore } from '#store/sqlite'
@@ -134,5 +135,56 @@ describe("a backup's file that is copied over the ledger", () => {
     await restore({ prepare: () => replaceLedgerFile(world.directory, backupFile) })
 
     expect((await get('/v1/status')).retention).toMatchObject({ pauseCause: 'restored' })
+  })
+})
+
+describe('a disk snapshot that only the checkpoint sink reveals', () => {
+  const start = async () => {
+    const sink = await mkdtemp(join(tmpdir(), 'room-ledger-sink-'))
+    onTestFinished(() => rm(sink, { recursive: true }))
+    const steps = await startRestorableWorld(undefined, { AUDIT_CHECKPOINT_SINK: sink })
+    const { directory } = steps.world
+    const snapshot = join(steps.backups, 'snapshot')
+    await steps.recordOldBroadcast('held', 'annabelle')
+    await steps.backUp()
+    await steps.world.restart({}, () => cp(directory, snapshot, { recursive: true }))
+    await steps.hold({ account: 'annabelle' })
+    const revertDisk = async () => {
+      await rm(directory, { recursive: true })
+      await cp(snapshot, directory, { recursive: true })
+    }
+    return { ...steps, revertDisk }
+  }
+
+  it('counts as a loss for a restore', async () => {
+    const { get, restore, revertDisk } = await start()
+
+    await restore({ prepare: revertDisk, args: ['--reason', 'Server replaced'] })
+
+    expect((await get('/v1/status')).retention).toMatchObject({ pauseCause: 'restored' })
+  })
+
+  it('stops an erasure before the service starts, and until the restore is acknowledged', async () => {
+    const { world, get, run, revertDisk } = await start()
+    const erase = () => run(['erase', 'annabelle', '--reason', 'Requested'])
+
+    await world.restart({}, async () => {
+      await revertDisk()
+      expect(await erase()).toMatchObject({ code: 1, stderr: expect.stringContaining('legal holds may have been lost') })
+    })
+    expect((await get('/v1/rooms/held')).owner).toBe('annabelle')
+
+    await world.api('post', '/v1/audit/restores').send({ reason: 'Snapshot' }).expect(201)
+    await world.api('post', '/v1/retention/resume').send({ reason: 'Settled' }).expect(200)
+    await world.restart({}, async () => expect(await erase()).toMatchObject({ code: 0 }))
+  })
+
+  it('is not assumed if the ledger is intact, even for two restores in a row', async () => {
+    const { get, run, backups, restore } = await start()
+    const args = ['--reason', 'Routine']
+
+    await restore({ args, prepare: () => run(['restore', join(backups, 'backup'), ...args, '--move-to', join(backups, 'first')]) })
+
+    expect((await get('/v1/status')).retention).toBeNull()
   })
 })

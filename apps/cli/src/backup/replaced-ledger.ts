@@ -4,6 +4,7 @@ import { findLostReport, openLedgerFile } from '#ledger/open'
 import { findVendorAppMismatch, type Settings } from '#platform/settings'
 import type { EventLog } from '#store'
 import { isSqliteEventStore, readLastPositionFile } from '#store/sqlite'
+import { isLogBehindSink } from '../common/behind-sink.js'
 
 /** The ledger that a restore is about to replace. Any read from it may fail, because damage is a common reason to restore. */
 export interface ReplacedLedger extends AsyncDisposable {
@@ -30,7 +31,9 @@ export const openReplacedLedger = async (path: string, settings: Settings): Prom
     const lastCheckpoint = await readLastCheckpoint(log).catch(() => undefined)
     const lastRestoreNumber = (await readRestores(log).catch(() => [])).at(-1)?.number ?? 0
     const reachesHead = typeof lastAcknowledged === 'string' || head >= lastAcknowledged.position
-    const isComplete = reachesHead && (await findLostReport(log, settings.dataDir)) === undefined
+    const hasLastReport = (await findLostReport(log, settings.dataDir)) === undefined
+    // The sink's check reads more than a restore needs, so damage that it meets is no sign of lost decisions.
+    const isComplete = reachesHead && hasLastReport && !(await isLogBehindSink(log, settings).catch(() => false))
     cleanup.move()
     return { log, isComplete, lastCheckpoint, lastRestoreNumber, [Symbol.asyncDispose]: () => log.close() }
   } catch {

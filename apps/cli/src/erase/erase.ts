@@ -13,6 +13,7 @@ import {
 import { pauseIfEventsLost } from '#ledger/open'
 import { describeReplacedLedgers } from '#ledger/restore'
 import { removeReadModelFile } from '#index/projectors'
+import { isLogBehindSink } from '../common/behind-sink.js'
 import { describeLocalInboxRemainder, drainLocalInbox } from '../common/local-inbox.js'
 import { openLocalRewrites, type LocalRewrites } from '../common/local-rewrites.js'
 import { createProgressReporter } from '../common/progress.js'
@@ -58,6 +59,11 @@ export const eraseAccounts = async (account: string | undefined, options: EraseO
     const { erasures, retention } = rewrites
     if (!options.dryRun) {
       await pauseIfEventsLost({ store, maskedEvents }, settings.dataDir)
+      if (await isLogBehindSink(store, settings)) {
+        throw new UserError(
+          'Nothing was erased, because the ledger lacks events that the checkpoint sink covers, so legal holds may have been lost. See "A disk snapshot was restored" in docs/how-to/recover-from-a-disaster.md.',
+        )
+      }
       // A waiting callback may start a new broadcast in a room that an interrupted job has yet to move.
       await drainLocalInbox(settings, { store, now, ledger }, () => erasures.resume())
     }
