@@ -34,7 +34,7 @@ describe('a restore that cannot carry over the decisions', () => {
   })
 
   it('pauses each webhook until it is resumed, and keeps its events', async () => {
-    const { world, get, recordOldBroadcast, backUp, restore } = await startOwnRestorableWorld()
+    const { world, get, run, recordOldBroadcast, backUp, restore } = await startOwnRestorableWorld()
     const receiver = await startReceiver()
     onTestFinished(() => receiver.close())
     for (const name of ['deleted', 'kept']) {
@@ -54,6 +54,11 @@ describe('a restore that cannot carry over the decisions', () => {
     await eventually(() => receiver.deliveries.length >= 2)
     expect(receiver.deliveries.map(({ url }) => url)).toEqual(['/events/kept', '/events/kept'])
     expect(await get('/v1/webhooks/deleted')).toMatchObject({ state: 'paused', why: expect.stringContaining('may have lost'), lag: 2 })
+
+    const listProblems = async () => (await run(['doctor'])).stdout.match(/^fix +webhooks +\S+/gm)
+    expect(await listProblems()).toEqual([expect.stringContaining('deleted')])
+    await world.api('post', '/v1/webhooks/deleted/pause').expect(200)
+    expect(await listProblems()).toBeNull()
   })
 })
 

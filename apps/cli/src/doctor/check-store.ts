@@ -10,7 +10,7 @@ import { checkCheckpoints, checkSigning, checkSinkOfNewLedger } from './check-si
 import { checkErasedDataOnDisk } from './check-erased-data.js'
 import { checkMetricNames } from './check-metric-names.js'
 import { checkStreams } from './check-streams.js'
-import { checkWebhookKeys } from './check-webhooks.js'
+import { checkWebhooks } from './check-webhooks.js'
 import { findServiceUrl } from './find-service.js'
 import { createErrorFinding, createOkFinding, createSkippedFinding, type DoctorFinding } from './finding.js'
 
@@ -81,7 +81,7 @@ export const checkEventStore = async (settings: StoreCheckSettings): Promise<rea
           ? [...(await checkProjections(projections())), ...(await checkStreams(store)), ...(await checkErasedDataOnDisk(opened))]
           : []),
         ...(problem ? [skippedSigning] : await checkSigning(settings, store)),
-        ...(await checkWebhookKeys(settings, store)),
+        ...(await checkWebhooks(settings, store)),
         ...(await checkMetricNames(settings, store)),
       ]
     } finally {
@@ -96,7 +96,7 @@ export const checkEventStore = async (settings: StoreCheckSettings): Promise<rea
         const signing = mismatch
           ? [createErrorFinding('store', `${mismatch.variable} ${mismatch.message}`), skippedSigning]
           : await checkCheckpoints(settings, log)
-        return [...signing, ...(await checkWebhookKeys(settings, log)), ...(await checkMetricNames(settings, log))]
+        return [...signing, ...(await checkWebhooks(settings, log)), ...(await checkMetricNames(settings, log))]
       })
       return [await checkLockHolder(path!, settings), ...findings]
     }

@@ -39,7 +39,10 @@ export const pauseAfterLoss = async (store: EventStore, { cause, lossId, lostSin
   await store.append(retentionPausesStream, [createNonRoomEvent('RetentionPaused', { cause, lossId: lossId ?? null }, now())], 'any')
 }
 
-const webhookPause = { state: 'paused', why: 'the ledger may have lost a later change to this webhook, such as its deletion' }
+/** The `why` of a webhook that was paused because decisions may have been lost. */
+export const lostWebhookChangeReason = 'the ledger may have lost a later change to this webhook, such as its deletion'
+
+const webhookPause = { state: 'paused', why: lostWebhookChangeReason }
 
 /** Pauses each active webhook. It keeps its waiting events until someone resumes it. */
 export const pauseWebhooks = async (store: EventStore, now: () => string): Promise<void> => {
