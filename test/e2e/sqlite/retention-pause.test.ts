@@ -188,3 +188,15 @@ describe('a disk snapshot that only the checkpoint sink reveals', () => {
     expect((await get('/v1/status')).retention).toBeNull()
   })
 })
+
+it('announces the pause that follows a restore without a reason', async () => {
+  const sink = await mkdtemp(join(tmpdir(), 'room-ledger-sink-'))
+  onTestFinished(() => rm(sink, { recursive: true }))
+  const { get, backUp, recordOldBroadcast, restore } = await startRestorableWorld(undefined, { AUDIT_CHECKPOINT_SINK: sink })
+  await backUp()
+  await recordOldBroadcast('hall', 'annabelle')
+
+  expect(await restore()).toContain('pauses retention, erasures, and every webhook')
+
+  await eventually(async () => (await get('/v1/status')).retention?.pauseCause === 'events-lost')
+})

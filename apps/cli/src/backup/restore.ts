@@ -78,5 +78,5 @@ const describeNextStep = (restore: RestoreRecord | undefined): string => {
       : ''
     return `Recorded restore ${restore.number} in the audit log.${loss}`
   }
-  return 'The backup conflicts with a signed checkpoint, so signing stops until you record the restore with POST /v1/audit/restores.'
+  return 'The backup conflicts with a signed checkpoint, so signing stops until you record the restore with POST /v1/audit/restores. The service also pauses retention, erasures, and every webhook. See "Acknowledge a restore" in docs/how-to/restore-a-ledger.md.'
 }
