@@ -285,10 +285,11 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
     await server.changeOwner('invaded', 'anna', 'ben')
 
     const getProjectionReadiness = async () => (await server.world.anonymous.get('/health/ready').expect(200)).body.details.projections
-    await expect.poll(getProjectionReadiness).toMatchObject({
-      state: 'stuck',
-      'owner-trail': { status: 'Faulted', stateReason: expect.stringContaining('ownerTrail-invaded') as string },
-    })
+    await expect.poll(getProjectionReadiness).toMatchObject({ state: 'stuck', 'owner-trail': { status: 'Faulted' } })
+    expect(JSON.stringify(await getProjectionReadiness())).not.toContain('invaded')
+    expect((await server.get('/v1/projections')).items).toContainEqual(
+      expect.objectContaining({ status: 'Faulted', stateReason: expect.stringContaining('ownerTrail-invaded') as string }),
+    )
     await expectOtherRoomsToWork()
     expect(await getOwners('invaded')).toEqual(['anna', 'ben'])
 
