@@ -34,6 +34,17 @@ describe.for(['sqlite', 'eventstoredb'] as const)('on %s', (engine) => {
     expect(await listOwners(read)).toEqual(['anna', 'ben', 'anna'])
   })
 
+  it.for([20_000, -20_000])('a requested check finds a lost destroy of a new room, if our clock is off by %i ms', async (errorMs) => {
+    await using deployment = await deployWith({ clockErrorsMs: [errorMs] })
+    const { vendor, call } = deployment
+    const life = vendor.create('hall', 'anna')
+    await vendor.waitForCallbacks()
+    vendor.isLosingCallbacks = true
+    vendor.destroy(life)
+
+    expect((await call('POST', '/v1/rooms/hall/reconcile')).body).toMatchObject({ status: 'destroyed' })
+  })
+
   it.for([
     ['a requested check', 'POST', '/v1/rooms/hall/reconcile', undefined],
     ["a command's check", 'PATCH', '/v1/rooms/hall', { roomName: 'show' }],

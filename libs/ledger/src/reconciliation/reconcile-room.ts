@@ -103,7 +103,7 @@ export interface RequestedCheckDeps extends RoomReconciliationDeps {
  */
 export const reconcileRoom = async (deps: RequestedCheckDeps, roomId: string) => {
   const { ledger, roomMutex, graceMs } = deps
-  const check = (isFirst: boolean) =>
+  const check = (first?: Observation) =>
     roomMutex.runExclusive(roomId, async () => {
       const roomBefore = await ledger.loadCurrent(roomId)
       const readRoom = () => fetchRoomObservation(deps, roomId, roomBefore)
@@ -111,17 +111,24 @@ export const reconcileRoom = async (deps: RequestedCheckDeps, roomId: string) =>
       if ('failure' in read) {
         return read
       }
-      const mayLag = mayLagBehindCallbacks(roomBefore, read, graceMs)
-      const reversedFields = findReversedFields(roomBefore, read, graceMs)
-      if (isFirst && (mayLag || reversedFields.length > 0)) {
-        return undefined
+      // After the wait, revisions tell which callbacks are recent. Times would not, because the vendor's clock is only estimated.
+      const [recentSince, recentMs] = first ? [{ ...read, knownRevision: first.knownRevision! }, 0] : [read, graceMs]
+      const mayLag = mayLagBehindCallbacks(roomBefore, recentSince, recentMs)
+      const reversedFields = findReversedFields(roomBefore, recentSince, recentMs)
+      if (!first && (mayLag || reversedFields.length > 0)) {
+        return { outcome: 'may-lag', read } as const
       }
       const exists = roomBefore.life?.status === 'active'
       return mayLag
         ? ({ outcome: 'checked', exists, adopted: false, found: [], state: roomBefore } as const)
         : recordObservation(deps, withoutFields(read, reversedFields))
     })
-  return (await check(true)) ?? (await sleep(graceMs).then(() => check(false)))!
+  let result = await check()
+  while (result.outcome === 'may-lag') {
+    await sleep(graceMs)
+    result = await check(result.read)
+  }
+  return result
 }
 
 export interface BackgroundReconciliationDeps extends RequestedCheckDeps {
