@@ -133,6 +133,8 @@ describe('a ledger in which two instances stored events twice', () => {
     } finally {
       await world.restart()
       await target.close()
+      // The source lacks the erasure that this data directory has seen, so it waits for a confirmation.
+      await world.api('post', '/v1/retention/resume').send({ reason: 'The erasure was a test' }).expect(200)
     }
   })
 })
