@@ -139,6 +139,14 @@ const problem: JsonSchema = {
     expiredBefore: expiredBeforeSchema,
     inboxBacklog: inboxBacklogSchema,
     errors: { type: 'object', description: 'Error messages by field name.', additionalProperties: { type: 'array', items: text } },
+    violations: {
+      type: 'object',
+      description: 'The rules that the fields in `errors` break, where a rule has a code.',
+      additionalProperties: {
+        type: 'array',
+        items: { type: 'object', required: ['code'], properties: { code: text, limit: { type: 'number' } } },
+      },
+    },
     vendor: { type: 'object', properties: { errorCode: { type: 'integer' }, errorInfo: text, requestId: text } },
     roomIds: { type: 'array', items: text, description: 'The first rooms in which a hold or a live broadcast prevents an erasure.' },
     holdIds: { type: 'array', items: text, description: 'The legal holds that prevent an erasure.' },

@@ -215,6 +215,9 @@ const explainRejection = ({ refused, roomIds, holdIds }: Rejection): string => {
   if (refused === 'decisions-unconfirmed') {
     return 'Erasures are paused, because legal holds may have been lost. Start the service, place any missing holds, and call POST /v1/retention/resume.'
   }
+  if (refused === 'account-is-placeholder') {
+    return 'The account is the placeholder of one that has been erased.'
+  }
   return refused === 'admin-account'
     ? 'The account is LIVE_ADMIN_ACCOUNT, which the ledger uses to send every command to the vendor. It cannot be erased.'
     : reasonProblem

@@ -26,6 +26,7 @@ interface Refusals {
    */
   'account-in-use': { readonly roomIds: readonly string[] }
   'reason-names-account': object
+  'account-is-placeholder': object
   /** The account is the one that this service uses to call the vendor. */
   'admin-account': object
   /** Legal holds may have been lost, and no administrator has confirmed them since. */

@@ -76,9 +76,12 @@ export interface ErasureProgress {
   readonly total: number
 }
 
+type PlaceholderRejection = { readonly refused: 'account-is-placeholder' }
+
 type ErasureResult =
   | RecordedErasure
   | PlanRejection
+  | PlaceholderRejection
   | { readonly refused: 'reason-names-account' | 'admin-account' | 'decisions-unconfirmed' }
 type RegistrationListener = (erasure: RecordedErasure) => void
 
@@ -178,7 +181,10 @@ export class AccountErasureService {
   }
 
   /** Describes what an erasure would do, without changing anything. */
-  async preview(subject: ErasureSubject): Promise<ErasurePreview | HoldRejection> {
+  async preview(subject: ErasureSubject): Promise<ErasurePreview | HoldRejection | PlaceholderRejection> {
+    if (await this.#isErased(subject.account)) {
+      return { refused: 'account-is-placeholder' }
+    }
     const { holdIds, heldRoomIds, scan, ...plan } = await this.#planner.plan(subject)
     if (holdIds.length > 0) {
       return { refused: 'legal-hold', holdIds, roomIds: heldRoomIds }
@@ -199,6 +205,9 @@ export class AccountErasureService {
    */
   async erase(request: ErasureRequest, onRegistered?: RegistrationListener): Promise<ErasureResult> {
     const { account } = request
+    if (await this.#isErased(account)) {
+      return { refused: 'account-is-placeholder' }
+    }
     if (containsAccount(request.reason, account)) {
       return { refused: 'reason-names-account' }
     }
@@ -269,6 +278,14 @@ export class AccountErasureService {
   async #resumeLanes(): Promise<void> {
     await using _pause = this.#lanePause
     this.#lanePause = undefined
+  }
+
+  /**
+   * True for a placeholder, or its bot's. Erasing one would give a person two numbers. That is allowed only after an erasure by 0.1.0, which
+   * counted no mentions, and kept the names and covers of the account's rooms.
+   */
+  async #isErased(account: string): Promise<boolean> {
+    return /^(live_obs_)?erased:\d+$/.test(account) && (await this.list()).every(({ mentions }) => mentions !== undefined)
   }
 
   async #hasRecords(): Promise<boolean> {

@@ -1,7 +1,8 @@
 import { setImmediate } from 'node:timers/promises'
 import { ValidationPipe, type ArgumentMetadata, type ValidationError } from '@nestjs/common'
+import { getMetadataStorage } from 'class-validator'
 import { LRUCache } from 'lru-cache'
-import { invalidFieldProblem, Problem } from '../problems/problem.js'
+import { invalidFieldProblem, Problem, type Violation } from '../problems/problem.js'
 import { isPrototypeKey } from './prototype-keys.js'
 
 const maxCachedQueriesPerDto = 200
@@ -18,7 +19,14 @@ class StrictValidationPipe extends ValidationPipe {
 
   constructor() {
     const exceptionFactory = (errors: ValidationError[]): AggregateError => new AggregateError(errors)
-    super({ transform: true, whitelist: true, forbidNonWhitelisted: true, forbidUnknownValues: true, exceptionFactory })
+    super({
+      transform: true,
+      whitelist: true,
+      forbidNonWhitelisted: true,
+      forbidUnknownValues: true,
+      exceptionFactory,
+      validationError: { target: true },
+    })
   }
 
   override async transform(value: unknown, metadata: ArgumentMetadata): Promise<unknown> {
@@ -114,21 +122,28 @@ const keepsBlankValues = (type: ArgumentMetadata['metatype']): boolean =>
 const toProblem = (errors: readonly ValidationError[], input: unknown): Problem => {
   const fields = errors.flatMap((error) => flattenErrors(error, '', input))
   const firstMessage = fields[0]?.[1][0] ?? 'The request is malformed'
-  return new Problem({ type: 'invalid-request', detail: `${firstMessage}.`, errors: Object.fromEntries(fields) })
+  const violations = Object.fromEntries(fields.map(([field, , ofField = []]) => [field, ofField]))
+  return new Problem({ type: 'invalid-request', detail: `${firstMessage}.`, errors: Object.fromEntries(fields), violations })
 }
 
-type FieldMessages = readonly [field: string, messages: readonly string[]]
+type FieldMessages = readonly [field: string, messages: readonly string[], violations?: readonly Violation[]]
+
+/** The code is the name of class-validator's rule, and the limit is that rule's argument. */
+const listViolations = ({ target, property, constraints = {} }: ValidationError): readonly Violation[] => {
+  const rules = target ? getMetadataStorage().getTargetValidationMetadatas(target.constructor, '', true, false) : []
+  return Object.keys(constraints).map((code) => {
+    const limit: unknown = rules.find(({ propertyName, name }) => propertyName === property && name === code)?.constraints?.[0]
+    return typeof limit === 'number' ? { code, limit } : { code }
+  })
+}
 
 /** @param input The enclosing object as the client sent it. `value` has been converted, which turns an invalid time into null. */
-const flattenErrors = (
-  { property, value, constraints, children = [] }: ValidationError,
-  prefix: string,
-  input: unknown,
-): readonly FieldMessages[] => {
+const flattenErrors = (error: ValidationError, prefix: string, input: unknown): readonly FieldMessages[] => {
+  const { property, value, constraints, children = [] } = error
   const field = prefix + (property || 'body')
   // A missing field fails every constraint with a misleading message, so report only that the field is required.
   if (property && value === undefined && constraints) {
-    return [[field, [`${field} is required`]]]
+    return [[field, [`${field} is required`], [{ code: 'required' }]]]
   }
   const sentValue: unknown = Object(input)[property]
   // A message about the type would invite an empty string, which clears the field. Some serializers send null for every unset field.
@@ -142,7 +157,7 @@ const flattenErrors = (
   if (messages.length === 0) {
     return nested.length > 0 ? nested : [[field, [`${field} is not valid`]]]
   }
-  return [[field, messages], ...nested]
+  return [[field, messages, listViolations(error)], ...nested]
 }
 
 /**

@@ -1,11 +1,18 @@
 import { toUriReference } from '../routes/paths.js'
 import { problemTypes, type ProblemType } from './problem-types.js'
 
+/** A rule that a field breaks, for a client that has its own texts. */
+export interface Violation {
+  readonly code: string
+  readonly limit?: number | undefined
+}
+
 export interface ProblemOptions {
   readonly type: ProblemType
   readonly detail: string
   /** Error messages by field name. */
   readonly errors?: Readonly<Record<string, readonly string[]>> | undefined
+  readonly violations?: Readonly<Record<string, readonly Violation[]>> | undefined
   readonly vendor?: { readonly errorCode?: number; readonly errorInfo?: string; readonly requestId?: string } | undefined
   readonly operationId?: string | undefined
   readonly roomIds?: readonly string[] | undefined
@@ -34,7 +41,7 @@ export class Problem extends Error {
    * @param requestId The same ID as in `X-Request-Id` and in the log.
    */
   toBody(instance: string, requestId: string): object {
-    const { type, detail, errors, vendor, operationId, holdIds, roomIds } = this.options
+    const { type, detail, errors, violations, vendor, operationId, holdIds, roomIds } = this.options
     const { title, status } = problemTypes[type]
     return {
       type: `/problems/${type}`,
@@ -44,6 +51,7 @@ export class Problem extends Error {
       instance: toUriReference(instance),
       requestId,
       errors,
+      violations,
       vendor,
       operationId,
       holdIds,

@@ -1,13 +1,13 @@
 import { ApiSchema } from '@nestjs/swagger'
-import { Matches, ValidateBy } from 'class-validator'
+import { ValidateBy } from 'class-validator'
 import { maxRestoreReasonBytes } from '#audit'
-import { RequiredIdentifier } from '../../common/dto/body-fields.js'
+import { NotBlank, RequiredIdentifier } from '../../common/dto/body-fields.js'
 import { OptionalTime } from '../../common/dto/query-fields.js'
 
 @ApiSchema({ name: 'RestoreBody' })
 export class AcknowledgeRestoreDto {
   @RequiredIdentifier(maxRestoreReasonBytes, 'Why events were lost. The reason is stored permanently and appears in every export')
-  @Matches(/\S/, { message: '$property must not be blank' })
+  @NotBlank()
   reason!: string
 
   @ValidateBy({

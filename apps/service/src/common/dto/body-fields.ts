@@ -1,7 +1,20 @@
 // Decorators for the fields of JSON bodies. Each one validates a field and describes it in the OpenAPI document.
 import { applyDecorators } from '@nestjs/common'
 import { ApiProperty, type ApiPropertyOptions } from '@nestjs/swagger'
-import { ArrayMaxSize, ArrayNotEmpty, IsArray, IsBoolean, IsIn, IsInt, IsNotEmpty, IsString, Max, MaxLength, Min } from 'class-validator'
+import {
+  ArrayMaxSize,
+  ArrayNotEmpty,
+  IsArray,
+  IsBoolean,
+  IsIn,
+  IsInt,
+  IsNotEmpty,
+  IsString,
+  Max,
+  MaxLength,
+  Min,
+  ValidateBy,
+} from 'class-validator'
 import { MaxBytes, NoControlCharacters } from '#platform'
 import { OptionalField } from './optional-field.js'
 
@@ -41,6 +54,13 @@ export const OptionalStringWithMaxBytes = (maxBytes: number, description: string
 /** A string with a maximum length in characters. Works for both body fields and query parameters. */
 export const RequiredString = (maxLength: number, description: string): PropertyDecorator =>
   applyDecorators(ApiProperty({ type: String, maxLength, description }), MaxLength(maxLength), IsString())
+
+/** For a required text that is stored for people to read, such as a reason. */
+export const NotBlank = (): PropertyDecorator =>
+  ValidateBy({
+    name: 'isNotBlank',
+    validator: { validate: (value) => typeof value === 'string' && /\S/.test(value), defaultMessage: () => '$property must not be blank' },
+  })
 
 export const OptionalBoolean = (description: string): PropertyDecorator => OptionalField({ type: Boolean, description }, IsBoolean())
 

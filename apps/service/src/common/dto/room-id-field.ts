@@ -11,6 +11,7 @@ const HasRoomIdLength = (options?: ValidationOptions): PropertyDecorator =>
   ValidateBy(
     {
       name: 'maxLength',
+      constraints: [maxRoomIdBytes],
       validator: {
         validate: (value) => typeof value === 'string' && [...collapseErasureAliases(value)].length <= maxRoomIdBytes,
         defaultMessage: () => `$property must be shorter than or equal to ${maxRoomIdBytes} characters`,
@@ -22,6 +23,7 @@ const HasRoomIdLength = (options?: ValidationOptions): PropertyDecorator =>
 const HasRoomIdByteLength = (): PropertyDecorator =>
   ValidateBy({
     name: 'maxBytes',
+    constraints: [maxRoomIdBytes],
     validator: {
       validate: (value) => typeof value === 'string' && Buffer.byteLength(collapseErasureAliases(value)) <= maxRoomIdBytes,
       defaultMessage: () => `$property must be at most ${maxRoomIdBytes} bytes of UTF-8`,

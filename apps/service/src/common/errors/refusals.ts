@@ -17,6 +17,7 @@ interface ServiceRefusals {
   'unknown-webhook': { readonly name: string }
   'webhook-of-another': { readonly name: string }
   'webhook-exists': { readonly name: string }
+  'headers-required': object
   'unknown-forward': { readonly name: string }
   'not-skipped': { readonly field: string; readonly problem: SkipFailureReason }
   'bad-address': { readonly message: string }
@@ -54,6 +55,12 @@ const invalidField = (field: string, message: string, detail = `${field} ${messa
   type: 'invalid-request',
   detail,
   errors: { [field]: [message] },
+})
+
+/** Like `invalidField`, with a code by which the console chooses its text. */
+const violatedRule = (field: string, code: string, ...texts: [message: string, detail?: string]): ProblemOptions => ({
+  ...invalidField(field, ...texts),
+  violations: { [field]: [{ code }] },
 })
 
 const cursorProblems: Readonly<
@@ -112,7 +119,7 @@ const problems: {
     detail: 'The read model has not caught up yet. Retry shortly.',
     retryAfter: 1,
   }),
-  'reason-required': () => invalidField('reason', 'is required', 'This ledger requires a reason for every command.'),
+  'reason-required': () => violatedRule('reason', 'required', 'is required', 'This ledger requires a reason for every command.'),
   'nothing-to-change': () => invalidField('body', 'must contain at least one field to change', 'Include at least one field to change.'),
   'operation-removed': () => ({
     type: 'operation-removed',
@@ -162,7 +169,14 @@ const problems: {
     detail:
       'Nothing was erased, because legal holds may have been lost. Place any missing holds, call POST /v1/retention/resume, and try again.',
   }),
-  'reason-names-account': () => invalidField('reason', 'must not contain the account, because it is stored permanently'),
+  'reason-names-account': () => violatedRule('reason', 'namesAccount', 'must not contain the account, because it is stored permanently'),
+  'account-is-placeholder': () => violatedRule('account', 'isPlaceholder', 'is the placeholder of an account that has been erased'),
+  'headers-required': () =>
+    violatedRule(
+      'headers',
+      'headersRequired',
+      'must be given for a move to another origin, which never gets the current ones. Send the headers for the new URL, or {} for none. On the command line, use --headers-file, with an empty file for none',
+    ),
   'legal-hold': ({ holdIds, roomIds }) => ({
     type: 'legal-hold',
     detail: `The erasure would change events that are under ${holdIds.length} legal hold(s), in ${roomIds.length} room(s), so nothing was changed. Repeat the request after their release.`,

@@ -1,14 +1,10 @@
 import { applyDecorators } from '@nestjs/common'
 import { ApiSchema } from '@nestjs/swagger'
-import { Matches } from 'class-validator'
-import { RequiredString } from '../../common/dto/body-fields.js'
+import { NotBlank, RequiredString } from '../../common/dto/body-fields.js'
 import { OptionalTime, RequiredTime } from '../../common/dto/query-fields.js'
 
 const RequiredReason = (): PropertyDecorator =>
-  applyDecorators(
-    RequiredString(500, 'What happened. It is stored in the access log.'),
-    Matches(/\S/, { message: '$property must not be blank' }),
-  )
+  applyDecorators(RequiredString(500, 'What happened. It is stored in the access log.'), NotBlank())
 
 @ApiSchema({ name: 'DeclareCoverageGapBody' })
 export class DeclareGapDto {

@@ -10,9 +10,6 @@ import { WEBHOOKS, type Webhooks } from '../tokens.js'
 import { validateWebhookUrl } from '../validate-webhook-url.js'
 import { WebhookRegistry } from '../webhook-registry.service.js'
 
-const headersRequiredMessage =
-  'must be given for a move to another origin, which never gets the current ones. Send the headers for the new URL, or {} for none. On the command line, use --headers-file, with an empty file for none'
-
 export class MoveWebhookCommand extends Command<ApiErrorResult | undefined> {
   constructor(
     readonly name: string,
@@ -44,7 +41,7 @@ export class MoveWebhookHandler implements ICommandHandler<MoveWebhookCommand> {
     const current = getWebhookSettings(webhook.registration)
     const hasHeaders = getHeadersFor(current).length > 0
     if (headers === undefined && hasHeaders && new URL(url).origin !== current.headers?.origin) {
-      return { refused: 'bad-field', field: 'headers', message: headersRequiredMessage }
+      return { refused: 'headers-required' }
     }
     await recordWrite()
     // Headers that an older release's move has left behind must not come back when the webhook returns to their origin.

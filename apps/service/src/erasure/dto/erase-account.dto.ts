@@ -1,6 +1,6 @@
 import { ApiSchema } from '@nestjs/swagger'
 import { mentionPolicies, type MentionPolicy } from '#ledger'
-import { RequiredIdentifier } from '../../common/dto/body-fields.js'
+import { NotBlank, RequiredIdentifier } from '../../common/dto/body-fields.js'
 import { OptionalEnum } from '../../common/dto/optional-field.js'
 import { QueryBoolean } from '../../common/dto/query-fields.js'
 
@@ -9,6 +9,7 @@ export class EraseAccountDto {
   @RequiredIdentifier(1024, 'The vendor account to erase')
   account: string
 
+  @NotBlank()
   @RequiredIdentifier(1024, 'The reason for the erasure. It is stored permanently, so it must not contain the account ID')
   reason: string
 

@@ -1,6 +1,6 @@
 import { ApiSchema } from '@nestjs/swagger'
 import { holdScopes, type HoldScope } from '#ledger'
-import { OptionalIdentifier, RequiredIdentifier } from '../../common/dto/body-fields.js'
+import { NotBlank, OptionalIdentifier, RequiredIdentifier } from '../../common/dto/body-fields.js'
 import { OptionalEnum } from '../../common/dto/optional-field.js'
 import { QueryBoolean } from '../../common/dto/query-fields.js'
 import { OptionalStoredRoomId } from '../../common/dto/room-id-field.js'
@@ -20,6 +20,7 @@ export class PlaceLegalHoldDto {
   )
   scope?: HoldScope
 
+  @NotBlank()
   @RequiredIdentifier(2000, 'The reason for the hold, such as a case number')
   reason: string
 }
@@ -31,6 +32,7 @@ export class PlaceLegalHoldOptionsDto {
 
 @ApiSchema({ name: 'ReleaseLegalHoldBody' })
 export class ReleaseLegalHoldDto {
+  @NotBlank()
   @RequiredIdentifier(2000, 'The reason for the release')
   reason: string
 }

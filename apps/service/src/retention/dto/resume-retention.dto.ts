@@ -1,8 +1,9 @@
 import { ApiSchema } from '@nestjs/swagger'
-import { RequiredIdentifier } from '../../common/dto/body-fields.js'
+import { NotBlank, RequiredIdentifier } from '../../common/dto/body-fields.js'
 
 @ApiSchema({ name: 'ResumeRetentionBody' })
 export class ResumeRetentionDto {
+  @NotBlank()
   @RequiredIdentifier(2000, 'Why it is safe to continue, such as who has checked the legal holds')
   reason: string
 }
