@@ -17,6 +17,7 @@ export {
 } from './csv.js'
 export { decodeText, findEncodingProblem } from './decode-text.js'
 export { describeConnectionFailure } from './connection-failure.js'
+export { foldText } from './fold-text.js'
 export { parseHeaderLines } from './header-lines.js'
 export { readRawJsonMembers } from './raw-json-members.js'
 export { scanJson } from './scan-json.js'

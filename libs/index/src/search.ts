@@ -1,7 +1,8 @@
 import type { DatabaseSync } from 'node:sqlite'
 import type { Operation, RoomView } from '#room'
 import type { SearchResults } from './common/query-types.js'
-import { textSearchCondition, normalizeForSearch } from './common/filters.js'
+import { foldText } from '#formats'
+import { textSearchCondition } from './common/filters.js'
 import { parseViewColumn } from './common/paging.js'
 
 const [containsTextSql] = textSearchCondition('')
@@ -34,7 +35,7 @@ export const createSearchQueries = (db: DatabaseSync) => {
     isKnownPerson: (text: string): boolean => selectExactAccount.get({ text }) !== undefined,
     /** Returns the newest operations whose reason contains the text, such as a ticket number. */
     searchReasons: (text: string, limit: number) =>
-      searchReasons.all(normalizeForSearch(text), limit) as unknown as readonly Pick<Operation, 'operationId' | 'roomId'>[],
+      searchReasons.all(foldText(text), limit) as unknown as readonly Pick<Operation, 'operationId' | 'roomId'>[],
     /** Returns up to `limit` rooms and up to `limit` accounts. */
     search: (text: string, limit: number): SearchResults => {
       const [, ...values] = textSearchCondition(text)
@@ -47,7 +48,7 @@ export const createSearchQueries = (db: DatabaseSync) => {
         }
       }
       const rooms = [...roomIds].flatMap((roomId) => selectView.all(roomId).map(parseViewColumn<RoomView>))
-      const partialMatches = [searchAccounts, searchPeople].flatMap((statement) => statement.all(text, normalizeForSearch(text), limit))
+      const partialMatches = [searchAccounts, searchPeople].flatMap((statement) => statement.all(text, foldText(text), limit))
       const matchingAccounts = [...selectExactAccount.all({ text }), ...partialMatches].map((row) => String(row['account']))
       return {
         rooms: rooms.slice(0, limit).map(({ roomId, owner, status, info }) => ({ roomId, roomName: info.roomName ?? null, owner, status })),

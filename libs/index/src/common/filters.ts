@@ -1,3 +1,4 @@
+import { foldText } from '#formats'
 import { packTime } from '#index/projectors'
 import { isOperationOpen, type OperationStatus } from '#room'
 import type { OperationFilter, RoomFilter } from './query-types.js'
@@ -47,7 +48,7 @@ const roomConditions = (filter: RoomFilter): readonly SqlCondition[] => {
 
 /** Matches rooms whose ID, name, or owner contains the text. It uses `instr` instead of `LIKE`, so `%` and `_` are literal. */
 export const textSearchCondition = (text: string): SqlCondition => {
-  const normalized = normalizeForSearch(text)
+  const normalized = foldText(text)
   return [
     '(instr(folded_id, ?) OR instr(folded_name, ?) OR instr(owner, ?) OR instr(upper(owner), ?))',
     normalized,
@@ -132,10 +133,3 @@ const statusConditions = (status: readonly OperationStatus[]): readonly SqlCondi
   const isOneOf: SqlCondition = [`+status IN (${status.map(() => '?').join()})`, ...status]
   return status.every((value) => isOperationOpen({ status: value })) ? [['is_open = 1'], isOneOf] : [isOneOf]
 }
-
-/**
- * Normalizes text so that a search ignores case and differences in how accented characters are encoded. It uses uppercase, because each
- * character is then converted on its own, so a substring still matches afterward. This is not true of lowercase, in which the form of the
- * Greek sigma depends on its position in the word.
- */
-export const normalizeForSearch = (text: string): string => text.normalize('NFC').toUpperCase()

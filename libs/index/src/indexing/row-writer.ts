@@ -1,10 +1,10 @@
 import type { DatabaseSync } from 'node:sqlite'
+import { foldText } from '#formats'
 import { packTime } from '#index/projectors'
 import { computeRoomFlags, isOperationOpen, needsReconciliation, maxTimestamp, findUnreportedChanges, toRoomView } from '#room'
 import { createActivityWriter } from '../activity/activity-writer.js'
 import { createAnomaliesWriter } from '../anomalies/anomalies-writer.js'
 import type { BroadcastsWriter } from '../broadcasts/broadcasts-writer.js'
-import { normalizeForSearch } from '../common/filters.js'
 import { createOwnersWriter } from '../owners/owners-writer.js'
 import { RoomIndexingError, type RoomChange, type TableWriter } from '../common/room-change.js'
 import type { VersionedRoomChange } from './room-state-builder.js'
@@ -106,7 +106,7 @@ const createRoomsWriter = (db: DatabaseSync): TableWriter => {
       activityStatus,
       isPublicVisible === undefined ? null : Number(isPublicVisible),
       category.map((tag) => `,${tag},`).join(''),
-      normalizeForSearch(roomName ?? ''),
+      foldText(roomName ?? ''),
       room.status,
       roomId,
       room.owner,
@@ -114,7 +114,7 @@ const createRoomsWriter = (db: DatabaseSync): TableWriter => {
       packTime(room.createdAt ?? ''),
     ]
     if (previous?.life?.owner !== room.owner || updateDetails.run(...columns).changes === 0) {
-      upsertRoom.run(...columns, normalizeForSearch(roomId))
+      upsertRoom.run(...columns, foldText(roomId))
     }
   }
 }
@@ -134,7 +134,7 @@ const createOperationsWriter = (db: DatabaseSync): TableWriter => {
       const { operationId, roomId, status, requestedBy, requestedAt, reason } = operation
       const isOpen = Number(isOperationOpen(operation))
       const { id: credentialId, name = null, onBehalfOf = null } = requestedBy
-      const foldedReason = reason && normalizeForSearch(reason)
+      const foldedReason = reason && foldText(reason)
       const view = JSON.stringify(operation)
       insertRow.run(operationId, roomId, status, isOpen, credentialId, requestedAt, onBehalfOf, foldedReason, view, name)
     }
