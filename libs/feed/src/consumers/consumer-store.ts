@@ -291,8 +291,8 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
      * @throws StoreUnavailableError
      */
     seek: (name: string, { cursor }: FeedLocation): Promise<ConsumerProgressResult> =>
-      move(name, 'ConsumerMoved', async ({ acked, delivered }) =>
-        acked === cursor && delivered === cursor ? undefined : { acked: cursor, delivered: cursor },
+      move(name, 'ConsumerMoved', async ({ acked, delivered, standing }) =>
+        acked === cursor && delivered === cursor && !standing ? undefined : { acked: cursor, delivered: cursor },
       ),
   }
 }
