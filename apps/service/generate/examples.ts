@@ -27,6 +27,8 @@ const values: Readonly<Record<string, readonly unknown[]>> = {
   'CloudEvent.type': ['room-ledger.OwnerChanged'],
   'Consumer.from': ['start'],
   'ConsumerBody.from': ['start'],
+  'CoverageGap.from': [earlierTime],
+  'CoverageGap.to': [time],
   'DeclareCoverageGapBody.from': [earlierTime],
   'DeclareCoverageGapBody.reason': ['The vendor reported a callback incident'],
   'DeclareCoverageGapBody.to': [time],

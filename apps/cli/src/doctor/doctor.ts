@@ -12,6 +12,7 @@ import { checkApiKeys, checkAuditKey, checkDataDir, checkFilePermissions } from 
 import { checkForwarding } from './check-forwarding.js'
 import { checkInbox } from './check-inbox.js'
 import { checkIssuer } from './check-issuer.js'
+import { checkRecentGap } from './check-recent-gap.js'
 import { checkRetentionPause } from './check-retention-pause.js'
 import { checkRetention } from './check-retention.js'
 import { checkProxy } from './check-proxy.js'
@@ -136,6 +137,7 @@ async function* checkInstallation(
     return
   }
   yield* await checkForwarding(settings)
+  yield* await checkRecentGap(settings)
   yield* await checkRetentionPause(settings, inSandbox)
   yield* await checkProductionChecklist(settings)
   // These checks read the whole log, which can take minutes. Someone who is losing callbacks needs the other findings first.

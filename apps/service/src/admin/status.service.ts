@@ -105,6 +105,8 @@ export class StatusService {
       callbacks: { lastReceived: this.callbackMonitor.lastReceived, outage, unreportedChanges },
       /** The other instances that may hold callbacks which the ledger lacks. Start them again, or call `DELETE /v1/instances/{id}`. */
       silentInstances: this.coverage.silentInstances,
+      /** The last coverage gap of the past seven days that has ended and is not resolved. */
+      recentGap: this.coverage.recentGap,
       /** The production-readiness checks and their results. */
       checklist: await this.checklist(),
     }

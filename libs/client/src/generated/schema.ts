@@ -2163,6 +2163,33 @@ export interface components {
        */
       since: string
     }
+    /** @description The credential that sent a command and, optionally, the person it claimed to act for. */
+    Requester: {
+      /** @enum {string} */
+      kind: 'oidc' | 'apiKey'
+      id: string
+      /** @description For OIDC, the person's email address, user name, or name, as the issuer gave it. An erasure of the ID or the name removes it. */
+      name?: string
+      onBehalfOf?: string
+    }
+    /** @description An administrator's statement that the record is complete despite a gap. `by` and `reason` are null if the access log has lost them. */
+    GapResolution: {
+      /** Format: date-time */
+      at: string
+      by: null | components['schemas']['Requester']
+      reason: string | null
+    }
+    /** @description A period in which callbacks may have been missed. */
+    CoverageGap: {
+      from: string
+      /** @description Null while the gap continues. */
+      to: string | null
+      /** @enum {string} */
+      cause: 'restored' | 'instance-silent' | 'rejecting' | 'not-running' | 'not-arriving' | 'declared'
+      /** @description Present if the gap began with an orderly shutdown, unless it is known that nothing held its callbacks. */
+      cleanStop?: boolean
+      resolution?: components['schemas']['GapResolution']
+    }
     ChecklistItem: {
       /** @description A stable name, such as `callbacks-signed`. */
       id: string
@@ -2303,6 +2330,8 @@ export interface components {
       }
       /** @description The other instances that may hold callbacks which the ledger lacks. Start them again, or call `DELETE /v1/instances/{id}`. */
       silentInstances: components['schemas']['SilentInstanceStatus'][]
+      /** @description The last coverage gap of the past seven days that has ended and is not resolved. */
+      recentGap: null | components['schemas']['CoverageGap']
       /** @description The production-readiness checks and their results. */
       checklist: components['schemas']['ChecklistItem'][]
     }
@@ -2336,15 +2365,6 @@ export interface components {
        * @description The number of events that the projection has handled since it was created or last rebuilt.
        */
       eventsProcessed: number
-    }
-    /** @description The credential that sent a command and, optionally, the person it claimed to act for. */
-    Requester: {
-      /** @enum {string} */
-      kind: 'oidc' | 'apiKey'
-      id: string
-      /** @description For OIDC, the person's email address, user name, or name, as the issuer gave it. An erasure of the ID or the name removes it. */
-      name?: string
-      onBehalfOf?: string
     }
     /** @description An entry of the access log. Some values appear under two field names for backward compatibility. */
     Access: {
@@ -3741,13 +3761,6 @@ export interface components {
       eventId: string
       /** @enum {string} */
       result: 'recorded' | 'duplicate' | 'ignored' | 'kept'
-    }
-    /** @description An administrator's statement that the record is complete despite a gap. `by` and `reason` are null if the access log has lost them. */
-    GapResolution: {
-      /** Format: date-time */
-      at: string
-      by: null | components['schemas']['Requester']
-      reason: string | null
     }
     ListedCoverageGap: {
       /** @description Present for a clean restart of under a minute, in which a socket or a proxy held the callbacks. */
@@ -5216,6 +5229,13 @@ export interface components {
       /** @description Error messages by field name. */
       errors?: {
         [key: string]: string[]
+      }
+      /** @description The rules that the fields in `errors` break, where a rule has a code. */
+      violations?: {
+        [key: string]: {
+          code: string
+          limit?: number
+        }[]
       }
       vendor?: {
         errorCode?: number
@@ -12408,6 +12428,11 @@ export interface operations {
            *           "since": "2026-03-26T17:29:16.000Z"
            *         }
            *       ],
+           *       "recentGap": {
+           *         "from": "2026-03-26T17:00:00.000Z",
+           *         "to": "2026-03-26T17:29:16.000Z",
+           *         "cause": "restored"
+           *       },
            *       "checklist": [
            *         {
            *           "id": "reason-required",

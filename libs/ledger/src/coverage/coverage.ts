@@ -2,6 +2,7 @@ import type { Logger } from 'pino'
 import { Mutex, PeriodicTask, withTimeout } from '#async'
 import {
   deriveCoverageGaps,
+  findRecentGap,
   isInstanceGone,
   isInstanceSilent,
   reportIntervalMs,
@@ -159,6 +160,11 @@ export class Coverage {
    */
   findGaps(span: TimeSpan): readonly GapSpan[] {
     return selectOverlapping(this.derive().gaps, span)
+  }
+
+  /** Null also if the records have never been read. */
+  get recentGap(): CoverageGap | null {
+    return this.refreshedAt === undefined ? null : findRecentGap(this.derive().gaps, this.deps.now())
   }
 
   /** Returns the gaps that lie wholly within a span, and have ended. */

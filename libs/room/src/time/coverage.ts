@@ -208,6 +208,15 @@ export const isNotableGap = (gap: GapSpan, at = -Infinity): boolean => !isBriefR
 export const selectNotableGaps = (gaps: readonly GapSpan[], at?: number): readonly GapSpan[] =>
   gaps.filter((gap) => isNotableGap(gap, at) && !isResolved(gap))
 
+/** How long an unresolved gap is reported to operators. It covers an outage before a long weekend. */
+const recentGapMs = 7 * 86_400_000
+
+/** Returns the last gap of the past week that has ended and still puts results in doubt. */
+export const findRecentGap = (gaps: readonly GapSpan[], now: number): CoverageGap | null => {
+  const gap = selectNotableGaps(gaps).findLast(({ to }) => to > now - recentGapMs && to !== Infinity)
+  return gap ? toCoverageGap(gap) : null
+}
+
 /** Returns how many seconds of a period lie in at least one gap, rounded up. `gaps` must be ordered by their start. */
 export const sumGapSeconds = (gaps: readonly TimeSpan[], period: TimeSpan): number => {
   let totalMs = 0
