@@ -1174,7 +1174,7 @@ var englishMessages = {
 	"older-of-another": "The older checkpoint belongs to another ledger: {origin}.",
 	"events-lost": "The older checkpoint covers {older} events, but the ledger had only {size} when this export was made: events were lost.",
 	"events-rewritten": "The first {older} events do not match the older checkpoint.",
-	"not-compared": "The verifier did not compare the checkpoints: this filtered export has no consistency proof for the older checkpoint. Export again with consistentWith={older}.",
+	"not-compared": "The verifier did not compare the checkpoints: this filtered export has no consistency proof for the older checkpoint. Download the evidence again, and paste the earlier checkpoint.txt into \"Earlier checkpoint\". For an export through the API, add consistentWith={older}.",
 	"lost-in-restore": "{problem} Cause: the older checkpoint is from the part of the log that was lost in a restore. {restore}.",
 	"maybe-lost-in-restore": "{problem} The older checkpoint may be from a part of the log that was lost in a restore. {restore}.",
 	"loss-unacknowledged": "Events are missing from the ledger, and no administrator has acknowledged the loss: {range}.",
@@ -1326,6 +1326,7 @@ var englishMessages = {
 	unreported: "No callback reported this change.",
 	imported: "Imported from a file.",
 	"one-wrong": "NOT VERIFIED: 1 problem was found.",
+	"lacks-proof": "NOT VERIFIED: the comparison needs a proof that this download lacks.",
 	"not-verified": "NOT VERIFIED: {count} problems were found.",
 	more: "… and {count} more.",
 	"invalid-key": "The key cannot be used: {why}.",
@@ -5959,7 +5960,7 @@ var messageCatalogs = {
 		"older-of-another": "旧检查点属于另一个账本：{origin}。",
 		"events-lost": "旧检查点有 {older} 个事件，而此导出生成时只有 {size} 个：账本丢失了事件。",
 		"events-rewritten": "前 {older} 个事件与旧检查点不符。",
-		"not-compared": "未比较两个检查点：此导出经过筛选，且没有针对旧检查点的一致性证明。请使用 consistentWith={older} 重新导出。",
+		"not-compared": "未比较两个检查点：此导出经过筛选，且没有针对旧检查点的一致性证明。请重新下载证据，并把较早的 checkpoint.txt 粘贴到“旧检查点”中。如通过 API 导出，请加上 consistentWith={older}。",
 		"lost-in-restore": "{problem}原因：旧检查点来自恢复时丢失的那部分日志。{restore}。",
 		"maybe-lost-in-restore": "{problem}旧检查点可能来自恢复时丢失的那部分日志。{restore}。",
 		"loss-unacknowledged": "账本中有事件丢失，且尚无管理员确认：{range}。",
@@ -6114,6 +6115,7 @@ var messageCatalogs = {
 		unreported: "没有回调上报此变更。",
 		imported: "从文件导入。",
 		"one-wrong": "未通过验证：发现 1 个问题。",
+		"lacks-proof": "未通过验证：此次下载缺少比较所需的证明。",
 		"not-verified": "未通过验证：发现 {count} 个问题。",
 		more: "……另有 {count} 个。",
 		"invalid-key": "无法使用该公钥。需要 PEM 或校验串（名称+编号+密钥）。",
@@ -6179,9 +6181,10 @@ var buildReport = (verdict, language, maxRows = 1e400) => {
 			verdict.earlier?.filterNote && format(verdict.earlier.filterNote),
 			...forgeries.length > 0 ? [advice, say("names-erased-people")] : []
 		].filter((line) => typeof line === "string");
+		const onlyProblem = findings[0]?.sentence.code === "not-compared" ? "lacks-proof" : "one-wrong";
 		return {
 			outcome: "rejected",
-			headline: say(count === 1 ? "one-wrong" : "not-verified", { count }),
+			headline: say(count === 1 ? onlyProblem : "not-verified", { count }),
 			sections: [{
 				kind: "problems",
 				items: findings.map(({ sentence }) => format(sentence)),

@@ -274,7 +274,7 @@ withRequiredPrograms(['chromium'], 'the Audit page', () => {
       await page.getByLabel('Export to verify').setInputFiles(genuine)
       await page.getByText(/^Verified/).waitFor()
       await page.getByLabel('Export to verify').setInputFiles(forged)
-      await page.getByText(/^Not verified/).waitFor()
+      await page.getByText(/^NOT VERIFIED/).waitFor()
       await page.getByText('was altered: its content does not match its hash').waitFor()
     })
 
@@ -291,7 +291,7 @@ withRequiredPrograms(['chromium'], 'the Audit page', () => {
         await page.getByLabel('Public key').fill(await fetchText('/v1/audit/public-key?format=vkey'))
         await page.getByText(/^Verified/).waitFor()
         await page.getByLabel('Export to verify').setInputFiles(forged)
-        await page.getByText(/^Not verified/).waitFor()
+        await page.getByText(/^NOT VERIFIED/).waitFor()
         await page.getByText('was altered: its content does not match its hash').waitFor()
         await expectAccessible(page)
         expect(requests.filter((url) => !url.endsWith('/favicon.ico'))).toEqual([url])

@@ -102,7 +102,7 @@ withRequiredPrograms(['chromium'], 'a second audit', () => {
 
         await page.getByLabel(texts.exportToVerify).setInputFiles(toPath('forged.zip'))
         await page.getByText(messages['forgery-advice']).waitFor()
-        expect(withoutLayout((await readParts('rejected')).join(''))).toBe(withoutLayout(forged.stdout.replace(/.*/, texts.notVerified)))
+        expect(withoutLayout((await readParts('rejected')).join(''))).toBe(withoutLayout(forged.stdout))
       }
       await page.evaluate(`localStorage.preferences = '{"language":"${language}","zone":"utc"}'`)
       await page.reload()

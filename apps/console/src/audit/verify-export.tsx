@@ -26,7 +26,7 @@ export const ExportVerifier = () => {
   const [auditTexts, texts] = [useUiStrings().audit, verifierTexts[language]]
   const [progress, setProgress] = useState(0)
   const abortController = useRef(new AbortController())
-  const { mutate, data, error, isPending } = useMutation({
+  const { mutate, data, error, isPending, reset } = useMutation({
     mutationFn: async (form: FormData) => {
       abortController.current.abort()
       abortController.current = new AbortController()
@@ -40,7 +40,16 @@ export const ExportVerifier = () => {
       return verifyInWorker(request, setProgress, abortController.current.signal)
     },
   })
-  const verify = (form: FormData) => (form.get('file') as File).name && mutate(form)
+  const verify = (element: HTMLFormElement): void => {
+    const form = new FormData(element)
+    return (form.get('file') as File).name ? mutate(form) : reset()
+  }
+  // If the user selects the same path again, Chromium fires `cancel`, although the file may have changed. React ignores that event.
+  const verifyOnCancel = (element: HTMLFormElement) => {
+    const listener = (): void => verify(element)
+    element.addEventListener('cancel', listener)
+    return () => element.removeEventListener('cancel', listener)
+  }
   return (
     <Section
       title={texts.verify}
@@ -52,7 +61,7 @@ export const ExportVerifier = () => {
         </Link>
       }
     >
-      <Form onChange={({ currentTarget }) => verify(new FormData(currentTarget))} className="stack screen-only">
+      <Form ref={verifyOnCancel} onChange={({ currentTarget }) => verify(currentTarget)} className="stack screen-only">
         <DropZone label={texts.exportToVerify} name="file" accept=".zip,.ndjson,.csv,.txt,.json" hint={auditTexts.chooseExport} />
         <DropZone label={texts.keptCheckpoint} name="checkpointFile" hint={auditTexts.chooseCheckpoint} />
         <details>

@@ -60,7 +60,10 @@ const verify = async (request: VerifyRequest): Promise<void> => {
   }
 }
 
-form.addEventListener('input', () => void verify(readForm()))
+// If the user selects the same path again, Chromium fires `cancel`, although the file may have changed.
+for (const type of ['input', 'cancel']) {
+  form.addEventListener(type, () => void verify(readForm()))
+}
 form.addEventListener('submit', (event) => event.preventDefault())
 languageButton.addEventListener('click', () => {
   language = language === 'en' ? 'zh' : 'en'

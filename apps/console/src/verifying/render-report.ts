@@ -53,13 +53,13 @@ export const renderReport = (result: FileVerdict, language: ReportLanguage): HTM
     const reason = formatVerifierMessage(result.failure, messageCatalogs[language])
     return createElement('article', wrapEach('p', [texts.cannotCheck, reason]), 'verifier-report')
   }
-  const { ok, ownerChanges } = result.verdict
+  const { ownerChanges } = result.verdict
   const { outcome, headline, sections } = buildReport(result.verdict, language)
   const actions = createElement('p', [createButton(texts.print, () => print())], 'report-actions')
   const changes = ownerChanges?.changes
   if (changes) {
     actions.append(createButton(texts.saveCsv, () => downloadText('owner-changes.csv', 'text/csv', formatOwnerChangesCsv(changes))))
   }
-  const parts = [createElement('p', [ok ? headline : texts.notVerified]), actions, ...sections.map(renderSection)]
+  const parts = [createElement('p', [headline]), actions, ...sections.map(renderSection)]
   return createElement('article', parts, `verifier-report is-${outcome}`)
 }

@@ -49,7 +49,8 @@ export const chineseMessages: VerifierMessageCatalog = {
   'older-of-another': '旧检查点属于另一个账本：{origin}。',
   'events-lost': '旧检查点有 {older} 个事件，而此导出生成时只有 {size} 个：账本丢失了事件。',
   'events-rewritten': '前 {older} 个事件与旧检查点不符。',
-  'not-compared': '未比较两个检查点：此导出经过筛选，且没有针对旧检查点的一致性证明。请使用 consistentWith={older} 重新导出。',
+  'not-compared':
+    '未比较两个检查点：此导出经过筛选，且没有针对旧检查点的一致性证明。请重新下载证据，并把较早的 checkpoint.txt 粘贴到“旧检查点”中。如通过 API 导出，请加上 consistentWith={older}。',
   'lost-in-restore': '{problem}原因：旧检查点来自恢复时丢失的那部分日志。{restore}。',
   'maybe-lost-in-restore': '{problem}旧检查点可能来自恢复时丢失的那部分日志。{restore}。',
   'loss-unacknowledged': '账本中有事件丢失，且尚无管理员确认：{range}。',
@@ -215,6 +216,7 @@ export const chineseMessages: VerifierMessageCatalog = {
   imported: '从文件导入。',
 
   'one-wrong': '未通过验证：发现 1 个问题。',
+  'lacks-proof': '未通过验证：此次下载缺少比较所需的证明。',
   'not-verified': '未通过验证：发现 {count} 个问题。',
   more: '……另有 {count} 个。',
   'invalid-key': '无法使用该公钥。需要 PEM 或校验串（名称+编号+密钥）。',

@@ -60,7 +60,7 @@ export const englishMessages = {
   'events-lost': 'The older checkpoint covers {older} events, but the ledger had only {size} when this export was made: events were lost.',
   'events-rewritten': 'The first {older} events do not match the older checkpoint.',
   'not-compared':
-    'The verifier did not compare the checkpoints: this filtered export has no consistency proof for the older checkpoint. Export again with consistentWith={older}.',
+    'The verifier did not compare the checkpoints: this filtered export has no consistency proof for the older checkpoint. Download the evidence again, and paste the earlier checkpoint.txt into "Earlier checkpoint". For an export through the API, add consistentWith={older}.',
   'lost-in-restore': '{problem} Cause: the older checkpoint is from the part of the log that was lost in a restore. {restore}.',
   'maybe-lost-in-restore': '{problem} The older checkpoint may be from a part of the log that was lost in a restore. {restore}.',
   'loss-unacknowledged': 'Events are missing from the ledger, and no administrator has acknowledged the loss: {range}.',
@@ -250,6 +250,7 @@ export const englishMessages = {
 
   // Summary lines for a failed verification, and reasons why verification could not run.
   'one-wrong': 'NOT VERIFIED: 1 problem was found.',
+  'lacks-proof': 'NOT VERIFIED: the comparison needs a proof that this download lacks.',
   'not-verified': 'NOT VERIFIED: {count} problems were found.',
   more: '… and {count} more.',
   'invalid-key': 'The key cannot be used: {why}.',

@@ -38,9 +38,10 @@ export const buildReport = (verdict: ExportVerdict, language: ReportLanguage, ma
       verdict.earlier?.filterNote && format(verdict.earlier.filterNote),
       ...(forgeries.length > 0 ? [advice, say('names-erased-people')] : []),
     ].filter((line) => typeof line === 'string')
+    const onlyProblem = findings[0]?.sentence.code === 'not-compared' ? 'lacks-proof' : 'one-wrong'
     return {
       outcome: 'rejected',
-      headline: say(count === 1 ? 'one-wrong' : 'not-verified', { count }),
+      headline: say(count === 1 ? onlyProblem : 'not-verified', { count }),
       sections: [{ kind: 'problems', items: findings.map(({ sentence }) => format(sentence)), paragraphs }],
     }
   }
