@@ -63,9 +63,12 @@ export const isNotCaughtUp = (error: unknown): boolean => toProblem(error).type.
 
 export const isStoreUnavailable = (error: unknown): boolean => toProblem(error).type.endsWith('/store-unavailable')
 
+/** Brings back the sign-in form if the session has ended. */
+export const checkSession = (): void => void queryClient.invalidateQueries({ queryKey: ['get', '/session'] })
+
 const onError = (error: unknown): void => {
   if (toProblem(error).status === 401) {
-    void queryClient.invalidateQueries({ queryKey: ['get', '/session'] })
+    checkSession()
   }
 }
 
@@ -76,5 +79,7 @@ export const queryClient: QueryClient = new QueryClient({
   defaultOptions: {
     // After a silence, the user has waited long enough to be told.
     queries: { staleTime: 5_000, retry: (failures, error) => failures < 3 && canRetry(error) && !(error instanceof SilenceError) },
+    // By default, a change would wait while the browser is offline, and be sent after the user has given up on it.
+    mutations: { networkMode: 'always' },
   },
 })

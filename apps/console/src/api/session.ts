@@ -1,7 +1,7 @@
 import { useQueryClient } from '@tanstack/react-query'
 import { createContext, use, useEffect } from 'react'
 import type { OperationResult } from '#client'
-import { api, apiClient } from './client.js'
+import { api } from './client.js'
 
 export type Scope = 'rooms:read' | 'rooms:command' | 'events:read' | 'audit:read' | 'audit:hold' | 'admin'
 
@@ -31,6 +31,11 @@ if (keyFromLink) {
   history.replaceState(history.state, '', location.pathname + location.search)
 }
 
+/** The key counts only for the page's first view, so that it cannot sign a user in after they have signed out. */
+export const discardKeyFromLink = (): void => {
+  keyFromLink = undefined
+}
+
 /** Returns the mutation that signs in with an API key. If the page was opened from a sign-in link, it runs once automatically. */
 export const useSignIn = () => {
   const queryClient = useQueryClient()
@@ -46,16 +51,12 @@ export const useSignIn = () => {
     if (keyFromLink) {
       mutate({ body: { apiKey: decodeURIComponent(keyFromLink) } })
     }
-    // Use the key only once, so that a user who signs out stays signed out.
-    keyFromLink = undefined
+    discardKeyFromLink()
   }, [mutate])
   return signIn
 }
 
 export const useSignOut = () => {
   const queryClient = useQueryClient()
-  return async () => {
-    await apiClient.DELETE('/session')
-    await queryClient.resetQueries({ queryKey: ['get', '/session'] })
-  }
+  return api.useMutation('delete', '/session', { onSuccess: () => queryClient.resetQueries({ queryKey: ['get', '/session'] }) })
 }

@@ -1,5 +1,6 @@
 import { createContext } from 'react'
 import type { Problem } from '../api/client.js'
+import { capitalize } from '../texts/format.js'
 import type { UiStrings } from '../texts/texts.js'
 
 /** Error messages by field name. */
@@ -8,39 +9,40 @@ export type FieldErrors = ReadonlyMap<string, string>
 /** The errors that a dialog shows below its fields. The message of a field becomes empty when the user edits that field. */
 export const FieldErrorsContext = createContext<FieldErrors>(new Map())
 
-/**
- * Maps the service's validation messages to texts, so that the console needs no copy of the limits. The first match wins, because a value
- * that is not a number also fails both range checks.
- */
-const textsByMessage = [
-  [/is required$|should not be empty$/m, 'required'],
-  [/must be an integer number/, 'integer'],
-  [/no more than (\d+) elements/, 'maxItems'],
-  [/not be less than (-?\d+)/, 'minimum'],
-  [/not be greater than (\d+)/, 'maximum'],
-  [/at most (\d+) bytes/, 'maxBytes'],
-  [/shorter than or equal to (\d+) characters/, 'maxCharacters'],
-  [/not contain control characters/, 'controlCharacters'],
-  [/not contain the account/, 'namesAccount'],
-  [/^headers must be given for a move/, 'headersRequired'],
+/** The text for each code of a violation. The first match wins, because a value that is not a number also fails both range checks. */
+const textsByCode = [
+  ['required', 'required'],
+  ['isNotEmpty', 'required'],
+  ['isNotBlank', 'required'],
+  ['isInt', 'integer'],
+  ['arrayMaxSize', 'maxItems'],
+  ['min', 'minimum'],
+  ['max', 'maximum'],
+  ['maxBytes', 'maxBytes'],
+  ['maxLength', 'maxCharacters'],
+  ['noControlCharacters', 'controlCharacters'],
+  ['isPast', 'notPast'],
+  ['namesAccount', 'namesAccount'],
+  ['isPlaceholder', 'isPlaceholder'],
+  ['headersRequired', 'headersRequired'],
 ] as const
 
-const describeMessages = (messages: readonly string[], { fieldErrors: texts }: UiStrings): string => {
-  for (const [pattern, name] of textsByMessage) {
-    const match = pattern.exec(messages.join('\n'))
-    if (match) {
-      const text = texts[name]
-      return typeof text === 'string' ? text : text(Number(match[1]))
-    }
+const describeField = (field: string, { errors, violations }: Problem, { fieldErrors: texts }: UiStrings): string => {
+  const findViolation = (wanted: string) => violations?.[field]?.find(({ code }) => code === wanted)
+  const [code, name] = textsByCode.find(([candidate]) => findViolation(candidate)) ?? []
+  if (code && name) {
+    const text = texts[name]
+    return typeof text === 'string' ? text : text(findViolation(code)!.limit!)
   }
-  const message = messages.join('; ')
-  const headerName = /^headers has .*?(".*?")/.exec(message)?.[1]
-  return headerName === undefined ? texts.other(message) : texts.header(message, headerName)
+  // A message can begin with the field's API name, which the label replaces.
+  const message = errors![field]!.map((text) => (text.startsWith(`${field} `) ? text.slice(field.length + 1) : text)).join('; ')
+  const headerName = findViolation('areCustomHeaders') && /".*?"/.exec(message)?.[0]
+  return headerName ? texts.header(capitalize(message), headerName) : texts.other(capitalize(message))
 }
 
 /** Returns one message for each field that the service rejected. */
-export const describeFieldErrors = ({ errors = {} }: Problem, texts: UiStrings): FieldErrors =>
-  new Map(Object.entries(errors).map(([field, messages]) => [field, describeMessages(messages, texts)]))
+export const describeFieldErrors = (problem: Problem, texts: UiStrings): FieldErrors =>
+  new Map(Object.keys(problem.errors ?? {}).map((field) => [field, describeField(field, problem, texts)]))
 
 const fieldsByVendorCode: Readonly<Record<number, readonly string[]>> = {
   70107: ['newOwner', 'owner'],
@@ -54,11 +56,21 @@ const fieldsByVendorCode: Readonly<Record<number, readonly string[]>> = {
 export const describeVendorFieldErrors = ({ vendor = {} }: Problem, { problems }: UiStrings): FieldErrors =>
   new Map(fieldsByVendorCode[vendor.errorCode ?? 0]?.map((field) => [field, problems.vendorError(vendor)]))
 
+/** True if a field has only spaces, and is required or was edited. The browser accepts that. */
+export const isBlank = ({ value, defaultValue, required }: HTMLInputElement): boolean =>
+  /^\s+$/.test(value) && (required || value !== defaultValue)
+
 /** Describes why the browser rejects an input. The browser's own message is in its language, which may not be the console's. */
 export const describeInvalidInput = (input: HTMLInputElement, { fieldErrors: texts }: UiStrings): string => {
   const { validity, validationMessage, min, max } = input
-  if (validity.valueMissing) {
-    return texts.required
+  if (validity.valueMissing || isBlank(input)) {
+    return input.required ? texts.required : texts.blank
+  }
+  if (validity.patternMismatch) {
+    return input.title
+  }
+  if (validity.typeMismatch) {
+    return texts.url
   }
   if (validity.rangeUnderflow) {
     return texts.minimum(Number(min))
@@ -66,5 +78,5 @@ export const describeInvalidInput = (input: HTMLInputElement, { fieldErrors: tex
   if (validity.rangeOverflow) {
     return texts.maximum(Number(max))
   }
-  return validity.customError ? validationMessage : texts.other(validationMessage)
+  return validity.customError ? validationMessage : texts.integer
 }

@@ -1,6 +1,6 @@
 import { useNavigate, useSearch } from '@tanstack/react-router'
 import { SlidersHorizontal } from 'lucide-react'
-import { Children, useEffect, useMemo, useState, type ReactNode } from 'react'
+import { Children, isValidElement, useEffect, useMemo, useState, type ReactNode } from 'react'
 import { parseTypedTime } from '../preferences/typed-time.js'
 import { usePreferences, useUiStrings } from '../preferences/preferences.js'
 import { Field, Form, Select } from './form.js'
@@ -103,14 +103,16 @@ const alwaysVisibleParams = new Set(['q', 'sort', 'totalsSort', 'by', 'operation
 export const FilterBar = ({ children }: { readonly children: ReactNode }) => {
   const { clearFilters, filters } = useUiStrings()
   const [search, setFilters] = useFilters()
-  const hasFilters = Object.keys(search).some((name) => !alwaysVisibleParams.has(name))
+  const [firstField, ...otherFields] = Children.toArray(children)
+  const isFolded = (name: string): boolean =>
+    !alwaysVisibleParams.has(name) || otherFields.some((field) => isValidElement<FilterProps>(field) && field.props.name === name)
+  const hasFilters = Object.keys(search).some(isFolded)
   const [isExpanded, setExpanded] = useState(hasFilters)
   const [hadFilters, setHadFilters] = useState(hasFilters)
   if (hadFilters !== hasFilters) {
     setHadFilters(hasFilters)
     setExpanded(isExpanded || hasFilters)
   }
-  const [firstField, ...otherFields] = Children.toArray(children)
   return (
     <Form className="fields filters">
       {firstField}

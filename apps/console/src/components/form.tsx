@@ -9,9 +9,11 @@ import {
   describeInvalidInput,
   describeVendorFieldErrors,
   FieldErrorsContext,
+  isBlank,
   type FieldErrors,
 } from './field-errors.js'
 import { Button, ErrorNotice } from './page.js'
+import { SendingContext, useSendGuard } from './sending.js'
 
 /** Returns the trimmed value of a form field. */
 export type FieldReader = (name: string) => string
@@ -53,16 +55,19 @@ const revealError = (form: HTMLFormElement, [input]: readonly HTMLElement[]): vo
 export const DialogForm = ({ error, onSubmit, ...props }: DialogFormProps) => {
   const texts = useUiStrings()
   const form = useRef<HTMLFormElement>(null)
+  const { isSending, handlers } = useSendGuard()
   const [fieldErrors, setFieldErrors] = useState<FieldErrors>(new Map())
   useLayoutEffect(() => {
     const problem = toProblem(error)
     const messages = new Map([...describeFieldErrors(problem, texts), ...describeVendorFieldErrors(problem, texts)])
-    const inputs = [...form.current!.querySelectorAll('input')].filter(({ name }) => messages.has(name))
+    const inputs = [...form.current!.querySelectorAll<HTMLInputElement>('input, textarea')].filter(({ name }) => messages.has(name))
     setFieldErrors(new Map(inputs.map(({ name }) => [name, messages.get(name)!])))
     revealError(form.current!, inputs)
   }, [error, texts])
   const submit = (read: FieldReader, element: HTMLFormElement) => {
-    const inputs = [...element.querySelectorAll<HTMLInputElement>('input:invalid, textarea:invalid')]
+    const inputs = [...element.querySelectorAll<HTMLInputElement>('input, textarea')].filter(
+      (input) => input.matches(':invalid') || isBlank(input),
+    )
     if (inputs.length === 0) {
       return onSubmit?.(read, element)
     }
@@ -76,7 +81,16 @@ export const DialogForm = ({ error, onSubmit, ...props }: DialogFormProps) => {
   }
   return (
     <FieldErrorsContext value={fieldErrors}>
-      <Form {...props} ref={form} noValidate onSubmit={submit} onInput={({ target }) => clearError(target as HTMLInputElement)} />
+      <SendingContext value={isSending}>
+        <Form
+          {...props}
+          {...handlers}
+          ref={form}
+          noValidate
+          onSubmit={submit}
+          onInput={({ target }) => clearError(target as HTMLInputElement)}
+        />
+      </SendingContext>
     </FieldErrorsContext>
   )
 }
@@ -176,10 +190,11 @@ interface DialogProps {
 /**
  * A native modal dialog, which traps the focus, closes on Escape, and restores the focus afterward. It stays open while mounted.
  * The first field receives the focus, or the close button if there is no field. The dialog renders in a portal, so it can be
- * opened from anywhere, including a live region.
+ * opened from anywhere, including a live region. It cannot be closed while it sends a change, because that would not stop the change.
  */
 export const Dialog = ({ title, onClose, children }: DialogProps) => {
-  const { close } = useUiStrings()
+  const { close, states } = useUiStrings()
+  const { isSending, handlers } = useSendGuard()
   const dialog = useRef<HTMLDialogElement>(null)
   const id = useId()
   // Use a layout effect. A regular effect cleans up after the dialog leaves the DOM, which is too late to restore the focus.
@@ -190,12 +205,21 @@ export const Dialog = ({ title, onClose, children }: DialogProps) => {
     return () => element?.close()
   }, [])
   return createPortal(
-    <dialog ref={dialog} aria-labelledby={id} onCancel={onClose}>
-      <header>
-        <h2 id={id}>{title}</h2>
-        <Button kind="plain" icon={X} aria-label={close} onClick={onClose} />
-      </header>
-      {children}
+    <dialog
+      ref={dialog}
+      aria-labelledby={id}
+      closedby={isSending ? 'none' : 'closerequest'}
+      onCancel={(event) => (isSending && event.cancelable ? event.preventDefault() : onClose())}
+      {...handlers}
+    >
+      <SendingContext value={isSending}>
+        <header>
+          <h2 id={id}>{title}</h2>
+          {isSending && <progress aria-label={states.sending} />}
+          <Button kind="plain" icon={X} aria-label={close} onClick={onClose} />
+        </header>
+        {children}
+      </SendingContext>
     </dialog>,
     document.body,
   )
@@ -208,27 +232,26 @@ interface SubmitButtonProps extends ComponentProps<'button'> {
 }
 
 /** A dialog's submit button, labeled with the name of the action. */
-export const SubmitButton = ({ label, isDangerous, ...props }: SubmitButtonProps) => (
-  <button type="submit" autoFocus className={isDangerous ? 'danger' : ''} {...props}>
+export const SubmitButton = ({ label, isDangerous, disabled, ...props }: SubmitButtonProps) => (
+  <button type="submit" autoFocus className={isDangerous ? 'danger' : ''} disabled={use(SendingContext) || disabled} {...props}>
     {label}
   </button>
 )
 
-interface ReasonAndSubmitProps extends Pick<SubmitButtonProps, 'label' | 'isDangerous'>, Pick<FieldProps, 'maxCharacters'> {
+interface ReasonAndSubmitProps extends Pick<SubmitButtonProps, 'label' | 'isDangerous' | 'disabled'>, Pick<FieldProps, 'maxCharacters'> {
   readonly error: unknown
-  readonly isPending: boolean
   readonly onCancel: () => void
 }
 
 /** The end of a dialog's form for an action that is recorded with a reason: the field `reason`, any error, and the buttons. */
-export const ReasonAndSubmit = ({ error, isPending, onCancel, maxCharacters, ...submit }: ReasonAndSubmitProps) => {
+export const ReasonAndSubmit = ({ error, onCancel, maxCharacters, ...submit }: ReasonAndSubmitProps) => {
   const { fields, cancel } = useUiStrings()
   return (
     <>
       <Field label={fields.reason} name="reason" required maxCharacters={maxCharacters} />
       <ErrorNotice error={error} />
       <div className="row">
-        <SubmitButton {...submit} disabled={isPending} />
+        <SubmitButton {...submit} />
         <Button label={cancel} onClick={onCancel} />
       </div>
     </>

@@ -1,13 +1,14 @@
 import { Link } from '@tanstack/react-router'
 import { Check, CircleAlert, CircleCheck, Compass, Copy, Download, Info, TriangleAlert, type LucideIcon } from 'lucide-react'
 import { use, useEffect, useRef, useState, type ComponentProps, type ReactNode } from 'react'
-import { canRetry, isNotCaughtUp, isStoreUnavailable, ForeignResponseError, toProblem } from '../api/client.js'
+import { canRetry, checkSession, isNotCaughtUp, isStoreUnavailable, ForeignResponseError, toProblem } from '../api/client.js'
 import { hasIndexLag } from '../api/completeness.js'
 import { SilenceError } from '../api/silence.js'
 import { usePreferences, useUiStrings, useTimeFormat } from '../preferences/preferences.js'
 import { getFieldLabel } from '../texts/format.js'
 import { describeProblem } from '../texts/problem-details.js'
 import { describeFieldErrors, FieldErrorsContext } from './field-errors.js'
+import { SendingContext } from './sending.js'
 
 interface PageProps {
   readonly title: string
@@ -75,8 +76,8 @@ interface ButtonProps extends Omit<ComponentProps<'button'>, 'children'> {
 }
 
 /** A button that never submits a form. Use `SubmitButton` for that. */
-export const Button = ({ label, icon: Icon, kind = 'second', ...props }: ButtonProps) => (
-  <button type="button" className={kind} {...props}>
+export const Button = ({ label, icon: Icon, kind = 'second', disabled, ...props }: ButtonProps) => (
+  <button type="button" className={kind} disabled={use(SendingContext) || disabled} {...props}>
     {Icon && <Icon />}
     {label}
   </button>
@@ -88,9 +89,9 @@ interface DownloadLinkProps extends Pick<ButtonProps, 'label' | 'kind' | 'title'
   readonly fileName?: string
 }
 
-/** A link that downloads a file and looks like a button. */
+/** A link that downloads a file and looks like a button. The browser does not say why a download fails, so a click checks the session. */
 export const DownloadLink = ({ label, title, href, fileName = '', kind = 'second' }: DownloadLinkProps) => (
-  <a className={`button ${kind}`} href={href} title={title} download={fileName}>
+  <a className={`button ${kind}`} href={href} title={title} download={fileName} onClick={checkSession}>
     <Download />
     {label}
   </a>

@@ -1,4 +1,5 @@
 import { useEffect, useMemo, useState } from 'react'
+import { isCalendarDate } from '#formats'
 import type { SearchParams } from './filters.js'
 import { parseTime, formatForDateTimeInput } from '../preferences/time-input.js'
 import { toLocale, usePreferences, useShortTimeFormat, useUiStrings } from '../preferences/preferences.js'
@@ -57,7 +58,7 @@ const spans = new Map<string, (date: string) => readonly [first: string, days: n
   }),
 )
 
-const isDate = (text = ''): boolean => /^20\d\d-\d\d-\d\d$/.test(text) && !Number.isNaN(Date.parse(text))
+const isDate = (text = ''): boolean => /^20\d\d-\d\d-\d\d$/.test(text) && isCalendarDate(text)
 
 /**
  * Derives the period from the query string.

@@ -125,6 +125,11 @@ export const IdField = ({
 }: PickerProps & Pick<SuggestionsProps, 'suggest'> & { readonly onChoose?: (id: string) => void }) => {
   const texts = useUiStrings().commands
   const [id, setId] = useState(value)
+  const [lastValue, setLastValue] = useState(value)
+  if (lastValue !== value) {
+    setLastValue(value)
+    setId(value)
+  }
   const { found: results, isCurrent } = useDebouncedSearch(id)
   const isNew = suggest === 'accounts' && isCurrent && !results?.accounts.some(({ account }) => account === id.trim())
   return (

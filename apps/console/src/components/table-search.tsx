@@ -1,4 +1,5 @@
 import { useMemo, useState } from 'react'
+import { foldText } from '#formats'
 import { useUiStrings } from '../preferences/preferences.js'
 import { useShownTexts, type ShownTexts } from './shown-texts.js'
 
@@ -24,12 +25,12 @@ export const useTableSearch = <Row,>(rows: readonly Row[], getSearchText: (row: 
   const [text, setText] = useState('')
   const shownTexts = useShownTexts(rows, text.trim() !== '')
   const matches = useMemo(() => {
-    const words = text.toLowerCase().split(/\s+/).filter(Boolean)
+    const words = foldText(text).split(/\s+/).filter(Boolean)
     if (words.length === 0) {
       return rows
     }
     return rows.filter((row, index) => {
-      const rowText = `${getSearchText(row)} ${shownTexts.texts[index] ?? ''}`.toLowerCase()
+      const rowText = foldText(`${getSearchText(row)} ${shownTexts.texts[index] ?? ''}`)
       return words.every((word) => rowText.includes(word))
     })
   }, [rows, getSearchText, shownTexts, text])

@@ -1,11 +1,12 @@
+import { useMutation } from '@tanstack/react-query'
 import { Link, useLocation, useNavigate } from '@tanstack/react-router'
 import { Search } from 'lucide-react'
 import { useEffect, useRef, useState } from 'react'
-import { apiClient, type Schemas } from '../api/client.js'
+import { api, ledger, type Schemas } from '../api/client.js'
 import { hasIndexLag } from '../api/completeness.js'
 import { useHasScope } from '../api/session.js'
 import { Form } from '../components/form.js'
-import { TextLines } from '../components/page.js'
+import { ErrorNotice, TextLines } from '../components/page.js'
 import { handlePickerArrowKeys, maxSuggestions, useDebouncedSearch } from '../components/pickers.js'
 import { AccountLink, Badge, RoomLink } from '../components/inline.js'
 import { useUiStrings } from '../preferences/preferences.js'
@@ -43,8 +44,7 @@ export const GlobalSearch = () => {
     if (!q) {
       return
     }
-    const { data } = await apiClient.GET('/v1/search', { params: { query: { q } } })
-    const { rooms = [], accounts = [], operations = [] } = data ?? {}
+    const { rooms, accounts, operations } = await ledger.search({ q })
     if (operations[0] && (operations[0].operationId === q || rooms.length + accounts.length + operations.length === 1)) {
       return navigate({ to: '/operations', search: { operationId: operations[0].operationId } })
     }
@@ -63,9 +63,11 @@ export const GlobalSearch = () => {
     }
     return navigate({ to: '/rooms', search: { q } })
   }
+  const submission = useMutation({ mutationFn: find })
+  const error = submission.variables === text.trim() && submission.error
   return (
     <search className="picker">
-      <Form onSubmit={() => find(text.trim())}>
+      <Form onSubmit={() => submission.mutate(text.trim())}>
         <Search />
         <input
           ref={field}
@@ -79,7 +81,14 @@ export const GlobalSearch = () => {
         />
         <kbd aria-hidden="true">/</kbd>
       </Form>
-      {results && <Results results={results} isCurrent={isCurrent} text={text.trim()} />}
+      {error && (
+        <ul className="found">
+          <li>
+            <ErrorNotice error={error} />
+          </li>
+        </ul>
+      )}
+      {results && !error && <Results results={results} isCurrent={isCurrent} text={text.trim()} />}
     </search>
   )
 }
@@ -127,7 +136,7 @@ const Results = ({ results, text, isCurrent }: ResultsProps) => {
           <Link to="/operations" search={{ operationId }}>
             {operationTexts.operation}
           </Link>{' '}
-          <span className="quiet">{roomId}</span>
+          <span className="quiet">{roomId}</span> <OperationReason operationId={operationId} />
         </li>
       ))}
       {operations.length > maxSuggestions && <li className="quiet">{layout.moreOperations}</li>}
@@ -146,4 +155,9 @@ const Results = ({ results, text, isCurrent }: ResultsProps) => {
       )}
     </ul>
   )
+}
+
+const OperationReason = ({ operationId }: { readonly operationId: string }) => {
+  const { data } = api.useQuery('get', '/v1/operations/{operationId}', { params: { path: { operationId } } })
+  return data?.reason && <q className="cut">{data.reason}</q>
 }

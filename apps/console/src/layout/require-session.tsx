@@ -1,5 +1,5 @@
-import { useMemo, useState, type ReactNode } from 'react'
-import { SessionContext, useSessionQuery, type Session } from '../api/session.js'
+import { useEffect, useMemo, useState, type ReactNode } from 'react'
+import { discardKeyFromLink, SessionContext, useSessionQuery, type Session } from '../api/session.js'
 import { QueryResult } from '../components/page.js'
 import { SignInAgainDialog, SignInPage } from './sign-in.js'
 
@@ -16,6 +16,8 @@ export const RequireSession = ({ children }: { readonly children: ReactNode }) =
 
 const SessionBoundary = ({ session, children }: { readonly session: Session; readonly children: ReactNode }) => {
   const [lastSession, setLastSession] = useState(session)
+  // This runs after the sign-in form's effect, if there is a form.
+  useEffect(discardKeyFromLink, [])
   if (session.user && session !== lastSession) {
     setLastSession(session)
   }

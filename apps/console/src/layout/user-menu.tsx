@@ -4,7 +4,7 @@ import { formatCredential } from '#room'
 import { withBasePath } from '../api/client.js'
 import { useSession, useSignOut } from '../api/session.js'
 import { Select } from '../components/form.js'
-import { Button } from '../components/page.js'
+import { Button, ErrorNotice } from '../components/page.js'
 import { Avatar, Badge } from '../components/inline.js'
 import { Time, usePreferences, useUiStrings, type Language } from '../preferences/preferences.js'
 import { getTimeZoneName, listTimeZoneChoices } from '../preferences/time-zone.js'
@@ -51,8 +51,9 @@ export const UserMenu = () => {
             <BookOpen />
             {texts.apiDocs}
           </a>
-          <Button kind="plain" icon={LogOut} label={texts.signOut} onClick={() => void signOut()} />
+          <Button kind="plain" icon={LogOut} label={texts.signOut} onClick={() => signOut.mutate({})} />
         </div>
+        <ErrorNotice error={signOut.error} />
       </div>
     </>
   )

@@ -29,7 +29,8 @@ export const PreferencesProvider = ({ children }: { readonly children: ReactNode
   const [preferences, setPreferences] = useState(getInitialPreferences)
   const value = useMemo(() => {
     const change = (changes: Partial<Preferences>) => {
-      localStorage.setItem('preferences', JSON.stringify({ ...preferences, ...changes }))
+      // Another tab may have stored a newer choice.
+      localStorage.setItem('preferences', JSON.stringify({ ...readStoredPreferences(), ...changes }))
       setPreferences({ ...preferences, ...changes })
     }
     return { ...preferences, change }

@@ -15,11 +15,26 @@ export const toIntlTimeZone = (zone: TimeZoneChoice): string | undefined => {
 export const getTimeZoneName = (zone: TimeZoneChoice): string =>
   toIntlTimeZone(zone) ?? new Intl.DateTimeFormat().resolvedOptions().timeZone
 
+/** Browsers list these zones by their former names, and accept both. */
+const currentZoneNames: Readonly<Record<string, string>> = {
+  'Africa/Asmera': 'Africa/Asmara',
+  'America/Godthab': 'America/Nuuk',
+  'Asia/Calcutta': 'Asia/Kolkata',
+  'Asia/Katmandu': 'Asia/Kathmandu',
+  'Asia/Rangoon': 'Asia/Yangon',
+  'Asia/Saigon': 'Asia/Ho_Chi_Minh',
+  'Atlantic/Faeroe': 'Atlantic/Faroe',
+  'Europe/Kiev': 'Europe/Kyiv',
+}
+
 /** Returns the choices that the user can select, with `local` and `utc` first. */
 export const listTimeZoneChoices = (): readonly TimeZoneChoice[] => [
   'local',
   'utc',
-  ...Intl.supportedValuesOf('timeZone').filter((name) => name !== 'UTC'),
+  ...Intl.supportedValuesOf('timeZone')
+    .filter((name) => name !== 'UTC')
+    .map((name) => currentZoneNames[name] ?? name)
+    .toSorted(),
 ]
 
 /** Returns whether this browser knows a time zone. */

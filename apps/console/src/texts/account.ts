@@ -85,6 +85,12 @@ export const accountTexts = {
         `This account appears in ${pluralize(events, 'event', 'events')} in ${pluralize(rooms, 'room', 'rooms')}. Erasing it cannot be undone.`,
         `${formatNumber(rooms)} 个房间中有 ${formatNumber(events)} 个事件提到它。抹除后无法恢复。`,
       ],
+      noMatch: ['Nothing matches this account', '没有与此账号匹配的记录'],
+      noMatchDetail: [
+        'An erasure would change no event. Check the ID, including its capital letters.',
+        '抹除不会更改任何事件。请检查账号 ID，并注意大小写。',
+      ],
+      nothingErased: ['Nothing was erased, because no event matched the account.', '没有事件与此账号匹配，因此未抹除任何内容。'],
       done: ['Account erased. A pseudonym now appears in its place.', '账号已抹除，现以化名代替。'],
       reason: ['Reason (stored permanently; do not include the account name)', '原因（永久保存，请勿写出账号）'],
     },

@@ -29,8 +29,8 @@ export const callbacksPageTexts = {
       `最近一小时缺少 ${formatNumber(count)} 个回调`,
     ],
     isolatedLossDetail: [
-      'No outage is detected now, and the ledger has recorded what the checks found. Last detected:',
-      '目前没有发现中断，核对时发现的变化也已记录。最近一次发现：',
+      'No outage is detected now. The checks have recorded the state of these rooms, but cannot tell when or by whom it changed. Last detected:',
+      '目前没有发现中断。核对已记录这些房间的状态，但无法得知变更的时间和操作人。最近一次发现：',
     ],
     inboxBacklog: (count: number) => [
       `${pluralize(count, 'callback is', 'callbacks are')} waiting in the inbox`,

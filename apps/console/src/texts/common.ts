@@ -78,6 +78,7 @@ export const commonTexts = {
   states: {
     pageNotFoundDetail: ['There is no page at this URL', '此 URL 没有对应的页面'],
     loading: ['Loading…', '正在加载…'],
+    sending: ['Waiting for the result…', '正在等待结果…'],
     retry: ['Try again', '重试'],
     unreachable: ['The service is unreachable', '无法连接服务'],
     unreachableDetail: ['Check your network connection.', '请检查网络连接。'],
@@ -105,6 +106,8 @@ export const commonTexts = {
     roomId: ['Room ID', '房间号'],
     reason: ['Reason', '原因'],
     onBehalfOf: ['On behalf of', '所代表的用户'],
+    account: ['Account', '账号'],
+    at: ['Time', '时间'],
     by: ['Key or account', '密钥或账号'],
     owner: ['Owner', '房主'],
     admins: ['Admins', '管理员'],

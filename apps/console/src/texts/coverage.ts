@@ -36,6 +36,32 @@ export const coverageTexts = {
       restored: ['A restore from a backup lost this period', '从备份恢复时丢失了记录'],
       'instance-silent': ['An instance stopped reporting', '有实例停止了上报'],
     } satisfies Record<CoverageCause, string[]>,
+    steps: {
+      title: ['What to do about the last gap', '如何处理最近的缺口'],
+      findingsTitle: ['1. See what the checks found', '1. 查看核对结果'],
+      found: (count: number) => [
+        `${pluralize(count, 'broadcast', 'broadcasts')} of that period still ${count === 1 ? 'has' : 'have'} a start, an end, or an owner change that no callback reported:`,
+        `该时段有 ${formatNumber(count)} 场直播的开始、结束或房主变更仍没有回调佐证：`,
+      ],
+      foundNone: [
+        'So far, no broadcast of that period lacks its start, its end, or an owner change.',
+        '目前没有发现该时段的直播缺少开始、结束或房主变更的记录。',
+      ],
+      invisible: [
+        'A check sees only the current state. A broadcast that began and ended within the gap is missing without a trace.',
+        '核对只能看到当前状态。在缺口内开始并结束的直播不会留下任何痕迹。',
+      ],
+      importTitle: ['2. Import the missed callbacks', '2. 导入漏收的回调'],
+      importDetail: [
+        'If your proxy or backend logged them, save their JSON bodies, one per line, and run this on the service’s machine:',
+        '如果代理或后端记录了这些回调，请把 JSON 正文逐行保存，然后在服务所在的机器上运行：',
+      ],
+      decideTitle: ['3. Resolve the gap, or leave it', '3. 核销或保留缺口'],
+      decideDetail: [
+        'Resolve it only if your import has filled it, or if it was a false alarm. Otherwise, leave it open, because the doubt is real.',
+        '只有导入已补全记录，或确属误报时，才应核销。否则请保留缺口，因为疑点确实存在。',
+      ],
+    },
     viewGaps: ['View gaps', '查看缺口'],
     resolution: ['Resolution', '核销'],
     resolve: ['Resolve', '核销'],

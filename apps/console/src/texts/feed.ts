@@ -28,6 +28,10 @@ export const feedTexts = {
     actions: ['Actions', '操作'],
     seek: ['Set position', '设置位置'],
     seekTo: ['Continue from', '从何处继续'],
+    seekEffect: [
+      'Waiting events before this position are never delivered. Later events are delivered again.',
+      '此位置之前等待中的事件将不再投递，之后的事件会重新投递。',
+    ],
     seekDetail: ['start, now, a cursor, or a time', 'start、now、游标或时间'],
     delete: ['Delete', '删除'],
     deleteDetail: (name: string) => [

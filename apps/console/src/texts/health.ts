@@ -1,3 +1,4 @@
+import { describeConnectionFailure } from '#formats'
 import { formatNumber, pluralize } from './format.js'
 
 export const healthTexts = {
@@ -14,7 +15,7 @@ export const healthTexts = {
       store: ['the event store cannot be read or written', '存储无法读写'],
       stopped: (name: string, reason: string) => [`${name} has stopped: ${reason}`, `${name} 已停止：${reason}`],
       vendor: (cause?: string) => [
-        `the vendor is not responding${cause ? ` (${cause})` : ''}`,
+        `the vendor is not responding${cause ? ` (${describeConnectionFailure(cause)})` : ''}`,
         `服务商没有响应${cause ? `（${cause}）` : ''}`,
       ],
       clock: (leadSeconds: number) => [
@@ -23,6 +24,7 @@ export const healthTexts = {
       ],
       drift: ['the vendor cannot find some rooms, and you need to review them', '有房间消失，需要您决定'],
       urgentStep: (title: string) => [`this needs attention: ${title}`, `有一项需要处理：${title}`],
+      gap: (from: string, to: string) => [`callbacks may have been missed from ${from} to ${to}`, `${from} 至 ${to} 可能漏收了回调`],
       callbacks: ['callbacks are missing', '缺少回调'],
       silentInstance: (id: string, host: string, since: string) => [
         `instance ${id} on ${host} is silent, and may hold callbacks received since ${since}`,

@@ -22,6 +22,10 @@ export const keysPageTexts = {
     testTitle: ['Test a credential', '测试凭证'],
     test: ['Test', '测试'],
     token: ['API key or token', 'API 密钥或令牌'],
+    malformed: [
+      'The credential is invalid, because it has a character that no credential has, such as a curly quote',
+      '凭证无效：其中含有凭证不会包含的字符，例如弯引号',
+    ],
     valid: ['The credential is valid and can read rooms', '凭证有效，可以读取房间'],
     validWithoutRoomAccess: ['The credential is valid but cannot read rooms', '凭证有效，但不能读取房间'],
   },

@@ -9,6 +9,7 @@ export const operationsPageTexts = {
       returned: ['It changed hands in the meantime, and is back with the same owner.', '房间在此期间曾被转让，现已回到原房主手中。'],
       life: ['Another broadcast has started with this room ID.', '此房间号已开始另一场直播。'],
       destroyed: ['It has been destroyed.', '房间已解散。'],
+      ownPending: ['You have already sent a command for this room, which is not confirmed yet.', '您已对此房间提交了一条命令，尚未确认。'],
       pending: ['Someone else has sent a command for this room, which is not confirmed yet.', '其他人已对此房间提交了一条命令，尚未确认。'],
     },
     notApplied: ['Your change was not applied.', '您的更改尚未执行。'],
@@ -16,6 +17,13 @@ export const operationsPageTexts = {
       'Your change was not applied to these rooms. It was sent for any others.',
       '您的更改尚未对这些房间执行，其余房间的命令已发送。',
     ],
+    batchFailed: ['The transfer of these rooms is not complete', '以下房间的转让尚未完成'],
+    batchFailedDetail: [
+      'The command was sent for any others. Submit again to send only these. None will run twice.',
+      '其余房间的命令已发送。再次提交只会发送这些房间的命令，不会重复执行。',
+    ],
+    outcomeUnknown: { status: ['unknown', '结果未知'], detail: ['The command may have been received.', '命令可能已被接收。'] },
+    notSent: { status: ['not sent', '未发送'], detail: ['The room is unchanged.', '房间没有改变。'] },
     categoryPlaceholder: ['Up to 3 numbers, such as 1, 2', '最多 3 个数字，例如 1，2'],
     overruleConflict: ['Continue anyway', '仍然继续'],
     showCurl: ['Show as curl', '显示 curl 命令'],
@@ -58,7 +66,7 @@ export const operationsPageTexts = {
       unresolved: ['The outcome is unknown. The service is checking with the vendor.', '结果未知，服务正在向服务商核对。'],
     },
     confirmedByCheck: ['A check with the vendor found the room as requested.', '向服务商核对时，房间已是所请求的状态。'],
-    /** Messages for failures that the vendor's response does not explain. A cause that is not listed is displayed by its API name. */
+    /** Messages for failures that the vendor's response does not explain. Any other cause is a failed call. */
     causes: {
       'accepted-but-not-done': [
         'The vendor returned OK, but the room does not show the change.',
@@ -70,7 +78,8 @@ export const operationsPageTexts = {
       ],
       timeout: ['The vendor did not respond in time.', '服务商响应超时。'],
     } as Readonly<Record<string, readonly string[]>>,
-    unverified: (fields: readonly string[]) => [`Could not verify: ${fields.join(', ')}`, `未核实：${fields.join('、')}`],
+    unclearResponse: ['The vendor gave no clear response.', '服务商没有给出明确的响应。'],
+    unverified: (labels: readonly string[]) => [`Could not verify: ${labels.join(', ')}`, `未核实：${labels.join('、')}`],
     doubtful: (isDestroy: boolean) =>
       isDestroy
         ? ['Doubtful: the room has ended, but its host may have ended it.', '存疑：房间已结束，但可能是主播自己结束的。']

@@ -29,6 +29,12 @@ export const privacyTexts = {
     placed: ['Placed', '设置时间'],
     statuses: { true: ['Active', '生效中'], false: ['Released', '已解除'] },
     release: ['Release', '解除'],
+    alreadyReleased: ['This hold had already been released', '此保全已被解除'],
+    alreadyReleasedDetail: (by: string, at: string) => [
+      `${by} released it on ${at}. Your reason was not recorded.`,
+      `${by} 已于 ${at} 解除。您填写的原因未被记录。`,
+    ],
+    coversAccount: ['A legal hold covers this account, so it cannot be erased', '此账号处于法律保全中，无法抹除'],
     releaseTitle: ['Release hold', '解除保全'],
     releaseDetail: (subject: string) => [
       `Unless another hold covers them, the records of ${subject} can then be erased, and retention may delete them permanently.`,

@@ -4,6 +4,7 @@ type OwnerSentence = <Owner>(when: string, owners: readonly Owner[], isDestroyed
 
 export const roomTexts = {
   room: {
+    beingCreated: ['The room appears when the vendor has confirmed it', '服务商确认后，房间将显示在这里'],
     notFound: ['Room not found in the ledger', '账本中没有这个房间'],
     notFoundDetail: [
       'Rooms appear when the vendor reports them. If this room was created before the ledger was set up, an administrator can add it with “Check with the vendor”.',
@@ -17,6 +18,10 @@ export const roomTexts = {
     destroyedPrefix: ['Destroyed', '解散于'],
     becameOwnerPrefix: ['Became owner', '接任时间：'],
     cause: ['Cause', '原因'],
+    destroyCauses: {
+      DestroyByUser: ['Ended by a person or a command', '由用户或命令解散'],
+      DestroyBySystem: ['Closed by the vendor after an idle period', '闲置后由服务商自动解散'],
+    },
     details: ['All properties', '全部属性'],
     currentState: ['Current state', '当前状态'],
     pastState: ['State at the selected time', '所选时间的状态'],

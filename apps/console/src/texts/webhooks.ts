@@ -10,6 +10,14 @@ export const webhooksPageTexts = {
     batch: ['Events per delivery (1 to 500)', '每次投递的事件数（1 到 500）'],
     types: ['Event types (default: all)', '事件类型（不选则为全部）'],
     states: { active: ['Active', '运行中'], paused: ['Paused', '已暂停'], failed: ['Failed', '已失败'] },
+    stateDetails: {
+      active: ['Events are being sent', '正在发送事件'],
+      paused: ['Paused. Events wait until you resume it.', '已暂停。恢复之前，事件会一直等待。'],
+      failed: ['Stopped after failures. Events wait until you resume it.', '因投递失败而停止。恢复之前，事件会一直等待。'],
+    },
+    shownTypes: ['Event types', '事件类型'],
+    shownBatch: ['Events per delivery', '每次投递的事件数'],
+    nameRule: ['Use only letters, digits, dots, hyphens, and underscores.', '只能使用英文字母、数字、句点、连字符和下划线。'],
     keyRemoved: (id: string) => [
       `It depends on the API key ${id}, which has lost its access. Resume the webhook if its receiver is yours, and delete it if not.`,
       `它依赖的 API 密钥 ${id} 已失去访问权限。如果接收方属于您，请恢复此 Webhook；否则请将其删除。`,
@@ -45,6 +53,11 @@ export const webhooksPageTexts = {
     ],
     replaceHeaders: ['Replace headers', '替换请求头'],
     removeHeaders: ['Remove headers', '移除请求头'],
+    removeHeadersWarning: (names: string) => [
+      `Deliveries will lose these headers, and their values cannot be recovered: ${names}`,
+      `投递将不再带有这些请求头，其值无法找回：${names}`,
+    ],
+    confirmRemoveHeaders: ['Yes, remove them', '确认移除'],
     headersSaved: ['The change was saved.', '更改已保存。'],
     headerProblems: {
       'not-a-header': (line: number) => [`Line ${line} must have the form Name: value.`, `第 ${line} 行的格式须为“名称: 值”。`],
@@ -60,6 +73,12 @@ export const webhooksPageTexts = {
     ],
     roomBlocked: (roomId: string) => [`Deliveries for ${roomId} are blocked`, `${roomId} 的投递受阻`],
     skip: ['Skip event', '跳过该事件'],
+    skipWarning: (roomId: string) => [
+      `The receiver will never get the oldest waiting event of ${roomId}`,
+      `接收端将永远收不到 ${roomId} 最早的等待中事件`,
+    ],
+    confirmSkip: ['Yes, skip it', '确认跳过'],
+    positionChanged: ['Deliveries continue from the new position.', '投递将从新的位置继续。'],
     manage: ['Manage', '管理'],
     sendTest: ['Send test event', '发送测试事件'],
     delivered: ['Delivered', '已送达'],
