@@ -74,7 +74,7 @@ export const EraseDialog = ({ account, onClose }: { readonly account: string; re
   }
 
   const isPreviewCurrent = preview.data !== undefined && !preview.isPlaceholderData
-  const canErase = isPreviewCurrent && !preview.data.blockers?.length && confirmation.trim() === account && !erasure.isPending
+  const canErase = isPreviewCurrent && !preview.data.blockers?.length && confirmation.trim() === account
   return (
     <Dialog title={title} onClose={onClose}>
       <QueryResult query={preview}>{(dryRun) => <DryRun dryRun={dryRun} policy={mentions} onPolicyChange={setMentions} />}</QueryResult>
@@ -133,9 +133,15 @@ const DryRun = ({ dryRun, policy, onPolicyChange }: DryRunProps) => {
   const identicalMentions = Map.groupBy(listedMentions, ({ roomId, field, excerpt }) => JSON.stringify([roomId, field, excerpt]))
   return (
     <>
-      <Notice tone="bad" title={texts.preview(events, rooms)}>
-        {texts.effect}
-      </Notice>
+      {events === 0 ? (
+        <Notice role="alert" tone="warn" title={texts.noMatch}>
+          {texts.noMatchDetail}
+        </Notice>
+      ) : (
+        <Notice tone="bad" title={texts.preview(events, rooms)}>
+          {texts.effect}
+        </Notice>
+      )}
       {blockers.length > 0 && (
         <Notice role="alert" title={texts.blocked}>
           {blockers.map(({ cause, roomId }) => (

@@ -3,6 +3,8 @@ import { BatchProgress } from '../commands/batch-progress.js'
 import { buildChangeOwnerCommand } from '../commands/command.js'
 import { CommandDialog } from '../commands/command-dialog.js'
 import type { RoomState } from '../commands/conflicts.js'
+import { FailureLine } from '../commands/failure-line.js'
+import type { CommandFailure } from '../commands/send-commands.js'
 import { api, type Schemas } from '../api/client.js'
 import { flattenPages, paginationOptions, useLoadMore } from '../api/pagination.js'
 import { useHasScope } from '../api/session.js'
@@ -20,6 +22,7 @@ export const OwnedRooms = ({ account }: { readonly account: string }) => {
   const [selectedIds, setSelectedIds] = useState<readonly string[]>([])
   const [roomsToTransfer, setRoomsToTransfer] = useState<readonly RoomState[]>()
   const [batches, setBatches] = useState<readonly (readonly Schemas['Operation'][])[]>([])
+  const [failures, setFailures] = useState<readonly CommandFailure[]>([])
   const init = { params: { query: { owner: account, status: 'live', limit: 500 } } } as const
   const query = api.useInfiniteQuery('get', '/v1/broadcasts', init, {
     ...paginationOptions,
@@ -36,7 +39,6 @@ export const OwnedRooms = ({ account }: { readonly account: string }) => {
     status: 'active',
     owner: account,
     info: { roomName },
-    pendingOperations: [],
   })
   const toggle = (roomId: string) =>
     setSelectedIds(selectedIds.includes(roomId) ? selectedIds.filter((id) => id !== roomId) : [...selectedIds, roomId])
@@ -76,8 +78,11 @@ export const OwnedRooms = ({ account }: { readonly account: string }) => {
         )
       }
     >
-      {batches.length > 0 && (
+      {batches.length + failures.length > 0 && (
         <div role="status" className="stack">
+          {failures.map((failure) => (
+            <FailureLine key={failure.seenRoom.roomId} failure={failure} />
+          ))}
           {batches.map((operations) => (
             <BatchProgress key={operations[0]!.operationId} operations={operations} />
           ))}
@@ -103,7 +108,9 @@ export const OwnedRooms = ({ account }: { readonly account: string }) => {
           title={texts.transfer(roomsToTransfer.length)}
           rooms={roomsToTransfer}
           onClose={() => setRoomsToTransfer(undefined)}
-          onSent={(started) => {
+          onSent={({ operations: started, failures: latest }) => {
+            const roomIds = new Set([...started, ...latest.map(({ seenRoom }) => seenRoom)].map(({ roomId }) => roomId))
+            setFailures((previous) => [...latest, ...previous.filter(({ seenRoom }) => !roomIds.has(seenRoom.roomId))])
             setBatches((previous) => (started.length > 0 ? [started, ...previous] : previous))
             setSelectedIds([])
           }}

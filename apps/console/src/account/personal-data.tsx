@@ -1,7 +1,10 @@
+import { Link } from '@tanstack/react-router'
 import { useState } from 'react'
+import { api } from '../api/client.js'
 import { buildExportUrl } from '../api/download-urls.js'
+import { flattenPages, paginationOptions, useLoadEveryPage } from '../api/pagination.js'
 import { useHasScope } from '../api/session.js'
-import { Button, DownloadLink, Section } from '../components/page.js'
+import { Button, DownloadLink, Notice, Section } from '../components/page.js'
 import { useUiStrings } from '../preferences/preferences.js'
 import { EraseDialog } from './erase-dialog.js'
 
@@ -15,6 +18,7 @@ export const PersonalData = ({ account }: { readonly account: string }) => {
   }
   return (
     <Section title={texts.personalData}>
+      <AccountHolds account={account} />
       <ul className="items wraps">
         {hasScope('audit:read') && (
           <li>
@@ -46,5 +50,27 @@ export const PersonalData = ({ account }: { readonly account: string }) => {
       </ul>
       {isErasing && <EraseDialog account={account} onClose={() => setErasing(false)} />}
     </Section>
+  )
+}
+
+/** Shows the holds that name the account. One that covers it through a room appears in the erasure's preview. */
+const AccountHolds = ({ account }: { readonly account: string }) => {
+  const texts = useUiStrings().legalHolds
+  const query = api.useInfiniteQuery(
+    'get',
+    '/v1/legal-holds',
+    { params: { query: { active: true, limit: 500 } } },
+    { ...paginationOptions, refetchOnWindowFocus: false },
+  )
+  useLoadEveryPage(query)
+  const holdIds = (query.data ? flattenPages(query.data) : []).filter((hold) => hold.account === account).map(({ holdId }) => holdId)
+  return (
+    holdIds.length > 0 && (
+      <Notice tone="warn" title={texts.coversAccount}>
+        <Link to="/audit/legal-holds" search={{ holdIds: holdIds.join(',') }}>
+          {texts.title}
+        </Link>
+      </Notice>
+    )
   )
 }

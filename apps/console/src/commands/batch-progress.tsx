@@ -1,4 +1,5 @@
 import { useQuery } from '@tanstack/react-query'
+import { useState } from 'react'
 import { apiClient, type Schemas } from '../api/client.js'
 import { isOpen, openStatuses, pollIntervalMs, ProgressLine, useOperation } from './progress.js'
 
@@ -38,7 +39,9 @@ interface BatchLineProps {
   readonly openOperation: Operation | undefined
 }
 
+/** Shows the command's last retry, if it has one. */
 const BatchLine = ({ sentOperation, openOperation }: BatchLineProps) => {
-  const operation = useOperation(sentOperation.operationId, isOpen(sentOperation.status) && !openOperation)
-  return <ProgressLine operation={openOperation ?? operation ?? sentOperation} withRoom />
+  const [latest, setLatest] = useState(sentOperation)
+  const { data: operation } = useOperation(latest.operationId, isOpen(latest.status) && !openOperation)
+  return <ProgressLine operation={openOperation ?? operation ?? latest} withRoom onRetried={setLatest} />
 }

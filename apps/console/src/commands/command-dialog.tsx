@@ -4,14 +4,17 @@ import { useSession } from '../api/session.js'
 import { Dialog, Field, DialogForm, createFieldReader, SubmitButton, type FieldReader } from '../components/form.js'
 import { Button, CodeBlock, CopyButton, ErrorNotice, Notice } from '../components/page.js'
 import { useUiStrings } from '../preferences/preferences.js'
-import { formatAsCurl, useSendCommands, type RoomCommand } from './command.js'
+import { formatAsCurl, type RoomCommand } from './command.js'
 import { ConflictNotice } from './conflict-notice.js'
 import type { RoomState } from './conflicts.js'
+import { FailureLine } from './failure-line.js'
+import { useSendCommands, type SubmissionResult } from './send-commands.js'
 
 /** A rejected operation that is sent again as a new one. */
 export interface Retry extends Pick<Schemas['Operation'], 'parameters' | 'reason'> {
   /** The room as it was known when the operation was requested. */
-  readonly seenRoom?: RoomState | undefined
+  readonly seenRoom: RoomState
+  readonly onSent?: ((operation: Schemas['Operation']) => void) | undefined
 }
 
 interface CommandDialogProps {
@@ -29,48 +32,51 @@ interface CommandDialogProps {
   readonly retry?: Retry | undefined
   readonly children?: ReactNode
   readonly onClose: () => void
-  readonly onSent?: (operations: readonly Schemas['Operation'][]) => void
+  readonly onSent?: (result: SubmissionResult) => void
 }
 
 /** The dialog shared by all commands. It adds the current owner, the common fields, the equivalent curl command, and error handling. */
 export const CommandDialog = ({ title, rooms = [], command, isDangerous, retry, children, onClose, onSent }: CommandDialogProps) => {
   const { commands: texts, fields, cancel } = useUiStrings()
   const user = useSession()?.user
-  const [seenRooms, setSeenRooms] = useState(retry?.seenRoom ? [retry.seenRoom] : rooms)
+  const [seenRooms, setSeenRooms] = useState(retry ? [retry.seenRoom] : rooms)
   const [isUnchanged, setUnchanged] = useState(false)
   const [curl, setCurl] = useState('')
+  const isBatch = rooms.length > 1
   const {
     mutate,
     data: result,
     error,
-    isPending,
-  } = useSendCommands((sent) => {
-    if (sent.conflicts.length === 0) {
+  } = useSendCommands(isBatch, (sent) => {
+    // The notices describe these rooms, so submitting again accepts what they say. The other rooms' commands have been sent.
+    const unsentRooms = [...sent.conflicts, ...sent.failures].map(({ seenRoom }) => seenRoom)
+    setSeenRooms(unsentRooms)
+    if (unsentRooms.length === 0) {
       onClose()
     }
-    onSent?.(sent.operations)
+    onSent?.(sent)
+    if (sent.operations[0]) {
+      retry?.onSent?.(sent.operations[0])
+    }
   })
-  const conflicts = result?.conflicts ?? []
+  const { conflicts = [], failures = [] } = result ?? {}
   const isConflict = conflicts.length > 0
-  // The conflict notice describes the current rooms, so submitting again accepts their state. The other rooms' commands have been sent.
-  const unsentRooms = isConflict ? conflicts.map(({ room }) => room) : seenRooms
   /** Builds the commands from the form, and shows a notice if there are none. */
   const buildCommands = (data: FormData): readonly RoomCommand[] => {
     const read = createFieldReader(data)
-    const commands = [command(read, data, unsentRooms) ?? []].flat().map((built) => withReason(built, read('reason')))
+    const commands = [command(read, data, seenRooms) ?? []].flat().map((built) => withReason(built, read('reason')))
     setUnchanged(commands.length === 0)
     return commands
   }
   const send = (read: FieldReader, form: HTMLFormElement) => {
     const commands = buildCommands(new FormData(form))
     if (commands.length > 0) {
-      setSeenRooms(unsentRooms)
-      mutate({ commands, seenRooms: unsentRooms, onBehalfOf: read('onBehalfOf') })
+      mutate({ commands, seenRooms, onBehalfOf: read('onBehalfOf') })
     }
   }
   return (
     <Dialog title={title} onClose={onClose}>
-      <DialogForm error={error ?? result} onSubmit={send} onChange={() => setCurl('')}>
+      <DialogForm error={error ?? failures[0]?.error ?? result} onSubmit={send} onChange={() => setCurl('')}>
         {rooms.length === 1 && <CurrentOwner room={conflicts[0]?.room ?? rooms[0]!} />}
         {children}
         <Field label={fields.reason} name="reason" maxCharacters={500} defaultValue={retry?.reason ?? ''} />
@@ -80,20 +86,23 @@ export const CommandDialog = ({ title, rooms = [], command, isDangerous, retry, 
             <Notice title={texts.unchanged} role="alert" />
           </div>
         )}
-        {isConflict ? (
-          <ConflictNotice title={retry ? texts.retryConflict : texts.conflict} conflicts={conflicts} isBatch={rooms.length > 1} />
-        ) : (
-          <ErrorNotice error={error} />
+        {isConflict && <ConflictNotice title={retry ? texts.retryConflict : texts.conflict} conflicts={conflicts} isBatch={isBatch} />}
+        {failures.length > 0 && (
+          <Notice
+            role="alert"
+            title={texts.batchFailed}
+            footer={failures.map((failure) => (
+              <FailureLine key={failure.seenRoom.roomId} failure={failure} />
+            ))}
+          >
+            {texts.batchFailedDetail}
+          </Notice>
         )}
+        <ErrorNotice error={error ?? failures[0]?.error} />
         <div className="row dialog-buttons">
-          {!isConflict && <SubmitButton label={title} isDangerous={isDangerous} disabled={isPending} />}
-          {/* The second click of a double click on the submit button must not overrule the conflict. */}
-          {conflicts.some(({ room }) => room.status !== 'destroyed') && (
-            <Button
-              kind="main"
-              label={texts.overruleConflict}
-              onClick={({ currentTarget, detail }) => detail > 1 || currentTarget.form!.requestSubmit()}
-            />
+          {!isConflict && <SubmitButton label={title} isDangerous={isDangerous} />}
+          {isConflict && (failures.length > 0 || conflicts.some(({ changes }) => !changes.includes('destroyed'))) && (
+            <Button kind="main" label={texts.overruleConflict} onClick={({ currentTarget }) => currentTarget.form!.requestSubmit()} />
           )}
           <Button key={String(isConflict)} autoFocus={isConflict} label={cancel} onClick={onClose} />
           <Button

@@ -1,8 +1,12 @@
 import { isSameValue } from '#room'
 import { ledger, toProblem, type Schemas } from '../api/client.js'
+import type { RoomCommand } from './command.js'
 
 /** The part of a room on which the decision to send a command rests. */
-export interface RoomState extends Pick<Schemas['Room'], 'roomId' | 'life' | 'status' | 'owner' | 'info' | 'pendingOperations'> {
+export interface RoomState extends Pick<Schemas['Room'], 'roomId' | 'life' | 'status' | 'owner' | 'info'> {
+  readonly pendingOperations?: Schemas['Room']['pendingOperations']
+  /** The open operations of which the user has been warned. */
+  readonly warnedOperationIds?: readonly string[]
   /** The time by which the owner had last received the room. Only a retry, whose decision can be days old, reads and compares it. */
   readonly ownerSince?: string | undefined
 }
@@ -13,8 +17,11 @@ export type RoomChange = 'destroyed' | 'life' | 'owner' | 'returned' | keyof Roo
 export interface RoomConflict {
   /** The current room. */
   readonly room: RoomState
-  /** Empty if the conflict is with another person's open command. */
   readonly changes: readonly RoomChange[]
+  /** The open operations that the command would overwrite. */
+  readonly pending: readonly Schemas['Operation'][]
+  /** The room that the user has seen after the warning. It lacks the changes that the warning does not name. */
+  readonly seenRoom: RoomState
 }
 
 const fetchOwnerSince = async (params: { readonly roomId: string; readonly knownAt?: string }): Promise<string | undefined> => {
@@ -40,12 +47,15 @@ export const fetchRoomState = async (
     if (toProblem(error).status !== 404) {
       throw error
     }
-    return { room: { roomId, life: 0, status: null, owner: null, info: {}, pendingOperations: [] } }
+    return { room: { roomId, life: 0, status: null, owner: null, info: {} } }
   }
 }
 
 /** Lists the changes that matter to a command: of the broadcast, of its owner, and of the fields that the command's body sets. */
-export const listRelevantChanges = (seenRoom: RoomState, room: RoomState, body: object = {}): readonly RoomChange[] => {
+const listChanges = (seenRoom: RoomState, room: RoomState, { method, body = {} }: RoomCommand): readonly RoomChange[] => {
+  if (method === 'POST') {
+    return room.life === seenRoom.life ? [] : ['life']
+  }
   if (room.status === 'destroyed') {
     return ['destroyed']
   }
@@ -58,5 +68,25 @@ export const listRelevantChanges = (seenRoom: RoomState, room: RoomState, body: 
   return [...changes, ...fields.filter((name) => !isSameValue(room.info[name] ?? null, seenRoom.info[name] ?? null))]
 }
 
-export const hasUnseenOperations = (seenRoom: RoomState, room: RoomState): boolean =>
-  room.pendingOperations.some(({ operationId }) => !seenRoom.pendingOperations.some((seen) => seen.operationId === operationId))
+const wouldOverwrite = ({ method, body = {} }: RoomCommand, { kind, parameters }: Schemas['Operation']): boolean =>
+  method === 'DELETE' || kind === 'destroy-room' || Object.keys(body).some((field) => field in parameters)
+
+/** Compares a room with what the user has seen of it. There is a conflict if `changes` or `pending` is not empty. */
+export const compareRoom = async (command: RoomCommand, seenRoom: RoomState, room: RoomState): Promise<RoomConflict> => {
+  const { warnedOperationIds = [] } = seenRoom
+  const unseen = (room.pendingOperations ?? []).filter(({ operationId }) => !warnedOperationIds.includes(operationId))
+  const operations = await Promise.all(unseen.map(({ operationId }) => ledger.getOperation({ operationId })))
+  const pending = operations.filter((operation) => wouldOverwrite(command, operation))
+  const changes = listChanges(seenRoom, room, command)
+  const shownFields = changes.filter((change) => change in (command.body ?? {})) as (keyof RoomState['info'])[]
+  return {
+    room,
+    changes,
+    pending,
+    seenRoom: {
+      ...room,
+      info: { ...seenRoom.info, ...Object.fromEntries(shownFields.map((field) => [field, room.info[field]])) },
+      warnedOperationIds: [...warnedOperationIds, ...pending.map(({ operationId }) => operationId)],
+    },
+  }
+}

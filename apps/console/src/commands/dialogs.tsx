@@ -91,7 +91,7 @@ export const CreateRoomDialog = ({ onClose }: Pick<DialogProps, 'onClose'>) => {
     <CommandDialog
       title={operations.kinds['create-room']}
       onClose={onClose}
-      onSent={([operation]) => void navigate({ to: '/rooms/$roomId', params: { roomId: operation!.roomId } })}
+      onSent={({ operations: [operation] }) => void navigate({ to: '/rooms/$roomId', params: { roomId: operation!.roomId } })}
       command={(read, form) => {
         const required = { roomId: read('roomId'), seatTemplate: read('seatTemplate') }
         const body: Schemas['CreateRoomBody'] = {

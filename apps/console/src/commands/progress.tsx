@@ -8,11 +8,11 @@ import { Button, ErrorNotice } from '../components/page.js'
 import { Badge, FieldValue, RoomLink, type StatusTone } from '../components/inline.js'
 import { useUiStrings } from '../preferences/preferences.js'
 import { getFieldLabel } from '../texts/format.js'
-import { useStartedOperations } from './command.js'
-import { CommandDialog } from './command-dialog.js'
+import { CommandDialog, type Retry } from './command-dialog.js'
 import { fetchRoomState, type RoomState } from './conflicts.js'
 import { roomDialogs } from './dialogs.js'
 import { DoubtLine } from './doubt-line.js'
+import { useStartedOperations } from './send-commands.js'
 import { VendorError } from './vendor-error.js'
 
 type Operation = Schemas['Operation']
@@ -53,7 +53,7 @@ export const isOpen = (status: Operation['status'] | undefined): boolean => stat
 export const pollIntervalMs = 1_000
 
 /** Reads an operation, and polls until it is confirmed or rejected. */
-export const useOperation = (operationId: string, enabled = true): Operation | undefined =>
+export const useOperation = (operationId: string, enabled = true) =>
   api.useQuery(
     'get',
     '/v1/operations/{operationId}',
@@ -65,16 +65,22 @@ export const useOperation = (operationId: string, enabled = true): Operation | u
       refetchOnWindowFocus: ({ state }) => isOpen(state.data?.status),
       refetchOnReconnect: ({ state }) => isOpen(state.data?.status),
     },
-  ).data
+  )
 
 const OperationProgress = ({ operationId }: Pick<Operation, 'operationId'>) => {
-  const operation = useOperation(operationId)
+  const operation = useOperation(operationId).data
   return operation && <ProgressLine operation={operation} />
 }
 
+interface RetryButtonProps {
+  readonly operation: Operation
+  /** Receives the new operation. */
+  readonly onRetried?: Retry['onSent']
+}
+
 /** Shows the status of one operation, and refetches its room when it has ended. */
-export const ProgressLine = ({ operation, withRoom }: { readonly operation: Operation; readonly withRoom?: boolean }) => {
-  const texts = useUiStrings().operations
+export const ProgressLine = ({ operation, withRoom, onRetried }: RetryButtonProps & { readonly withRoom?: boolean }) => {
+  const { operations: texts, fields } = useUiStrings()
   const { roomId, kind, status, confirmation, cause, vendor, doubtful } = operation
   const queryClient = useQueryClient()
   const hasEnded = !isOpen(status)
@@ -84,20 +90,22 @@ export const ProgressLine = ({ operation, withRoom }: { readonly operation: Oper
     }
   }, [hasEnded, queryClient, roomId])
   const isRejected = status === 'rejected'
-  const checkDetail = confirmation?.unverified ? texts.unverified(confirmation.unverified) : texts.confirmedByCheck
+  const checkDetail = confirmation?.unverified
+    ? texts.unverified(confirmation.unverified.map((field) => getFieldLabel(fields, field)))
+    : texts.confirmedByCheck
   const detail = confirmation?.source === 'reconciliation' ? checkDetail : texts.statusDetails[status]
   return (
     <p className="progress">
       {withRoom && <RoomLink roomId={roomId} />} {texts.kinds[kind]} <Badge tone={toneByStatus[status]}>{texts.statuses[status]}</Badge>{' '}
       <span className="quiet">{(isRejected && texts.causes[cause ?? '']) || detail}</span>{' '}
-      {isRejected && vendor?.errorCode ? <VendorError vendor={vendor} /> : null} <RetryButton operation={operation} />
+      {isRejected && vendor?.errorCode ? <VendorError vendor={vendor} /> : null} <RetryButton operation={operation} onRetried={onRetried} />
       <DoubtLine doubtful={doubtful} isDestroy={kind === 'destroy-room'} isRejected={isRejected} />
     </p>
   )
 }
 
 /** A button that retries a rejected operation as a new operation, in the command's own dialog. */
-export const RetryButton = ({ operation }: { readonly operation: Operation }) => {
+export const RetryButton = ({ operation, onRetried }: RetryButtonProps) => {
   const { states, operations } = useUiStrings()
   const canCommand = useHasScope()('rooms:command')
   const { kind, roomId, status, requestedAt } = operation
@@ -124,7 +132,7 @@ export const RetryButton = ({ operation }: { readonly operation: Operation }) =>
   return (
     <>
       <Button label={states.retry} onClick={() => mutate()} />
-      {rooms && <RetryDialog operation={operation} {...rooms} onClose={reset} />}
+      {rooms && <RetryDialog operation={operation} {...rooms} onRetried={onRetried} onClose={reset} />}
       {error && (
         <Dialog title={operations.kinds[kind]} onClose={reset}>
           <ErrorNotice error={error} onRetry={mutate} />
@@ -134,24 +142,23 @@ export const RetryButton = ({ operation }: { readonly operation: Operation }) =>
   )
 }
 
-interface RetryDialogProps {
-  readonly operation: Operation
+interface RetryDialogProps extends RetryButtonProps {
   readonly room: RoomState
   readonly seenRoom: RoomState
   readonly onClose: () => void
 }
 
-const RetryDialog = ({ operation, room, seenRoom, onClose }: RetryDialogProps) => {
+const RetryDialog = ({ operation, room, seenRoom, onRetried, onClose }: RetryDialogProps) => {
   const { kinds } = useUiStrings().operations
   const { kind, roomId, parameters, reason } = operation
+  const retry = { parameters, reason, seenRoom, onSent: onRetried }
   if (kind !== 'create-room') {
     const RoomDialog = roomDialogs[kind]
-    return <RoomDialog room={room} retry={{ parameters, reason, seenRoom }} onClose={onClose} />
+    return <RoomDialog room={room} retry={retry} onClose={onClose} />
   }
-  // A creation can undo nothing, because the vendor rejects an ID that is in use.
   const command = () => ({ method: 'POST', path: '/v1/rooms', body: { roomId, ...parameters } }) as const
   return (
-    <CommandDialog title={kinds[kind]} retry={operation} command={command} onClose={onClose}>
+    <CommandDialog title={kinds[kind]} retry={retry} command={command} onClose={onClose}>
       <RoomLink roomId={roomId} />
       <OperationParameters operation={operation} />
     </CommandDialog>

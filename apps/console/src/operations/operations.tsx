@@ -1,5 +1,5 @@
 import { ListChecks, type LucideIcon } from 'lucide-react'
-import { openStatuses, OperationParameters, RetryButton } from '../commands/progress.js'
+import { openStatuses, OperationParameters, RetryButton, useOperation } from '../commands/progress.js'
 import { VendorError } from '../commands/vendor-error.js'
 import { api, type Schemas } from '../api/client.js'
 import { buildCsvUrl } from '../api/download-urls.js'
@@ -66,7 +66,7 @@ export const OperationsPage = () => {
 const SingleOperation = ({ operationId }: { readonly operationId: string }) => {
   const texts = useUiStrings().operations
   return (
-    <QueryResult query={api.useQuery('get', '/v1/operations/{operationId}', { params: { path: { operationId } } })}>
+    <QueryResult query={useOperation(operationId)}>
       {(operation) => (
         <Section title={texts.selected} description={<code>{operationId}</code>} isCard>
           <OperationsTable operations={[operation]} withRoom />

@@ -152,9 +152,12 @@ const EventCell = ({ group, loaded, inferredOwners }: EventCellProps) => {
   const { eventTypes, rooms, history, fields } = useUiStrings()
   const { main, outcome } = summarizeGroup(group)
   const isCheck = isPlainCheck(main)
-  const changes = listShownChanges(main, loaded).filter((change) => isInformative(main, change))
+  // The vendor sends one callback for each kind of field, and a check can repeat what a callback has reported.
+  const facts = [...new Set([main, ...group.entries.filter(isFact)])]
+  const allChanges = facts.flatMap((fact) => listShownChanges(fact, loaded).filter((change) => isInformative(fact, change)))
+  const changes = [...Map.groupBy(allChanges, ({ field }) => field).values()].map(([first]) => first!)
   const isAlreadyRecorded = changes.length > 0 && changes.every(({ lateness }) => lateness === 'already-recorded')
-  const erasedFields = (main.life !== null && main.erasedFields) || []
+  const erasedFields = [...new Set(facts.flatMap((fact) => (fact.life !== null && fact.erasedFields) || []))]
   const hadKnownOwner = changes.some(({ field, before }) => field === 'owner' && before !== null)
   const unreportedOwner = hadKnownOwner ? inferredOwners.get(main.eventId) : undefined
   return (

@@ -25,7 +25,6 @@ export const RoomSummary = ({ room, isNow, description }: RoomSummaryProps & { r
     // An uncertain property is null too, and has a note of its own.
     ...withLabels(info).filter(([, , name]) => !room.uncertain?.some(({ field }) => field === name)),
     ...Object.entries(metadata),
-    ...withLabels(statistics ?? {}).filter(([, value]) => value !== null),
   ].filter(([, value]) => value === null || !isEmptyValue(value))
   return (
     <Section
@@ -40,6 +39,9 @@ export const RoomSummary = ({ room, isNow, description }: RoomSummaryProps & { r
         <DescriptionItem name={rooms.created} value={<Time at={createdAt} />} />
         <DescriptionItem name={rooms.updated} value={<Time at={updatedAt} />} />
         <DescriptionItem name={texts.lastReported} value={isNow && <Time at={room.vendorHeardAt} />} />
+        {withLabels(statistics ?? {}).map(([label, value, field]) => (
+          <DescriptionItem key={field} name={label} value={value !== null && <FieldValue field={field} value={value} />} />
+        ))}
       </dl>
       <details>
         <summary>{texts.details}</summary>
@@ -51,7 +53,7 @@ export const RoomSummary = ({ room, isNow, description }: RoomSummaryProps & { r
             ))}
           />
           <DescriptionItem name={texts.destroyed} value={destroyedAt && <Time at={destroyedAt} />} />
-          <DescriptionItem name={texts.cause} value={destroyCause} />
+          <DescriptionItem name={texts.cause} value={destroyCause && getFieldLabel(texts.destroyCauses, destroyCause)} />
           {/* The key includes the index, because a metadata key can match a field name. */}
           {details.map(([name, value, field], index) => (
             <DescriptionItem key={`${index} ${name}`} name={name} value={<FieldValue field={field} value={value} />} />

@@ -1,7 +1,8 @@
 import { useParams } from '@tanstack/react-router'
 import { SearchX } from 'lucide-react'
 import { useState } from 'react'
-import { RoomOperationsProgress } from '../commands/progress.js'
+import { RoomOperationsProgress, useOperation } from '../commands/progress.js'
+import { useStartedOperations } from '../commands/send-commands.js'
 import { api, toProblem } from '../api/client.js'
 import { useLiveRoom } from '../api/live-events.js'
 import { RoomOperations } from './room-operations.js'
@@ -57,11 +58,7 @@ const RoomDetails = ({ roomId }: { readonly roomId: string }) => {
         {reconcileMessage && <p className="progress">{reconcileMessage}</p>}
       </RoomOperationsProgress>
       {!data && room.isPending && <LoadingIndicator />}
-      {!data && isNotFound && (
-        <EmptyState icon={SearchX} title={texts.notFound}>
-          {texts.notFoundDetail}
-        </EmptyState>
-      )}
+      {!data && isNotFound && <UnknownRoom roomId={roomId} />}
       {!data && !isNotFound && <ErrorNotice error={room.error} />}
       {data && (
         <>
@@ -91,5 +88,19 @@ const RoomDetails = ({ roomId }: { readonly roomId: string }) => {
       {data && hasState && <RoomRecords key={`records ${roomId}`} room={data} life={life} />}
       {!room.isPending && !(data && hasState) && <RoomOperations roomId={roomId} />}
     </Page>
+  )
+}
+
+/** Says that the ledger does not know the room, or that a create from this tab is still open. */
+const UnknownRoom = ({ roomId }: { readonly roomId: string }) => {
+  const texts = useUiStrings().room
+  const create = useStartedOperations(roomId).findLast(({ kind }) => kind === 'create-room')
+  const { data = create } = useOperation(create?.operationId ?? '', create !== undefined)
+  return data && data.status !== 'rejected' ? (
+    <EmptyState title={texts.beingCreated} />
+  ) : (
+    <EmptyState icon={SearchX} title={texts.notFound}>
+      {texts.notFoundDetail}
+    </EmptyState>
   )
 }

@@ -1,0 +1,15 @@
+import { Badge, RoomLink } from '../components/inline.js'
+import { useUiStrings } from '../preferences/preferences.js'
+import type { CommandFailure } from './send-commands.js'
+
+/** The line of a batch's command that has no operation to follow. */
+export const FailureLine = ({ failure: { seenRoom, isOutcomeUnknown } }: { readonly failure: CommandFailure }) => {
+  const texts = useUiStrings().commands
+  const { status, detail } = isOutcomeUnknown ? texts.outcomeUnknown : texts.notSent
+  return (
+    <p className="progress">
+      <RoomLink roomId={seenRoom.roomId} /> <Badge tone={isOutcomeUnknown ? 'warn' : 'bad'}>{status}</Badge>{' '}
+      <span className="quiet">{detail}</span>
+    </p>
+  )
+}
