@@ -79,7 +79,9 @@ withRequiredPrograms(['chromium'], 'console access control', () => {
 
     it('marks a webhook whose API key was removed', async () => {
       const page = await open(adminKey, '/webhooks')
-      expect(await page.getByRole('row', { name: 'orphan' }).textContent()).toContain('Its API key all was removed')
+      expect(await page.getByRole('row', { name: 'orphan' }).textContent()).toContain(
+        'It depends on the API key all, which has lost its access',
+      )
       await page.close()
     })
 

@@ -53,6 +53,9 @@ withRequiredPrograms(['chromium'], 'webhooks and status pages', () => {
       await page.screenshot({ path: 'test-results/webhook-managed.png' })
       const isNextEventDelivered = () => receiver.deliveries.some(({ body }) => body.includes('"revision":1'))
       await press('Skip event')
+      await page.getByRole('alert').getByText('will never get the oldest waiting event of always-fails').waitFor()
+      expect(isNextEventDelivered()).toBe(false)
+      await press('Yes, skip it')
       await eventually(isNextEventDelivered)
       await press('Pause')
       await page.getByRole('button', { name: 'Resume' }).waitFor()
@@ -116,6 +119,7 @@ withRequiredPrograms(['chromium'], 'webhooks and status pages', () => {
         headers: 'Headers',
         replace: 'Replace headers',
         remove: 'Remove headers',
+        confirm: 'Yes, remove them',
         line: 'Line 2',
       },
       {
@@ -125,6 +129,7 @@ withRequiredPrograms(['chromium'], 'webhooks and status pages', () => {
         headers: '请求头',
         replace: '替换请求头',
         remove: '移除请求头',
+        confirm: '确认移除',
         line: '第 2 行',
       },
     ])('sets, replaces, and removes headers, and shows only their names, in $language', async ({ language, ...labels }) => {
@@ -160,7 +165,7 @@ withRequiredPrograms(['chromium'], 'webhooks and status pages', () => {
       await dialog.getByText(labels.line).waitFor()
       await field.fill('Host: second-token')
       await press(labels.replace)
-      await dialog.getByRole('alert').getByText('"Host"').first().waitFor()
+      await dialog.locator('.input-error').getByText('"Host"').waitFor()
       await field.fill('X-Key: second-token')
       await press(labels.replace)
       await dialog.getByText(/x-key$/).waitFor()
@@ -170,6 +175,7 @@ withRequiredPrograms(['chromium'], 'webhooks and status pages', () => {
       await expectAccessible(page)
       await page.screenshot({ path: `test-results/webhook-headers-${language}.png` })
       await press(labels.remove)
+      await press(labels.confirm)
       await expect.poll(async () => (await world.api('get', path)).body.headerNames).toEqual([])
     })
 
@@ -192,7 +198,7 @@ withRequiredPrograms(['chromium'], 'webhooks and status pages', () => {
       await dialog.getByText('Move to a new URL').click()
 
       await moveTo(other.url)
-      await dialog.getByRole('alert').getByText('another origin').first().waitFor()
+      await dialog.locator('.input-error').getByText('another origin').waitFor()
       await dialog.getByLabel('Headers for the new receiver').fill('X-Other: b')
       await moveTo(other.url)
       await dialog.getByText(`Events are now sent to ${other.url}`).waitFor()

@@ -3,15 +3,16 @@ import { useState } from 'react'
 import { withBasePath, api, serviceUrl, type Schemas } from '../api/client.js'
 import { useRefetchAndClose } from '../api/refetch.js'
 import { SelectFilter, FilterBar, TextFilter, useFilters } from '../components/filters.js'
-import { Dialog, Field, DialogForm } from '../components/form.js'
+import { Dialog, DialogForm, SubmitButton } from '../components/form.js'
 import { Button, CodeBlock, CopyButton, ErrorNotice, JsonBlock, QueryResult, Page, Section } from '../components/page.js'
 import { Badge, EventLink, RoomLink } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
 import { fromFeedEvent, useEventDescriptions } from '../events/describe-event.js'
 import { EventSummary } from '../events/event-summary.js'
 import { useRecentEvents } from '../events/recent-events.js'
-import { Time, useUiStrings } from '../preferences/preferences.js'
+import { Time, usePreferences, useUiStrings } from '../preferences/preferences.js'
 import { ImportedBadge } from '../components/provenance.js'
+import { PositionField, toFeedPosition } from './position-field.js'
 
 type FeedEvent = Schemas['CloudEvent']
 
@@ -200,14 +201,15 @@ interface ConsumerDialogProps {
 
 const SeekDialog = ({ name, onClose }: ConsumerDialogProps) => {
   const { feed } = useUiStrings()
+  const { zone } = usePreferences()
   const { mutate, error } = api.useMutation('post', '/v1/consumers/{name}/seek', useRefetchAndClose('/v1/consumers', onClose))
   return (
     <Dialog title={`${feed.seek}: ${name}`} onClose={onClose}>
-      <DialogForm error={error} onSubmit={(read) => mutate({ params: { path: { name } }, body: { to: read('to') } })}>
-        <Field label={feed.seekTo} name="to" required placeholder={feed.seekDetail} />
+      <DialogForm error={error} onSubmit={(read) => mutate({ params: { path: { name } }, body: { to: toFeedPosition(read('to'), zone) } })}>
+        <PositionField />
         <ErrorNotice error={error} />
         <div className="row">
-          <button type="submit">{feed.seek}</button>
+          <SubmitButton label={feed.seek} />
         </div>
       </DialogForm>
     </Dialog>

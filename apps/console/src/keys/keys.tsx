@@ -43,7 +43,11 @@ export const KeysPage = () => {
  *
  * @throws A `Problem` that explains why the credential was rejected.
  */
-const testCredential = async (token: string): Promise<'valid' | 'validWithoutRoomAccess'> => {
+const testCredential = async (token: string): Promise<'valid' | 'validWithoutRoomAccess' | 'malformed'> => {
+  // A header cannot carry such a character.
+  if (/[^ -~]/.test(token)) {
+    return 'malformed'
+  }
   const response = await fetchFromService(withBasePath('/v1/rooms?limit=1'), {
     headers: { Authorization: `Bearer ${token}` },
     credentials: 'omit',
@@ -69,7 +73,7 @@ const CredentialTester = () => {
           {texts.test}
         </button>
       </Form>
-      {data && <Notice tone="good" title={texts[data]} />}
+      {data && <Notice tone={data === 'malformed' ? 'bad' : 'good'} title={texts[data]} />}
       <ErrorNotice error={error} />
     </Section>
   )

@@ -1,9 +1,12 @@
-import { useMutation, useQueryClient } from '@tanstack/react-query'
-import { api, apiClient, type Schemas } from '../api/client.js'
-import { Dialog, Field, Form } from '../components/form.js'
+import { useQueryClient } from '@tanstack/react-query'
+import { api, type Schemas } from '../api/client.js'
+import { Dialog } from '../components/form.js'
 import { Button, ErrorNotice } from '../components/page.js'
-import { Badge, EventLink, SecretValue } from '../components/inline.js'
+import { Badge, DescriptionItem, EventLink, SecretValue } from '../components/inline.js'
+import { useLatestResult } from '../components/sending.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
+import { getFieldLabel } from '../texts/format.js'
+import { BlockedRoom, DeleteWebhook, SeekWebhookForm } from './drop-events.js'
 import { MoveWebhookForm } from './move-webhook.js'
 import { WebhookHeadersForm } from './webhook-headers.js'
 
@@ -22,37 +25,22 @@ interface ManageWebhookDialogProps {
 
 /** A dialog for managing a webhook. The remedies for a failing receiver come first, and the actions that drop events last. */
 export const ManageWebhookDialog = ({ webhook, onClose }: ManageWebhookDialogProps) => {
-  const { name, state, types, lastAnswers, waitingRooms } = webhook
+  const { name, state, lastAnswers, waitingRooms } = webhook
   const { webhooks: texts, feed } = useUiStrings()
   const onSuccess = useRefetchWebhooks()
   const params = { path: { name } }
   const pause = api.useMutation('post', '/v1/webhooks/{name}/pause', { onSuccess })
   const resume = api.useMutation('post', '/v1/webhooks/{name}/resume', { onSuccess })
-  const seek = api.useMutation('post', '/v1/webhooks/{name}/seek', { onSuccess })
-  const skip = useMutation({
-    mutationFn: async ({ roomId, position: after }: Webhook['waitingRooms'][number]) => {
-      const query = { after, limit: 1, roomId, ...(types && { types: types.join(',') }) }
-      const { data, error } = await apiClient.GET('/v1/events', { params: { query } })
-      if (!data) {
-        throw error
-      }
-      const [event] = data.events
-      // The event was delivered in the meantime, so there is nothing to skip.
-      if (!event) {
-        return
-      }
-      const skipped = await apiClient.POST('/v1/webhooks/{name}/skip', { params, body: { cursor: event.cursor } })
-      if (skipped.error) {
-        throw skipped.error
-      }
-    },
-    onSuccess,
-  })
   const secret = api.useMutation('post', '/v1/webhooks/{name}/secret')
-  const remove = api.useMutation('delete', '/v1/webhooks/{name}', { onSuccess })
+  const latestResults = [useLatestResult(pause), useLatestResult(resume), useLatestResult(secret)]
+  const onDeleted = (): void => {
+    onSuccess()
+    onClose()
+  }
   const isActive = state === 'active'
   return (
     <Dialog title={name} onClose={onClose}>
+      <WebhookSettings webhook={webhook} />
       <div className="row">
         <SendTestButton name={name} />
         {isActive && waitingRooms.length > 0 && <Button label={texts.retryNow} onClick={() => resume.mutate({ params })} />}
@@ -60,7 +48,7 @@ export const ManageWebhookDialog = ({ webhook, onClose }: ManageWebhookDialogPro
         <Button label={texts.rotateSecret} onClick={() => secret.mutate({ params, body: {} })} />
       </div>
       <div role="status">{secret.data && <WebhookSecret secret={secret.data.secret} isRotated />}</div>
-      <ErrorNotice error={[pause, resume, seek, skip, secret, remove].find(({ error }) => error)?.error} />
+      <ErrorNotice error={latestResults.find((result) => result?.error)?.error} />
       <details>
         <summary>{texts.changeUrl}</summary>
         <MoveWebhookForm webhook={webhook} onMoved={onSuccess} />
@@ -86,28 +74,29 @@ export const ManageWebhookDialog = ({ webhook, onClose }: ManageWebhookDialogPro
         </section>
       )}
       {waitingRooms.map((room) => (
-        <p key={room.roomId} className="row">
-          {texts.roomBlocked(room.roomId)}
-          <Button label={texts.skip} onClick={() => skip.mutate(room)} />
-        </p>
+        <BlockedRoom key={`${room.roomId} ${room.position}`} webhook={webhook} room={room} onChanged={onSuccess} />
       ))}
       <details>
         <summary>{texts.changePosition}</summary>
-        <Form onSubmit={(read) => seek.mutate({ params, body: { to: read('to') } })}>
-          <Field label={feed.seekTo} name="to" required placeholder={feed.seekDetail} />
-          <div className="row">
-            <button type="submit" className="second">
-              {feed.seek}
-            </button>
-          </div>
-        </Form>
+        <SeekWebhookForm webhook={webhook} onChanged={onSuccess} />
       </details>
       <details>
         <summary>{feed.delete}</summary>
-        <p>{texts.deleteDetail}</p>
-        <Button kind="danger" label={texts.confirmDelete(name)} onClick={() => remove.mutate({ params })} />
+        <DeleteWebhook webhook={webhook} onChanged={onDeleted} />
       </details>
     </Dialog>
+  )
+}
+
+const WebhookSettings = ({ webhook: { state, roomId, types, batch } }: { readonly webhook: Webhook }) => {
+  const { webhooks: texts, fields, eventTypes, any } = useUiStrings()
+  return (
+    <dl className="pairs compact">
+      <DescriptionItem name={fields.status} value={texts.stateDetails[state]} />
+      <DescriptionItem name={fields.roomId} value={roomId ?? any} />
+      <DescriptionItem name={texts.shownTypes} value={types?.map((type) => getFieldLabel(eventTypes, type)).join(', ') ?? any} />
+      <DescriptionItem name={texts.shownBatch} value={String(batch ?? 1)} />
+    </dl>
   )
 }
 
@@ -126,10 +115,11 @@ export const WebhookSecret = ({ secret, isRotated }: { readonly secret: string; 
 /** A button that sends a test event to the webhook and shows whether the endpoint accepted it. */
 export const SendTestButton = ({ name }: { readonly name: string }) => {
   const texts = useUiStrings().webhooks
-  const { mutate, data, error, isPending } = api.useMutation('post', '/v1/webhooks/{name}/test')
+  const test = api.useMutation('post', '/v1/webhooks/{name}/test')
+  const { data, error } = useLatestResult(test) ?? {}
   return (
     <>
-      <Button kind="main" label={texts.sendTest} disabled={isPending} onClick={() => mutate({ params: { path: { name } } })} />
+      <Button kind="main" label={texts.sendTest} onClick={() => test.mutate({ params: { path: { name } } })} />
       <span role="status">
         {data && (data.ok ? texts.delivered : texts.deliveryFailed)} {data && <DeliveryAttemptResult attempt={data} />}
       </span>

@@ -1,7 +1,8 @@
 import { Fragment, useState } from 'react'
 import { api, type Schemas } from '../api/client.js'
-import { Checkbox, DialogForm, Field, type FieldReader } from '../components/form.js'
+import { Checkbox, DialogForm, Field, SubmitButton, type FieldReader } from '../components/form.js'
 import { ErrorNotice } from '../components/page.js'
+import { useLatestResult } from '../components/sending.js'
 import { useUiStrings } from '../preferences/preferences.js'
 import { HeadersField, toHeaders } from './webhook-headers.js'
 
@@ -19,10 +20,11 @@ export const MoveWebhookForm = ({ webhook: { name, headerNames }, onMoved }: Mov
     setFieldKey(fieldKey + 1)
     onMoved()
   }
-  const { mutate, data, error, isPending } = api.useMutation('post', '/v1/webhooks/{name}/move', { onSuccess })
+  const mutation = api.useMutation('post', '/v1/webhooks/{name}/move', { onSuccess })
+  const { data, error } = useLatestResult(mutation) ?? {}
   const move = (read: FieldReader): void => {
     const headers = toHeaders(read('headers')) ?? (read('dropsHeaders') ? {} : undefined)
-    mutate({ params: { path: { name } }, body: { url: read('url'), ...(headers && { headers }) } })
+    mutation.mutate({ params: { path: { name } }, body: { url: read('url'), ...(headers && { headers }) } })
   }
   return (
     <DialogForm error={error} onSubmit={move}>
@@ -39,9 +41,7 @@ export const MoveWebhookForm = ({ webhook: { name, headerNames }, onMoved }: Mov
       </Fragment>
       <ErrorNotice error={error} />
       <div className="row">
-        <button type="submit" className="second" disabled={isPending}>
-          {texts.move}
-        </button>
+        <SubmitButton className="second" autoFocus={false} label={texts.move} />
       </div>
       <p role="status">{data && texts.moved(data.url)}</p>
     </DialogForm>

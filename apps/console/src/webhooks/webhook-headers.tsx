@@ -1,8 +1,10 @@
 import { useState } from 'react'
 import { parseHeaderLines } from '#formats'
 import { api, type Schemas } from '../api/client.js'
-import { DialogForm, MultilineField } from '../components/form.js'
-import { Button, ErrorNotice } from '../components/page.js'
+import { ConfirmButton } from '../components/confirm-button.js'
+import { DialogForm, MultilineField, SubmitButton } from '../components/form.js'
+import { ErrorNotice } from '../components/page.js'
+import { useLatestResult } from '../components/sending.js'
 import { useUiStrings } from '../preferences/preferences.js'
 
 /** A field for lines of `Name: value`. A browser's spelling check could send them to its maker. */
@@ -51,8 +53,9 @@ export const WebhookHeadersForm = ({ webhook: { name, headerNames }, onChanged }
     setFieldKey(fieldKey + 1)
     onChanged()
   }
-  const { mutate, isSuccess, error, isPending } = api.useMutation('post', '/v1/webhooks/{name}/headers', { onSuccess })
-  const save = (headers: Readonly<Record<string, string>> = {}): void => mutate({ params: { path: { name } }, body: { headers } })
+  const mutation = api.useMutation('post', '/v1/webhooks/{name}/headers', { onSuccess })
+  const { isSuccess, error } = useLatestResult(mutation) ?? {}
+  const save = (headers: Readonly<Record<string, string>> = {}): void => mutation.mutate({ params: { path: { name } }, body: { headers } })
   return (
     <DialogForm error={error} onSubmit={(read) => save(toHeaders(read('headers')))}>
       <p>{headerNames.length > 0 ? texts.headerNames(headerNames.join(', ')) : texts.noHeaders}</p>
@@ -60,10 +63,15 @@ export const WebhookHeadersForm = ({ webhook: { name, headerNames }, onChanged }
       <HeadersField key={fieldKey} label={texts.newHeaders} required />
       <ErrorNotice error={error} />
       <div className="row">
-        <button type="submit" className="second" disabled={isPending}>
-          {texts.replaceHeaders}
-        </button>
-        {headerNames.length > 0 && <Button label={texts.removeHeaders} disabled={isPending} onClick={() => save()} />}
+        <SubmitButton className="second" autoFocus={false} label={texts.replaceHeaders} />
+        {headerNames.length > 0 && (
+          <ConfirmButton
+            label={texts.removeHeaders}
+            warning={texts.removeHeadersWarning(headerNames.join(', '))}
+            confirmLabel={texts.confirmRemoveHeaders}
+            onConfirm={() => save()}
+          />
+        )}
       </div>
       <p role="status">{isSuccess && texts.headersSaved}</p>
     </DialogForm>

@@ -5,7 +5,9 @@ import { Dialog, Field, DialogForm, Select, SubmitButton, type FieldReader } fro
 import { Button, ErrorNotice, QueryResult, Page, Section } from '../components/page.js'
 import { Badge, RoomLink } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
-import { Time, useUiStrings } from '../preferences/preferences.js'
+import { toFeedPosition } from '../feed/position-field.js'
+import { Time, usePreferences, useUiStrings } from '../preferences/preferences.js'
+import type { TimeZoneChoice } from '../preferences/time-zone.js'
 import {
   DeliveryAttemptResult,
   ManageWebhookDialog,
@@ -23,6 +25,10 @@ export const WebhooksPage = () => {
   const [managedName, setManagedName] = useState<string>()
   const webhooks = api.useQuery('get', '/v1/webhooks', { params: { query: { limit: 500 } } }, { refetchInterval: 5_000 })
   const managedWebhook = webhooks.data?.items.find(({ name }) => name === managedName)
+  // Someone else has deleted it. A new webhook with its name must not reopen the dialog.
+  if (managedName !== undefined && webhooks.data && !managedWebhook) {
+    setManagedName(undefined)
+  }
   const columns: readonly TableColumn<Webhook>[] = [
     {
       title: feed.name,
@@ -113,12 +119,12 @@ const BlockedRooms = ({ webhooks }: { readonly webhooks: readonly Webhook[] }) =
   )
 }
 
-const buildRequestBody = (read: FieldReader, form: HTMLFormElement): Schemas['WebhookBody'] => {
+const buildRequestBody = (read: FieldReader, form: HTMLFormElement, zone: TimeZoneChoice): Schemas['WebhookBody'] => {
   const types = new FormData(form).getAll('types') as NonNullable<Schemas['WebhookBody']['types']>
   const headers = toHeaders(read('headers'))
   return {
     url: read('url'),
-    from: read('from') || 'now',
+    from: toFeedPosition(read('from') || 'now', zone),
     ...(read('roomId') && { roomId: read('roomId') }),
     ...(read('batch') && { batch: Number(read('batch')) }),
     ...(types.length > 0 && { types }),
@@ -129,6 +135,7 @@ const buildRequestBody = (read: FieldReader, form: HTMLFormElement): Schemas['We
 /** Asks for a webhook's URL and filters, creates the webhook, and then shows its signing secret. */
 const NewWebhookDialog = ({ onClose }: { readonly onClose: () => void }) => {
   const { webhooks: texts, feed, eventTypes, fields, more } = useUiStrings()
+  const { zone } = usePreferences()
   const { mutate, data, error } = api.useMutation('put', '/v1/webhooks/{name}', { onSuccess: useRefetchWebhooks() })
   if (data) {
     return (
@@ -145,9 +152,17 @@ const NewWebhookDialog = ({ onClose }: { readonly onClose: () => void }) => {
     <Dialog title={texts.create} onClose={onClose}>
       <DialogForm
         error={error}
-        onSubmit={(read, form) => mutate({ params: { path: { name: read('name') } }, body: buildRequestBody(read, form) })}
+        onSubmit={(read, form) => mutate({ params: { path: { name: read('name') } }, body: buildRequestBody(read, form, zone) })}
       >
-        <Field label={feed.name} name="name" required pattern="[\w.\-]+" maxCharacters={64} placeholder="warehouse" />
+        <Field
+          label={feed.name}
+          name="name"
+          required
+          pattern="[\w.\-]+"
+          title={texts.nameRule}
+          maxCharacters={64}
+          placeholder="warehouse"
+        />
         <Field label={texts.url} name="url" type="url" required placeholder="https://example.com/events" />
         <Field label={texts.from} name="from" placeholder={feed.seekDetail} defaultValue="now" />
         <HeadersField label={texts.optionalHeaders} />
