@@ -6,7 +6,7 @@ import { apiClient, toProblem } from '../api/client.js'
 import { buildCsvUrl } from '../api/download-urls.js'
 import { flattenPages, useLoadMore } from '../api/pagination.js'
 import { SelectFilter, FilterBar, TextFilter, useFilters } from '../components/filters.js'
-import { Checkbox, Field, DialogForm, type FieldReader } from '../components/form.js'
+import { Checkbox, Field, SubmitButton, DialogForm, type FieldReader } from '../components/form.js'
 import { DownloadLink, EmptyState, ErrorNotice, Notice, QueryResult } from '../components/page.js'
 import { Badge, Erased, EventLink } from '../components/inline.js'
 import { PeriodPicker } from '../components/period-picker.js'
@@ -186,7 +186,7 @@ const reviewAnomalies = async (anomalies: readonly Anomaly[], note: string): Pro
 const ReviewForm = ({ selected, keepsNote, onSelect: setSelected, selectable, counts }: ReviewFormProps) => {
   const texts = useUiStrings().audit
   const queryClient = useQueryClient()
-  const { mutate, error, isPending } = useMutation({
+  const { mutate, error } = useMutation({
     mutationFn: (note: string) => reviewAnomalies(selected, note),
     onSuccess: () => setSelected([]),
     onSettled: () => {
@@ -216,9 +216,7 @@ const ReviewForm = ({ selected, keepsNote, onSelect: setSelected, selectable, co
       {keepsNote && (
         <div className="review-note" hidden={selected.length === 0}>
           <Field label={texts.note} name="note" maxCharacters={500} required />
-          <button type="submit" disabled={isPending || selected.length === 0}>
-            {texts.markReviewed(selected.length)}
-          </button>
+          <SubmitButton autoFocus={false} label={texts.markReviewed(selected.length)} disabled={selected.length === 0} />
           {toProblem(error).status === 404 ? <Notice role="alert" title={texts.anomalyGone} /> : <ErrorNotice error={error} />}
         </div>
       )}

@@ -9,6 +9,7 @@ import { Badge } from '../components/inline.js'
 import { Button, Page, QueryResult, Section } from '../components/page.js'
 import { Table, type TableColumn } from '../components/table.js'
 import { toSearchText, useTableSearch } from '../components/table-search.js'
+import { GapSteps } from '../coverage/gap-steps.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 import { getFieldLabel } from '../texts/format.js'
 import { findSpanOfGaps, ResolveDialog } from './resolve-dialog.js'
@@ -37,6 +38,7 @@ const CoverageGaps = ({ frame: Frame }: { readonly frame: typeof Page }) => {
   const canResolve = useHasScope()('admin')
   const [gapsToResolve, setGapsToResolve] = useState<readonly CoverageGap[]>()
   const resolvableGaps = canResolve ? gaps.filter((gap) => gap.to !== null && !gap.resolution) : []
+  const lastGap = resolvableGaps.at(-1)
   const rows = gaps.toReversed()
   const search = useTableSearch(rows, (gap) => toSearchText([gap, getFieldLabel(texts.causes, gap.cause)]))
   const listedGaps = resolvableGaps.filter((gap) => search.matches.includes(gap))
@@ -85,6 +87,7 @@ const CoverageGaps = ({ frame: Frame }: { readonly frame: typeof Page }) => {
         </>
       }
     >
+      {lastGap && <GapSteps from={lastGap.from} to={lastGap.to!} />}
       <QueryResult query={query}>
         {() => (
           <Table

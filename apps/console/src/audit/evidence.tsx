@@ -51,8 +51,8 @@ export const EvidencePage = () => {
       <Section title={texts.title} description={texts.description} isCard>
         <Form className="stack" onSubmit={submit}>
           <div className="fields">
-            <IdField key={`room ${roomId}`} suggest="rooms" label={fields.roomId} name="roomId" value={roomId} />
-            <IdField key={`account ${account}`} suggest="accounts" label={fields.owner} name="account" value={account} />
+            <IdField suggest="rooms" label={fields.roomId} name="roomId" value={roomId} />
+            <IdField suggest="accounts" label={fields.owner} name="account" value={account} />
             <PeriodPicker period={period} allowsAllTime />
           </div>
           <Checkbox label={texts.changesOnly} checked={isChangesOnly} onChange={({ target }) => setChangesOnly(target.checked)} />

@@ -33,6 +33,9 @@ export const OwnerLookup = () => {
   const queryId = `${roomId} ${at}`
   /** The ID of the previous lookup. Its result is hidden once the user starts entering a new one. */
   const [hiddenQueryId, setHiddenQueryId] = useState<string>()
+  if (hiddenQueryId !== undefined && hiddenQueryId !== queryId) {
+    setHiddenQueryId(undefined)
+  }
   const queryClient = useQueryClient()
   const find = (read: FieldReader) => {
     const next = { room: read('roomId'), at: parseTypedTime(read('at'), zone) }

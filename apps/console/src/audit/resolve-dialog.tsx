@@ -2,6 +2,7 @@ import { useQueryClient } from '@tanstack/react-query'
 import { api } from '../api/client.js'
 import { useCoverageGaps, type CoverageGap } from '../api/coverage.js'
 import { Dialog, DialogForm, ReasonAndSubmit } from '../components/form.js'
+import { GapFindings } from '../coverage/gap-steps.js'
 import { useTimeFormat, useUiStrings } from '../preferences/preferences.js'
 
 interface ResolveDialogProps {
@@ -48,12 +49,14 @@ export const ResolveDialog = ({ gaps, onClose }: ResolveDialogProps) => {
           </ul>
         </>
       )}
+      <GapFindings from={from} to={to} />
+      <p>{texts.steps.decideDetail}</p>
       <DialogForm error={resolution.error} onSubmit={(read) => resolution.mutate({ body: { from, to, reason: read('reason') } })}>
         <ReasonAndSubmit
           label={texts.resolve}
           maxCharacters={500}
           error={resolution.error ?? query.error}
-          isPending={resolution.isPending || query.isPending || query.hasNextPage}
+          disabled={query.isPending || query.hasNextPage}
           onCancel={onClose}
         />
       </DialogForm>

@@ -6,6 +6,7 @@ import { paginationOptions } from '../api/pagination.js'
 import { Button, CopyableText, EmptyState, ErrorNotice, JsonBlock, QueryResult, Notice, Page, Section } from '../components/page.js'
 import { Badge, RoomLink, type StatusTone } from '../components/inline.js'
 import { PagedTable, Table, type TableColumn } from '../components/table.js'
+import { GapSteps } from '../coverage/gap-steps.js'
 import { Time, useTimeFormat, useUiStrings } from '../preferences/preferences.js'
 import { InboxNotice } from './inbox-notice.js'
 import { CallbackActivity, callbackResultLabel } from './last-hour.js'
@@ -17,9 +18,11 @@ export const CallbacksPage = () => {
   const texts = useUiStrings()
   const report = api.useQuery('get', '/v1/callbacks', {}, { refetchInterval: 2_000 })
   const { recent = [] } = report.data ?? {}
+  const recentGap = api.useQuery('get', '/v1/status', {}, { refetchInterval: 15_000 }).data?.recentGap
   return (
     <Page title={texts.layout.callbacks} description={texts.callbacks.description}>
       <InboxNotice />
+      {recentGap && <GapSteps from={recentGap.from} to={recentGap.to!} linksToCoverage />}
       <QueryResult query={report} showsIncomplete>
         {(data) => (
           <>

@@ -63,7 +63,8 @@ const useProblems = (status: Schemas['ServiceStatus']): readonly HealthProblem[]
   const { health, production } = useUiStrings()
   const texts = health.problems
   const formatShortTime = useShortTimeFormat()
-  const { store, projections, directory, tree, vendor, drift, checkpoint, sink, consumers, deliveries, forwards, callbacks } = status
+  const { store, projections, directory, tree, vendor, drift, checkpoint, sink, consumers, deliveries, forwards, callbacks, recentGap } =
+    status
   const candidates: readonly (HealthProblem | false)[] = [
     !store.ok && { text: texts.store, isFatal: true },
     ...projections.map(
@@ -81,6 +82,7 @@ const useProblems = (status: Schemas['ServiceStatus']): readonly HealthProblem[]
       text: texts.webhook(name, at && formatShortTime(at)),
       to: '/webhooks' as const,
     })),
+    recentGap !== null && { text: texts.gap(formatShortTime(recentGap.from), formatShortTime(recentGap.to!)), to: '/coverage' },
     Boolean(status.retention?.paused) && { text: texts.retention },
     forwards.behind > 0 && { text: texts.forwards(forwards.behind) },
     checkpoint.refused !== null && { text: texts.checkpoint(checkpoint.refused), to: '/audit/integrity' },
@@ -121,7 +123,10 @@ const HealthSummary = ({ status }: StatusProps) => {
 
 const ComponentStatus = ({ status }: StatusProps) => {
   const { health: texts, layout, feed, callbacks: callbackTexts } = useUiStrings()
-  const { store, projections, directory, tree, vendor, checkpoint, sink, consumers, deliveries, callbacks, drift } = status
+  const { store, projections, directory, tree, vendor, checkpoint, sink, consumers, deliveries, drift } = status
+  // Unlike the status, this report remembers the callbacks from before a restart.
+  const report = api.useQuery('get', '/v1/callbacks', {}, { refetchInterval: 5_000 }).data
+  const lastArrival = report?.recent[0]
   const formatProgress = ({ lag, rebuilding }: typeof tree) => {
     if (rebuilding) {
       return <span className="dot busy">{texts.rebuilding}</span>
@@ -170,7 +175,7 @@ const ComponentStatus = ({ status }: StatusProps) => {
         <DescriptionItem name={layout.webhooks} value={texts.webhooks(deliveries)} />
         <DescriptionItem
           name={layout.callbacks}
-          value={withTime(callbacks.lastReceived ? callbackTexts.lastReceived : texts.noneYet, callbacks.lastReceived?.at)}
+          value={report && withTime(lastArrival ? callbackTexts.lastReceived : texts.noneYet, lastArrival?.at)}
         />
         <DescriptionItem
           name={texts.version}

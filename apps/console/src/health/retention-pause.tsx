@@ -10,7 +10,7 @@ export const RetentionPauseNotice = ({ retention }: Pick<Schemas['ServiceStatus'
   const texts = useUiStrings().retentionPause
   const [isResuming, setResuming] = useState(false)
   const close = () => setResuming(false)
-  const { mutate, error, isPending } = api.useMutation('post', '/v1/retention/resume', useRefetchAndClose('/v1/status', close))
+  const { mutate, error } = api.useMutation('post', '/v1/retention/resume', useRefetchAndClose('/v1/status', close))
   const cause = retention?.pauseCause
   if (!cause) {
     return null
@@ -32,7 +32,7 @@ export const RetentionPauseNotice = ({ retention }: Pick<Schemas['ServiceStatus'
         <Dialog title={texts.resume} onClose={close}>
           <p>{advice}</p>
           <DialogForm error={error} onSubmit={(read) => mutate({ body: { reason: read('reason') } })}>
-            <ReasonAndSubmit label={texts.resume} error={error} isPending={isPending} onCancel={close} isDangerous />
+            <ReasonAndSubmit label={texts.resume} error={error} onCancel={close} isDangerous />
           </DialogForm>
         </Dialog>
       )}

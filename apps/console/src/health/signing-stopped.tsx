@@ -2,8 +2,8 @@ import { useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
 import { api } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
-import { Dialog, Field, DialogForm, SubmitButton } from '../components/form.js'
-import { Button, ErrorNotice, Notice } from '../components/page.js'
+import { Dialog, DialogForm, ReasonAndSubmit } from '../components/form.js'
+import { Button, Notice } from '../components/page.js'
 import { useReadiness } from './readiness.js'
 import { useUiStrings } from '../preferences/preferences.js'
 
@@ -32,9 +32,9 @@ export const SigningStoppedAlert = () => {
 }
 
 const AcknowledgeDialog = ({ onClose }: { readonly onClose: () => void }) => {
-  const { restores: texts, fields, cancel } = useUiStrings()
+  const texts = useUiStrings().restores
   const queryClient = useQueryClient()
-  const { mutate, error, isPending } = api.useMutation('post', '/v1/audit/restores', {
+  const { mutate, error } = api.useMutation('post', '/v1/audit/restores', {
     onSuccess: () => {
       onClose()
       void queryClient.invalidateQueries()
@@ -44,12 +44,7 @@ const AcknowledgeDialog = ({ onClose }: { readonly onClose: () => void }) => {
     <Dialog title={texts.acknowledge} onClose={onClose}>
       <p>{texts.acknowledgeDetail}</p>
       <DialogForm error={error} onSubmit={(read) => mutate({ body: { reason: read('reason') } })}>
-        <Field label={fields.reason} name="reason" required />
-        <ErrorNotice error={error} />
-        <div className="row">
-          <SubmitButton label={texts.acknowledge} disabled={isPending} />
-          <Button label={cancel} onClick={onClose} />
-        </div>
+        <ReasonAndSubmit label={texts.acknowledge} error={error} onCancel={onClose} />
       </DialogForm>
     </Dialog>
   )

@@ -194,7 +194,7 @@ const FailedOperations = ({ operations }: { readonly operations: readonly Schema
     detail: (
       <>
         <RoomLink roomId={roomId} broadcastOf={{ operationId }} /> ·{' '}
-        {texts.causes[cause ?? ''] ?? (problems.vendorError(vendor ?? {}) || cause || texts.statuses.rejected)}
+        {texts.causes[cause ?? ''] ?? (problems.vendorError(vendor ?? {}) || (cause && texts.unclearResponse) || texts.statuses.rejected)}
       </>
     ),
     aside: <TimeAgo at={requestedAt} />,

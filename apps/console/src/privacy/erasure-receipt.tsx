@@ -67,11 +67,15 @@ const Receipt = ({ erasure, refetch }: { readonly erasure: Erasure } & Pick<Retu
     ]
     downloadText(`erasure-receipt-${erasureId}.txt`, 'text/plain', lines.join('\r\n'))
   }
+  const doneNotice =
+    erasure.events === 0 ? (
+      <Notice tone="warn" title={account.erasure.nothingErased} />
+    ) : (
+      <Notice tone="good" title={account.erasure.done} />
+    )
   return (
     <>
-      <div role="status">
-        {status === 'running' ? <Notice title={account.erasure.running} /> : <Notice tone="good" title={account.erasure.done} />}
-      </div>
+      <div role="status">{status === 'running' ? <Notice title={account.erasure.running} /> : doneNotice}</div>
       {status === 'running' && <ErasureProgress progress={erasure.progress} />}
       <dl className="properties">
         <DescriptionItem name={texts.id} value={<CopyableText text={erasureId} />} />

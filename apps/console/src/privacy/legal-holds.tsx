@@ -1,20 +1,16 @@
 import { Plus, Scale } from 'lucide-react'
 import { useState } from 'react'
-import type { OperationResult } from '#client'
 import { api } from '../api/client.js'
 import { flattenPages, paginationOptions, useLoadEveryPage } from '../api/pagination.js'
-import { useRefetchAndClose } from '../api/refetch.js'
 import { useHasScope } from '../api/session.js'
 import { AuditLayout } from '../audit/audit-layout.js'
 import { FilterBar, SelectFilter, useFilters } from '../components/filters.js'
-import { Dialog, DialogForm, ReasonAndSubmit } from '../components/form.js'
 import { AccountWithAvatar, Badge, Erased, Id, Reason, RoomLink } from '../components/inline.js'
 import { Button, QueryResult, Section } from '../components/page.js'
 import { Table, type TableColumn } from '../components/table.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 import { PlaceHoldDialog } from './place-hold-dialog.js'
-
-type LegalHold = OperationResult<'listLegalHolds'>['items'][number]
+import { ReleaseHoldDialog, type LegalHold } from './release-hold-dialog.js'
 
 /** Lists the legal holds, and lets the user place and release them. `?holdIds=` limits the list to the holds that block an erasure. */
 export const LegalHoldsPage = () => {
@@ -112,22 +108,5 @@ const HoldSubject = ({ hold: { roomId, account, scope, covers, warning, released
       {scope === 'broadcasts' && <span className="line quiet">{scopes.broadcasts}</span>}
       {warning && covers.rooms === 0 && !releasedAt && <Badge tone="warn">{matchesNothing}</Badge>}
     </>
-  )
-}
-
-const ReleaseHoldDialog = ({ hold: { holdId, roomId, account }, onClose }: { readonly hold: LegalHold; readonly onClose: () => void }) => {
-  const texts = useUiStrings().legalHolds
-  const { mutate, error, isPending } = api.useMutation(
-    'post',
-    '/v1/legal-holds/{holdId}/release',
-    useRefetchAndClose('/v1/legal-holds', onClose),
-  )
-  return (
-    <Dialog title={texts.releaseTitle} onClose={onClose}>
-      <p>{texts.releaseDetail(roomId ?? account ?? '')}</p>
-      <DialogForm error={error} onSubmit={(read) => mutate({ params: { path: { holdId } }, body: { reason: read('reason') } })}>
-        <ReasonAndSubmit label={texts.releaseTitle} error={error} isPending={isPending} onCancel={onClose} isDangerous />
-      </DialogForm>
-    </Dialog>
   )
 }

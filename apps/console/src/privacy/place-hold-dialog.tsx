@@ -14,7 +14,7 @@ export const PlaceHoldDialog = ({ onClose }: { readonly onClose: () => void }) =
   const [kind, setKind] = useState<'roomId' | 'account'>('roomId')
   const [scope, setScope] = useState<Subject['scope']>('rooms')
   const [id, setId] = useState('')
-  const { mutate, error, isPending } = api.useMutation('post', '/v1/legal-holds', useRefetchAndClose('/v1/legal-holds', onClose))
+  const { mutate, error } = api.useMutation('post', '/v1/legal-holds', useRefetchAndClose('/v1/legal-holds', onClose))
   const toSubject = (value: string): Subject => (kind === 'roomId' ? { roomId: value } : { account: value, scope })
   return (
     <Dialog title={texts.place} onClose={onClose}>
@@ -58,7 +58,7 @@ export const PlaceHoldDialog = ({ onClose }: { readonly onClose: () => void }) =
             />
           ))
         )}
-        <ReasonAndSubmit label={texts.place} error={error} isPending={isPending} onCancel={onClose} />
+        <ReasonAndSubmit label={texts.place} error={error} onCancel={onClose} />
       </DialogForm>
     </Dialog>
   )
