@@ -9,6 +9,8 @@ export interface RoomState extends Pick<Schemas['Room'], 'roomId' | 'life' | 'st
   readonly warnedOperationIds?: readonly string[]
   /** The time by which the owner had last received the room. Only a retry, whose decision can be days old, reads and compares it. */
   readonly ownerSince?: string | undefined
+  /** The rejected operation that is being retried. */
+  readonly retryOf?: string
 }
 
 export type RoomChange = 'destroyed' | 'life' | 'owner' | 'returned' | keyof RoomState['info']
@@ -24,10 +26,14 @@ export interface RoomConflict {
   readonly seenRoom: RoomState
 }
 
-const fetchOwnerSince = async (params: { readonly roomId: string; readonly knownAt?: string }): Promise<string | undefined> => {
+/** The trail can list the retried transfer's new owner as probable, which is no change by somebody else. */
+const fetchOwnerSince = async (
+  params: { readonly roomId: string; readonly knownAt?: string },
+  retryOf: string,
+): Promise<string | undefined> => {
   let latest: Schemas['OwnersItem'] | undefined
   for await (const period of ledger.paginate('getRoomOwners', { ...params, limit: 500 })) {
-    if (period.to !== latest?.to) {
+    if (period.to !== latest?.to && period.operationId !== retryOf) {
       latest = period
     }
   }
@@ -37,12 +43,12 @@ const fetchOwnerSince = async (params: { readonly roomId: string; readonly known
 /** Reads a room as it is now, or as it was known at a time. A room that the ledger does not know has life 0 and no `etag`. */
 export const fetchRoomState = async (
   roomId: string,
-  { knownAt, withOwnerSince }: { readonly knownAt?: string; readonly withOwnerSince?: boolean } = {},
+  { knownAt, retryOf }: { readonly knownAt?: string; readonly retryOf?: string | undefined } = {},
 ): Promise<{ room: RoomState; etag?: string }> => {
   const params = knownAt ? { roomId, knownAt } : { roomId }
   try {
     const state = knownAt ? { room: await ledger.getRoom(params) } : await ledger.getRoomWithEtag({ roomId })
-    return withOwnerSince ? { ...state, room: { ...state.room, ownerSince: await fetchOwnerSince(params) } } : state
+    return retryOf ? { ...state, room: { ...state.room, retryOf, ownerSince: await fetchOwnerSince(params, retryOf) } } : state
   } catch (error) {
     if (toProblem(error).status !== 404) {
       throw error

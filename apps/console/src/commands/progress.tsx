@@ -119,7 +119,7 @@ export const RetryButton = ({ operation, onRetried }: RetryButtonProps) => {
     mutationFn: async () => {
       const [current, seen] = await Promise.all([
         fetchRoomState(roomId),
-        fetchRoomState(roomId, { knownAt: requestedAt, withOwnerSince: true }),
+        fetchRoomState(roomId, { knownAt: requestedAt, retryOf: operation.operationId }),
       ])
       return { room: current.room, seenRoom: seen.room }
     },

@@ -70,7 +70,7 @@ const maxAttempts = 5
 /** Sends a command, unless its room has changed in a way that matters since the user saw it. */
 const sendUnlessChanged = async (command: RoomCommand, seenRoom: RoomState, headers: RequestHeaders): Promise<Operation | RoomConflict> => {
   for (let attempt = 1; ; attempt += 1) {
-    const { room, etag } = await fetchRoomState(seenRoom.roomId, { withOwnerSince: seenRoom.ownerSince !== undefined })
+    const { room, etag } = await fetchRoomState(seenRoom.roomId, { retryOf: seenRoom.retryOf })
     const comparison = await compareRoom(command, seenRoom, room)
     const isConflict = comparison.changes.length + comparison.pending.length > 0
     // A create takes no `If-Match`.
