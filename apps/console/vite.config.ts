@@ -4,6 +4,7 @@ import { brotliCompressSync, gzipSync } from 'node:zlib'
 import { defineConfig, type Plugin } from 'vite'
 
 const outDir = join(import.meta.dirname, '../../dist/apps/console')
+const libsDir = join(import.meta.dirname, '../../libs')
 
 /** Compresses the files once at build time, so that the service can send them without compressing on each request. */
 const precompress: Plugin = {
@@ -17,7 +18,7 @@ const precompress: Plugin = {
       const file = join(parentPath, name)
       const content = readFileSync(file)
       writeFileSync(`${file}.br`, brotliCompressSync(content))
-      writeFileSync(`${file}.gz`, gzipSync(content))
+      writeFileSync(`${file}.gz`, gzipSync(content, { level: 9 }))
     }
   },
 }
@@ -39,8 +40,12 @@ export default defineConfig(({ command }) => ({
     reportCompressedSize: false,
     // In kB. The entry chunk has React, the router, and the texts in both languages, which every page needs.
     chunkSizeWarningLimit: 600,
-    // Ignore warnings about "use client" directives, which matter only for server-side rendering.
-    rolldownOptions: { onLog: (level, log, report) => void (log.code === 'MODULE_LEVEL_DIRECTIVE' || report(level, log)) },
+    rolldownOptions: {
+      // Importing one function of a library must not add the constants of all its other files.
+      treeshake: { moduleSideEffects: (id) => !id.startsWith(libsDir) },
+      // Ignore warnings about "use client" directives, which matter only for server-side rendering.
+      onLog: (level, log, report) => void (log.code === 'MODULE_LEVEL_DIRECTIVE' || report(level, log)),
+    },
   },
   server: { proxy: { '^/(v1|session|health/(live|ready)|metrics|docs|openapi|schemas|problems|verify)': service } },
   // The HTML is served at many paths, so it uses root-relative URLs, to which the service adds the base path. Assets refer to

@@ -6,7 +6,8 @@ import { DownloadLink, QueryResult, Section } from '../components/page.js'
 import { Table, type TableColumn } from '../components/table.js'
 import type { DescribedEvent } from '../events/describe-event.js'
 import { EventSummary } from '../events/event-summary.js'
-import { Time, useUiStrings } from '../preferences/preferences.js'
+import { Time, usePageStrings, useUiStrings } from '../preferences/preferences.js'
+import { accountTexts } from '../texts/account.js'
 
 /** The fields of an exported event that this page uses. */
 interface ExportedEvent {
@@ -25,7 +26,8 @@ const maxShownEvents = 200
 
 /** Lists the events that mention the account as an owner, an admin, or the actor. */
 export const AccountEvents = ({ account }: { readonly account: string }) => {
-  const { account: texts, history, rooms } = useUiStrings()
+  const texts = usePageStrings(accountTexts)
+  const { history, rooms } = useUiStrings()
   const exportUrl = (format: string) => buildExportUrl(format, { account })
   // Never refetch automatically, because every export request is recorded in the access log.
   const query = useQuery({

@@ -20,7 +20,8 @@ import { Button, CopyButton, EmptyState, Page, QueryResult, Section } from '../c
 import { DescriptionItem } from '../components/inline.js'
 import { CoverageLines } from '../coverage/coverage-lines.js'
 import { PersonOperations } from '../operations/operations.js'
-import { useUiStrings } from '../preferences/preferences.js'
+import { usePageStrings, useUiStrings } from '../preferences/preferences.js'
+import { accountTexts } from '../texts/account.js'
 import { AccountEvents } from './account-events.js'
 import { OwnedRooms } from './owned-rooms.js'
 import { PersonalData } from './personal-data.js'
@@ -28,7 +29,8 @@ import { PersonalData } from './personal-data.js'
 /** Shows a vendor account: its totals in a period, the rooms that it owns now, its broadcasts, and the events that mention it. */
 export const AccountPage = () => {
   const { account } = useParams({ from: '/accounts/$account' })
-  const { account: texts, broadcasts, operations, takedowns, copyId } = useUiStrings()
+  const texts = usePageStrings(accountTexts)
+  const { broadcasts, operations, takedowns, copyId } = useUiStrings()
   const hasScope = useHasScope()
   const [search] = useFilters()
   const period = usePeriod(search)
@@ -92,7 +94,7 @@ export const AccountPage = () => {
 }
 
 const PeriodFields = ({ period }: { readonly period: Period }) => {
-  const texts = useUiStrings().account
+  const texts = usePageStrings(accountTexts)
   const setPeriod = useSetPeriod()
   return (
     <Form className="fields">

@@ -5,8 +5,10 @@ import { api, apiClient, toProblem, type Schemas } from '../api/client.js'
 import { Checkbox, Dialog, Field, DialogForm, SubmitButton } from '../components/form.js'
 import { AccountLink, RoomLink } from '../components/inline.js'
 import { Button, ErrorNotice, Notice, QueryResult } from '../components/page.js'
-import { useUiStrings } from '../preferences/preferences.js'
+import { usePageStrings, useUiStrings } from '../preferences/preferences.js'
 import { ErasureReceipt, RemainingSteps, useErasure } from '../privacy/erasure-receipt.js'
+import { accountTexts } from '../texts/account.js'
+import { privacyTexts } from '../texts/privacy.js'
 
 type Erasure = Schemas['ErasureAnswer']
 type MentionPolicy = Schemas['ErasureBody']['mentions']
@@ -25,12 +27,9 @@ const fetchDryRun = async (account: string, mentions: MentionPolicy): Promise<Er
 
 /** Previews an erasure with a dry run. An erasure cannot be undone, so the user must give a reason and type the account ID. */
 export const EraseDialog = ({ account, onClose }: { readonly account: string; readonly onClose: () => void }) => {
-  const {
-    account: { erasure: texts },
-    commands,
-    legalHolds,
-    cancel,
-  } = useUiStrings()
+  const texts = usePageStrings(accountTexts).erasure
+  const { legalHolds } = usePageStrings(privacyTexts)
+  const { commands, cancel } = useUiStrings()
   const [mentions, setMentions] = useState<MentionPolicy>()
   const [confirmation, setConfirmation] = useState('')
   const erasure = api.useMutation('post', '/v1/erasures')
@@ -124,10 +123,8 @@ interface DryRunProps {
 }
 
 const DryRun = ({ dryRun, policy, onPolicyChange }: DryRunProps) => {
-  const {
-    account: { erasure: texts },
-    erasures,
-  } = useUiStrings()
+  const texts = usePageStrings(accountTexts).erasure
+  const { erasures } = usePageStrings(privacyTexts)
   const { events, rooms, mentions, similarAccounts = [], blockers = [] } = dryRun
   const listedMentions = mentions?.items ?? []
   const identicalMentions = Map.groupBy(listedMentions, ({ roomId, field, excerpt }) => JSON.stringify([roomId, field, excerpt]))

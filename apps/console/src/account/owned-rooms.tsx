@@ -13,11 +13,13 @@ import { IdField } from '../components/pickers.js'
 import { RoomLink } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
 import { useTableSearch } from '../components/table-search.js'
-import { Time, useUiStrings } from '../preferences/preferences.js'
+import { Time, usePageStrings, useUiStrings } from '../preferences/preferences.js'
+import { accountTexts } from '../texts/account.js'
 
 /** Lists the rooms that an account currently owns. The user can transfer several at once and follow each transfer's progress. */
 export const OwnedRooms = ({ account }: { readonly account: string }) => {
-  const { account: texts, fields, rooms } = useUiStrings()
+  const texts = usePageStrings(accountTexts)
+  const { fields, rooms } = useUiStrings()
   const canCommand = useHasScope()('rooms:command')
   const [selectedIds, setSelectedIds] = useState<readonly string[]>([])
   const [roomsToTransfer, setRoomsToTransfer] = useState<readonly RoomState[]>()

@@ -5,12 +5,14 @@ import { buildExportUrl } from '../api/download-urls.js'
 import { flattenPages, paginationOptions, useLoadEveryPage } from '../api/pagination.js'
 import { useHasScope } from '../api/session.js'
 import { Button, DownloadLink, Notice, Section } from '../components/page.js'
-import { useUiStrings } from '../preferences/preferences.js'
+import { usePageStrings } from '../preferences/preferences.js'
+import { accountTexts } from '../texts/account.js'
+import { privacyTexts } from '../texts/privacy.js'
 import { EraseDialog } from './erase-dialog.js'
 
 /** Buttons for handling a privacy request. The user can export all data about the account or erase it. */
 export const PersonalData = ({ account }: { readonly account: string }) => {
-  const texts = useUiStrings().account
+  const texts = usePageStrings(accountTexts)
   const hasScope = useHasScope()
   const [isErasing, setErasing] = useState(false)
   if (!hasScope('audit:read') && !hasScope('admin')) {
@@ -55,7 +57,7 @@ export const PersonalData = ({ account }: { readonly account: string }) => {
 
 /** Shows the holds that name the account. One that covers it through a room appears in the erasure's preview. */
 const AccountHolds = ({ account }: { readonly account: string }) => {
-  const texts = useUiStrings().legalHolds
+  const texts = usePageStrings(privacyTexts).legalHolds
   const query = api.useInfiniteQuery(
     'get',
     '/v1/legal-holds',

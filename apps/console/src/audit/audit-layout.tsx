@@ -4,13 +4,17 @@ import { useHasScope } from '../api/session.js'
 import { Page } from '../components/page.js'
 import { useCenteredItem } from '../components/use-centered-item.js'
 import { listPageScopes } from '../api/page-scopes.js'
-import { useUiStrings } from '../preferences/preferences.js'
+import { usePageStrings, useUiStrings } from '../preferences/preferences.js'
 import { IntegrityAlert } from './integrity-check.js'
 import { SigningStoppedAlert } from '../health/signing-stopped.js'
+import { auditListTexts } from '../texts/audit-lists.js'
+import { privacyTexts } from '../texts/privacy.js'
 
 /** The layout shared by the audit pages. It shows a tab for each page, and a warning if the ledger cannot be trusted. */
 export const AuditLayout = ({ children }: { readonly children: ReactNode }) => {
-  const { layout, audit: texts, ownerChanges, takedowns, auditCommands, people, evidenceDownload, legalHolds, erasures } = useUiStrings()
+  const { legalHolds, erasures } = usePageStrings(privacyTexts)
+  const { ownerChanges, auditCommands, people, evidenceDownload } = usePageStrings(auditListTexts)
+  const { layout, audit: texts, takedowns } = useUiStrings()
   const hasScope = useHasScope()
   const tabList = useCenteredItem('[aria-current]')
   const tabs = [

@@ -5,7 +5,8 @@ import { useFilters, type SearchParams } from '../components/filters.js'
 import { DownloadLink } from '../components/page.js'
 import { isAllTime } from '../components/period-picker.js'
 import { usePeriod } from '../components/period.js'
-import { useTimeFormat, useTimeZoneName, useUiStrings } from '../preferences/preferences.js'
+import { usePageStrings, useTimeFormat, useTimeZoneName, useUiStrings } from '../preferences/preferences.js'
+import { auditListTexts } from '../texts/audit-lists.js'
 import { getFieldLabel } from '../texts/format.js'
 import { useIntegrityCheck } from './integrity-check.js'
 
@@ -50,7 +51,8 @@ export const ListSummary = ({ path, filter, query, formatCount, children }: List
 
 /** On paper, this replaces the filter fields, and says which ledger the list is from. */
 const PrintedScope = ({ filter }: { readonly filter: SearchParams }) => {
-  const { printedScope: texts, allTime, audit, fields, ownerChanges, trail, people, operations } = useUiStrings()
+  const { printedScope: texts, ownerChanges, people } = usePageStrings(auditListTexts)
+  const { allTime, audit, fields, trail, operations } = useUiStrings()
   const formatTime = useTimeFormat()
   const { data } = useIntegrityCheck()
   const checkpoint = data && 'last' in data ? data.last : undefined

@@ -10,7 +10,8 @@ import { toSearchText } from '../components/table-search.js'
 import { CauseLine, OperationStatus, RequesterAndReason } from '../operations/operation-cells.js'
 import { KindFilter, StatusFilter } from '../operations/operation-filters.js'
 import { RestoreGapLine } from '../coverage/coverage-lines.js'
-import { Time, useUiStrings } from '../preferences/preferences.js'
+import { Time, usePageStrings, useUiStrings } from '../preferences/preferences.js'
+import { auditListTexts } from '../texts/audit-lists.js'
 import { AuditLayout } from './audit-layout.js'
 import { auditListOptions, ListSummary, useAuditPeriod } from './audit-list.js'
 import { Owner } from './owner.js'
@@ -21,7 +22,8 @@ const path = '/v1/audit/operations'
 
 /** Lists the commands of all rooms, with each room's title and owner at that time, who asked and why, and the result. */
 export const CommandsPage = () => {
-  const { auditCommands: texts, operations, rooms, fields } = useUiStrings()
+  const { auditCommands: texts } = usePageStrings(auditListTexts)
+  const { operations, rooms, fields } = useUiStrings()
   const [{ kind, status, roomId, requestedBy, onBehalfOf }] = useFilters()
   const { period, range } = useAuditPeriod()
   const filter = { ...range, kind, status, roomId, requestedBy, onBehalfOf }

@@ -10,8 +10,9 @@ import { Button, Page, QueryResult, Section } from '../components/page.js'
 import { Table, type TableColumn } from '../components/table.js'
 import { toSearchText, useTableSearch } from '../components/table-search.js'
 import { GapSteps } from '../coverage/gap-steps.js'
-import { Time, useUiStrings } from '../preferences/preferences.js'
+import { Time, usePageStrings, useUiStrings } from '../preferences/preferences.js'
 import { getFieldLabel } from '../texts/format.js'
+import { roomPageTexts } from '../texts/room-page.js'
 import { findSpanOfGaps, ResolveDialog } from './resolve-dialog.js'
 
 /** The page is an audit tab for a user who has those tabs. Any reader of rooms can open it too. */
@@ -32,7 +33,8 @@ const spansAnyOf = (chosenGaps: readonly CoverageGap[], otherGaps: readonly Cove
 
 /** Lists the coverage gaps of the period in the URL, newest first. An administrator can resolve those that have ended. */
 const CoverageGaps = ({ frame: Frame }: { readonly frame: typeof Page }) => {
-  const { coverage: texts, trail, room } = useUiStrings()
+  const room = usePageStrings(roomPageTexts)
+  const { coverage: texts, trail } = useUiStrings()
   const [{ from, to, at }] = useFilters()
   const { query, gaps } = useCoverageGaps({ from, to, at })
   const canResolve = useHasScope()('admin')

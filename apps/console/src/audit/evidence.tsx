@@ -7,7 +7,8 @@ import { Checkbox, Form, type FieldReader } from '../components/form.js'
 import { CopyableText, ErrorNotice, Notice, QueryResult, Section } from '../components/page.js'
 import { PeriodPicker } from '../components/period-picker.js'
 import { IdField } from '../components/pickers.js'
-import { Time, useTimeZoneName, useUiStrings } from '../preferences/preferences.js'
+import { Time, usePageStrings, useTimeZoneName, useUiStrings } from '../preferences/preferences.js'
+import { auditListTexts } from '../texts/audit-lists.js'
 import { AuditLayout } from './audit-layout.js'
 import { useAuditPeriod } from './audit-list.js'
 
@@ -29,7 +30,8 @@ const downloadEvidence = async (query: SearchParams): Promise<void> => {
 
 /** Downloads the evidence for a room, an owner, or a period, and shows the fingerprint that the auditor must get separately. */
 export const EvidencePage = () => {
-  const { evidenceDownload: texts, fields } = useUiStrings()
+  const { evidenceDownload: texts } = usePageStrings(auditListTexts)
+  const { fields } = useUiStrings()
   const [{ roomId, account }] = useFilters()
   const { period, range } = useAuditPeriod()
   const zone = useTimeZoneName()
@@ -80,7 +82,7 @@ export const EvidencePage = () => {
 }
 
 const Fingerprints = () => {
-  const texts = useUiStrings().evidenceDownload
+  const texts = usePageStrings(auditListTexts).evidenceDownload
   const keys = api.useQuery('get', '/v1/audit/public-keys')
   return (
     <Section title={texts.fingerprint} description={texts.fingerprintHint}>

@@ -6,11 +6,12 @@ import { PeriodPicker } from '../components/period-picker.js'
 import { PagedTable, type TableColumn } from '../components/table.js'
 import { toSearchText } from '../components/table-search.js'
 import { CoverageLines } from '../coverage/coverage-lines.js'
-import { useUiStrings } from '../preferences/preferences.js'
+import { usePageStrings, useUiStrings } from '../preferences/preferences.js'
 import { ChangedBy, ImportedBadge, TimeOrRange } from '../components/provenance.js'
 import { AuditLayout } from './audit-layout.js'
 import { auditListOptions, ListSummary, useAuditPeriod } from './audit-list.js'
 import { EvidencePageLink } from '../components/evidence-link.js'
+import { auditListTexts } from '../texts/audit-lists.js'
 import { Owner } from './owner.js'
 
 type OwnerChange = Schemas['OwnerChangesItem']
@@ -23,7 +24,8 @@ const getSearchText = ({ roomId, roomName, from, lastKnownOwner, to, actor, requ
 
 /** Lists the owner changes of all rooms, with who made each change and why. */
 export const OwnerChangesPage = () => {
-  const { ownerChanges: texts, trail, rooms, history, fields } = useUiStrings()
+  const { ownerChanges: texts } = usePageStrings(auditListTexts)
+  const { trail, rooms, history, fields } = useUiStrings()
   const [{ account, by, ...roomAndPeriod }] = useFilters()
   const { period, range } = useAuditPeriod()
   const filter = { ...range, roomId: roomAndPeriod['roomId'], account, by }

@@ -10,8 +10,9 @@ import { PeriodPicker } from '../components/period-picker.js'
 import { PagedTable, type TableColumn } from '../components/table.js'
 import { toSearchText } from '../components/table-search.js'
 import { RestoreGapLine } from '../coverage/coverage-lines.js'
-import { Time, useUiStrings } from '../preferences/preferences.js'
+import { Time, usePageStrings, useUiStrings } from '../preferences/preferences.js'
 import { ImportedBadge } from '../components/provenance.js'
+import { auditListTexts } from '../texts/audit-lists.js'
 import { AuditLayout } from './audit-layout.js'
 import { auditListOptions, ListSummary, useAuditPeriod } from './audit-list.js'
 
@@ -19,7 +20,7 @@ const path = '/v1/audit/activity'
 
 /** Lists what one staff member, moderator, host, or credential did. */
 export const PeoplePage = () => {
-  const texts = useUiStrings().people
+  const texts = usePageStrings(auditListTexts).people
   const [{ person }] = useFilters()
   const { period } = useAuditPeriod()
   return (
@@ -36,7 +37,8 @@ export const PeoplePage = () => {
 }
 
 const Activity = ({ person }: { readonly person: string }) => {
-  const { people: texts, history, rooms, fields, eventTypes, operations, actor, audit, event } = useUiStrings()
+  const { people: texts } = usePageStrings(auditListTexts)
+  const { history, rooms, fields, eventTypes, operations, actor, audit, event } = useUiStrings()
   const filter = { ...useAuditPeriod().range, person }
   const query = api.useInfiniteQuery('get', path, { params: { query: { ...filter, count: true, limit: 200 } } }, auditListOptions)
   const getTitle = ({ type, webhook }: Schemas['ActivityItem']): string => {

@@ -7,6 +7,6 @@ import { useUiStrings } from '../preferences/preferences.js'
 export const EvidencePageLink = ({ search }: { readonly search: SearchParams }) => (
   <Link className="button plain" to="/audit/evidence" search={search}>
     <FileArchive />
-    {useUiStrings().evidenceDownload.open}
+    {useUiStrings().openEvidence}
   </Link>
 )

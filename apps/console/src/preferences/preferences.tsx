@@ -1,5 +1,5 @@
 import { createContext, use, useEffect, useMemo, useState, useSyncExternalStore, type ReactNode } from 'react'
-import { texts } from '../texts/texts.js'
+import { localize, texts, type Localized } from '../texts/texts.js'
 import { formatZoneSuffix, getTimeZoneName, isSupportedTimeZone, toIntlTimeZone, type TimeZoneChoice } from './time-zone.js'
 
 export type Language = keyof typeof texts
@@ -45,6 +45,12 @@ export const usePreferences = () => use(Context)
 
 /** Returns the console's UI strings in the user's language. */
 export const useUiStrings = () => texts[use(Context).language]
+
+/** Like `useUiStrings`, for the strings that are downloaded with their page. */
+export const usePageStrings = <Texts,>(translations: Texts): Localized<Texts> => {
+  const { language } = use(Context)
+  return useMemo(() => localize(translations, language), [translations, language])
+}
 
 /** Returns the name of the displayed time zone, such as `Europe/Berlin`. */
 export const useTimeZoneName = (): string => getTimeZoneName(usePreferences().zone)

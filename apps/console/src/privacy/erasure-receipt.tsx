@@ -4,9 +4,11 @@ import { api, type Schemas } from '../api/client.js'
 import { downloadText } from '../components/download.js'
 import { DescriptionItem } from '../components/inline.js'
 import { Button, CopyableText, Notice, QueryResult } from '../components/page.js'
-import { useTimeFormat, useUiStrings } from '../preferences/preferences.js'
+import { usePageStrings, useTimeFormat, useUiStrings } from '../preferences/preferences.js'
+import { accountTexts } from '../texts/account.js'
 import { omitManualPaths } from '../texts/format.js'
 import { formatNumber } from '../texts/format.js'
+import { privacyTexts } from '../texts/privacy.js'
 
 type Erasure = Schemas['Erasure']
 
@@ -26,7 +28,9 @@ export const ErasureReceipt = ({ erasureId }: { readonly erasureId: string }) =>
 }
 
 const Receipt = ({ erasure, refetch }: { readonly erasure: Erasure } & Pick<ReturnType<typeof useErasure>, 'refetch'>) => {
-  const { erasures: texts, account, operations, fields, erased } = useUiStrings()
+  const account = usePageStrings(accountTexts)
+  const { erasures: texts } = usePageStrings(privacyTexts)
+  const { operations, fields, erased } = useUiStrings()
   const formatTime = useTimeFormat()
   const { erasureId, status, requestedAt, remaining } = erasure
   const listDetails = ({ requestedBy, reason, events, rooms, mentions }: Erasure, time: string) => [
@@ -92,7 +96,7 @@ const Receipt = ({ erasure, refetch }: { readonly erasure: Erasure } & Pick<Retu
 }
 
 export const ErasureProgress = ({ progress }: Pick<Erasure, 'progress'>) => {
-  const texts = useUiStrings().erasures
+  const texts = usePageStrings(privacyTexts).erasures
   const label = progress ? texts.phases[progress.phase] : texts.statuses.running
   const done = progress?.done ?? undefined
   return (
@@ -105,7 +109,8 @@ export const ErasureProgress = ({ progress }: Pick<Erasure, 'progress'>) => {
 
 /** Lists the manual steps that follow an erasure. The operator's steps come from the service, and are always in English. */
 export const RemainingSteps = ({ remaining }: Pick<Erasure, 'remaining'>) => {
-  const { erasures: texts, account } = useUiStrings()
+  const account = usePageStrings(accountTexts)
+  const { erasures: texts } = usePageStrings(privacyTexts)
   return (
     <div className="stack">
       <h3>{texts.yourSteps}</h3>

@@ -7,12 +7,14 @@ import { Dialog } from '../components/form.js'
 import { Badge, Erased, Id } from '../components/inline.js'
 import { Button, Section } from '../components/page.js'
 import { PagedTable, type TableColumn } from '../components/table.js'
-import { Time, useUiStrings } from '../preferences/preferences.js'
+import { Time, usePageStrings, useUiStrings } from '../preferences/preferences.js'
+import { privacyTexts } from '../texts/privacy.js'
 import { ErasureProgress, ErasureReceipt } from './erasure-receipt.js'
 
 /** Lists the erasures, newest first. `?erasureId=` opens the receipt of one of them. */
 export const ErasuresPage = () => {
-  const { erasures: texts, operations, fields, actor } = useUiStrings()
+  const { erasures: texts } = usePageStrings(privacyTexts)
+  const { operations, fields, actor } = useUiStrings()
   const [{ erasureId: selectedId }, setFilters] = useFilters()
   const query = api.useInfiniteQuery(
     'get',

@@ -8,13 +8,15 @@ import { FilterBar, SelectFilter, useFilters } from '../components/filters.js'
 import { AccountWithAvatar, Badge, Erased, Id, Reason, RoomLink } from '../components/inline.js'
 import { Button, QueryResult, Section } from '../components/page.js'
 import { Table, type TableColumn } from '../components/table.js'
-import { Time, useUiStrings } from '../preferences/preferences.js'
+import { Time, usePageStrings, useUiStrings } from '../preferences/preferences.js'
+import { privacyTexts } from '../texts/privacy.js'
 import { PlaceHoldDialog } from './place-hold-dialog.js'
 import { ReleaseHoldDialog, type LegalHold } from './release-hold-dialog.js'
 
 /** Lists the legal holds, and lets the user place and release them. `?holdIds=` limits the list to the holds that block an erasure. */
 export const LegalHoldsPage = () => {
-  const { legalHolds: texts, fields, actor } = useUiStrings()
+  const { legalHolds: texts } = usePageStrings(privacyTexts)
+  const { fields, actor } = useUiStrings()
   const hasScope = useHasScope()
   const canManage = hasScope('audit:hold') || hasScope('admin')
   const [{ active, holdIds }] = useFilters()
@@ -98,7 +100,7 @@ export const LegalHoldsPage = () => {
 }
 
 const HoldSubject = ({ hold: { roomId, account, scope, covers, warning, releasedAt } }: { readonly hold: LegalHold }) => {
-  const { kinds, scopes, roomCount, matchesNothing } = useUiStrings().legalHolds
+  const { kinds, scopes, roomCount, matchesNothing } = usePageStrings(privacyTexts).legalHolds
   return (
     <>
       {roomId ? <RoomLink roomId={roomId} /> : <AccountWithAvatar account={account} />}

@@ -3,14 +3,15 @@ import { api, type Schemas } from '../api/client.js'
 import { useRefetchAndClose } from '../api/refetch.js'
 import { Checkbox, Dialog, DialogForm, ReasonAndSubmit, Select } from '../components/form.js'
 import { IdField } from '../components/pickers.js'
-import { useUiStrings } from '../preferences/preferences.js'
+import { usePageStrings } from '../preferences/preferences.js'
+import { privacyTexts } from '../texts/privacy.js'
 
 type Subject = Omit<Schemas['PlaceLegalHoldBody'], 'reason'>
 const scopes = ['rooms', 'broadcasts'] as const
 
 /** Shows how much a hold would cover before it is placed. */
 export const PlaceHoldDialog = ({ onClose }: { readonly onClose: () => void }) => {
-  const texts = useUiStrings().legalHolds
+  const texts = usePageStrings(privacyTexts).legalHolds
   const [kind, setKind] = useState<'roomId' | 'account'>('roomId')
   const [scope, setScope] = useState<Subject['scope']>('rooms')
   const [id, setId] = useState('')
@@ -65,7 +66,7 @@ export const PlaceHoldDialog = ({ onClose }: { readonly onClose: () => void }) =
 }
 
 const HoldSize = ({ subject }: { readonly subject: Subject }) => {
-  const texts = useUiStrings().legalHolds
+  const texts = usePageStrings(privacyTexts).legalHolds
   // The API requires a reason even for a dry run, but does not record it.
   const request = { params: { query: { dryRun: true } }, body: { ...subject, reason: '–' } }
   const { data } = api.useQuery('post', '/v1/legal-holds', request, {

@@ -4,7 +4,8 @@ import { api } from '../api/client.js'
 import { useSession } from '../api/session.js'
 import { Dialog, DialogForm, ReasonAndSubmit } from '../components/form.js'
 import { Notice } from '../components/page.js'
-import { useTimeFormat, useUiStrings } from '../preferences/preferences.js'
+import { usePageStrings, useTimeFormat, useUiStrings } from '../preferences/preferences.js'
+import { privacyTexts } from '../texts/privacy.js'
 
 export type LegalHold = OperationResult<'listLegalHolds'>['items'][number]
 
@@ -15,7 +16,8 @@ export const ReleaseHoldDialog = ({
   readonly hold: LegalHold
   readonly onClose: () => void
 }) => {
-  const { legalHolds: texts, actor } = useUiStrings()
+  const { legalHolds: texts } = usePageStrings(privacyTexts)
+  const { actor } = useUiStrings()
   const formatTime = useTimeFormat()
   const queryClient = useQueryClient()
   const user = useSession()?.user

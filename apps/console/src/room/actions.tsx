@@ -5,8 +5,9 @@ import { roomDialogs } from '../commands/dialogs.js'
 import { api, toProblem, type Schemas } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
 import { Button } from '../components/page.js'
-import { useUiStrings } from '../preferences/preferences.js'
+import { usePageStrings, useUiStrings } from '../preferences/preferences.js'
 import { describeProblem } from '../texts/problem-details.js'
+import { roomPageTexts } from '../texts/room-page.js'
 
 const buttonKinds = { 'change-owner': 'main', 'update-room': 'second', 'destroy-room': 'danger' } as const
 
@@ -37,7 +38,8 @@ export const RoomActions = ({ room, onChecked }: Pick<ReconcileButtonProps, 'onC
 
 /** A button that syncs a room with the vendor. If the room exists only at the vendor, the ledger starts tracking it. */
 export const ReconcileButton = ({ roomId, onChecked }: ReconcileButtonProps) => {
-  const { room: texts, states, problems } = useUiStrings()
+  const texts = usePageStrings(roomPageTexts)
+  const { states, problems } = useUiStrings()
   const hasScope = useHasScope()
   const queryClient = useQueryClient()
   const { mutate, isPending } = api.useMutation('post', '/v1/rooms/{roomId}/reconcile', {

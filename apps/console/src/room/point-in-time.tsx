@@ -6,12 +6,14 @@ import { Form, type FieldReader } from '../components/form.js'
 import { Button, EmptyState, Notice } from '../components/page.js'
 import { TimeField } from '../components/pickers.js'
 import { parseTypedTime } from '../preferences/typed-time.js'
-import { usePreferences, useUiStrings, useShortTimeFormat, useTimeFormat } from '../preferences/preferences.js'
+import { usePageStrings, usePreferences, useShortTimeFormat, useTimeFormat, useUiStrings } from '../preferences/preferences.js'
+import { roomPageTexts } from '../texts/room-page.js'
 import { usePointInTimeParams, type PointInTimeParams } from './url-selection.js'
 
 /** A form for viewing the room at a past time. It stores `at` and `knownAt` in the URL, where they apply to the whole room page. */
 export const PointInTimeForm = ({ roomId }: { readonly roomId: string }) => {
-  const { room: texts, timeInput } = useUiStrings()
+  const texts = usePageStrings(roomPageTexts)
+  const { timeInput } = useUiStrings()
   const { zone } = usePreferences()
   const asOf = usePointInTimeParams()
   const [{ at, knownAt }, setFilters] = useFilters()
@@ -58,7 +60,7 @@ const useFirstEventTime = (roomId: string): string | undefined => {
 
 /** Explains that the selected time is before the room's first event, and offers to go to that event. */
 export const NotYetKnown = ({ roomId }: { readonly roomId: string }) => {
-  const texts = useUiStrings().room
+  const texts = usePageStrings(roomPageTexts)
   const formatTime = useTimeFormat()
   const [, setFilters] = useFilters()
   const { at } = usePointInTimeParams()
@@ -82,7 +84,7 @@ interface SliderProps {
 }
 
 const Slider = ({ roomId, at, onChange }: SliderProps) => {
-  const texts = useUiStrings().room
+  const texts = usePageStrings(roomPageTexts)
   const formatTime = useTimeFormat()
   const formatShortTime = useShortTimeFormat()
   const [dragValue, setDragValue] = useState<number>()

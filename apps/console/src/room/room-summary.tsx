@@ -5,9 +5,10 @@ import type { Schemas } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
 import { Button, Section } from '../components/page.js'
 import { AccountLink, Avatar, Badge, isEmptyValue, DescriptionItem, FieldValue } from '../components/inline.js'
-import { Time, useUiStrings, useTimeFormat } from '../preferences/preferences.js'
+import { Time, usePageStrings, useTimeFormat, useUiStrings } from '../preferences/preferences.js'
 import { getFieldLabel } from '../texts/format.js'
 import { TimeOrRange } from '../components/provenance.js'
+import { roomPageTexts } from '../texts/room-page.js'
 import { usePointInTimeParams } from './url-selection.js'
 import { selectBroadcastOwners, useOwnerTrail } from './owner-trail.js'
 
@@ -18,7 +19,8 @@ interface RoomSummaryProps {
 
 /** Shows a room's state and flags the fields whose values are uncertain. */
 export const RoomSummary = ({ room, isNow, description }: RoomSummaryProps & { readonly description: ReactNode }) => {
-  const { room: texts, rooms, fields } = useUiStrings()
+  const texts = usePageStrings(roomPageTexts)
+  const { rooms, fields } = useUiStrings()
   const { status, admins, info, createdAt, updatedAt, destroyedAt, destroyCause, statistics, metadata } = room
   const withLabels = (values: object) => Object.entries(values).map(([name, value]) => [getFieldLabel(fields, name), value, name] as const)
   const details: readonly (readonly [label: string, value: unknown, field?: string])[] = [
@@ -66,7 +68,8 @@ export const RoomSummary = ({ room, isNow, description }: RoomSummaryProps & { r
 
 /** Shows the owner and when they took over, with an option to transfer the room back to the previous owner. */
 const OwnerHeadline = ({ room, isNow }: RoomSummaryProps) => {
-  const { room: texts, commands } = useUiStrings()
+  const texts = usePageStrings(roomPageTexts)
+  const { commands } = useUiStrings()
   const formatTime = useTimeFormat()
   const canCommand = useHasScope()('rooms:command')
   const [isTransferringBack, setTransferringBack] = useState(false)
@@ -112,7 +115,8 @@ const OwnerHeadline = ({ room, isNow }: RoomSummaryProps) => {
 
 /** Lists the room fields whose values are uncertain, and warns if an operation is pending. */
 const UncertaintyNotes = ({ room, isNow }: RoomSummaryProps) => {
-  const { room: texts, rooms, fields, erased } = useUiStrings()
+  const texts = usePageStrings(roomPageTexts)
+  const { rooms, fields, erased } = useUiStrings()
   const formatTime = useTimeFormat()
   const { uncertain = [], pendingOperations } = room
   return (

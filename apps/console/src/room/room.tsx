@@ -8,7 +8,8 @@ import { useLiveRoom } from '../api/live-events.js'
 import { RoomOperations } from './room-operations.js'
 import { useFilters } from '../components/filters.js'
 import { CopyableText, EmptyState, ErrorNotice, QueryResult, LoadingIndicator, Page } from '../components/page.js'
-import { useUiStrings } from '../preferences/preferences.js'
+import { usePageStrings, useUiStrings } from '../preferences/preferences.js'
+import { roomPageTexts } from '../texts/room-page.js'
 import { RoomActions, ReconcileButton } from './actions.js'
 import { usePointInTimeParams, useSelectedLife } from './url-selection.js'
 import { hasBroadcastReference, LinkedBroadcast } from './linked-broadcast.js'
@@ -26,7 +27,8 @@ export const RoomPage = () => {
 
 /** Shows everything that the ledger knows about a room, either now or at another point in time. */
 const RoomDetails = ({ roomId }: { readonly roomId: string }) => {
-  const { room: texts, trail } = useUiStrings()
+  const texts = usePageStrings(roomPageTexts)
+  const { trail } = useUiStrings()
   const asOf = usePointInTimeParams()
   const isNow = !asOf.at && !asOf.knownAt
   const [reconcileMessage, setReconcileMessage] = useState<string>()
@@ -93,7 +95,7 @@ const RoomDetails = ({ roomId }: { readonly roomId: string }) => {
 
 /** Says that the ledger does not know the room, or that a create from this tab is still open. */
 const UnknownRoom = ({ roomId }: { readonly roomId: string }) => {
-  const texts = useUiStrings().room
+  const texts = usePageStrings(roomPageTexts)
   const create = useStartedOperations(roomId).findLast(({ kind }) => kind === 'create-room')
   const { data = create } = useOperation(create?.operationId ?? '', create !== undefined)
   return data && data.status !== 'rejected' ? (

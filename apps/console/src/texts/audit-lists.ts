@@ -1,7 +1,6 @@
 import { formatNumber, pluralize } from './format.js'
 
 export const auditListTexts = {
-  allTime: ['All time', '全部时间'],
   printedScope: {
     period: (from: string, to: string) => [`From ${from} until ${to}`, `自 ${from} 至 ${to}`],
     ledger: (origin: string) => [`Ledger ${origin}`, `账本 ${origin}`],
@@ -24,31 +23,6 @@ export const auditListTexts = {
     empty: [
       'No owner changes match these filters. People and accounts must match exactly, and a room needs its ID, not its name.',
       '没有符合筛选条件的房主变更。人员和账号须完全一致，房间须填写房间号而非名称。',
-    ],
-  },
-  takedowns: {
-    title: ['Takedowns', '关停记录'],
-    description: [
-      'The broadcasts that a command or another account has ended. An owner’s takedowns include the rooms that staff took over first.',
-      '被命令或其他账号结束的直播场次。按房主筛选时，也包括先被工作人员接管再关停的房间。',
-    ],
-    endedBy: ['Ended by', '结束者'],
-    kinds: {
-      owner: ['The owner', '房主'],
-      command: ['A command', '命令'],
-      other: ['Another account', '其他账号'],
-      system: ['The vendor', '服务商'],
-      unknown: ['Unknown', '未知'],
-    },
-    count: (count: number) => [pluralize(count, 'takedown', 'takedowns'), `${formatNumber(count)} 次关停`],
-    evidence: ['Evidence for this owner', '此房主的证据包'],
-    searchHint: [
-      'The search covers the takedowns that match the filters, except for their times.',
-      '搜索范围是符合筛选条件的关停记录，不包括时间。',
-    ],
-    empty: [
-      'No takedowns match these filters. An owner must match exactly, and a room needs its ID, not its name.',
-      '没有符合筛选条件的关停记录。房主须完全一致，房间须填写房间号而非名称。',
     ],
   },
   auditCommands: {
@@ -128,7 +102,6 @@ export const auditListTexts = {
     ],
     download: ['Download evidence', '下载证据包'],
     preparing: ['Preparing the file', '正在生成文件'],
-    open: ['Prepare evidence', '生成证据包'],
     fingerprint: ['Key fingerprint', '公钥指纹'],
     fingerprintHint: [
       'Give this to the auditor separately, for example by phone. A key inside the file proves nothing by itself.',

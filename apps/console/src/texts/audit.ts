@@ -1,9 +1,7 @@
 import type { Fact, Request } from '#room'
-import { auditListTexts } from './audit-lists.js'
 import { formatNumber, pluralize } from './format.js'
 
 export const auditTexts = {
-  ...auditListTexts,
   audit: {
     integrity: ['Ledger integrity', '账本完整性'],
     key: ['Public key', '公钥'],

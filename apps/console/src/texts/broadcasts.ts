@@ -1,3 +1,5 @@
+import { formatNumber, pluralize } from './format.js'
+
 export const broadcastsPageTexts = {
   broadcasts: {
     period: ['Period', '时段'],
@@ -71,5 +73,30 @@ export const broadcastsPageTexts = {
       '此表只包含所选时段，以及每场直播最后使用的名称。以前的名称见房间的“历史”和审计导出文件。',
     ],
     empty: ['No broadcasts in this period.', '此时段没有直播。'],
+  },
+  takedowns: {
+    title: ['Takedowns', '关停记录'],
+    description: [
+      'The broadcasts that a command or another account has ended. An owner’s takedowns include the rooms that staff took over first.',
+      '被命令或其他账号结束的直播场次。按房主筛选时，也包括先被工作人员接管再关停的房间。',
+    ],
+    endedBy: ['Ended by', '结束者'],
+    kinds: {
+      owner: ['The owner', '房主'],
+      command: ['A command', '命令'],
+      other: ['Another account', '其他账号'],
+      system: ['The vendor', '服务商'],
+      unknown: ['Unknown', '未知'],
+    },
+    count: (count: number) => [pluralize(count, 'takedown', 'takedowns'), `${formatNumber(count)} 次关停`],
+    evidence: ['Evidence for this owner', '此房主的证据包'],
+    searchHint: [
+      'The search covers the takedowns that match the filters, except for their times.',
+      '搜索范围是符合筛选条件的关停记录，不包括时间。',
+    ],
+    empty: [
+      'No takedowns match these filters. An owner must match exactly, and a room needs its ID, not its name.',
+      '没有符合筛选条件的关停记录。房主须完全一致，房间须填写房间号而非名称。',
+    ],
   },
 }

@@ -153,4 +153,6 @@ export const commonTexts = {
     pickDate: ['Open the calendar', '打开日历'],
     pick: ['Pick a time', '选择时间'],
   },
+  allTime: ['All time', '全部时间'],
+  openEvidence: ['Prepare evidence', '生成证据包'],
 }

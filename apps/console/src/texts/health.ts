@@ -200,4 +200,26 @@ export const healthTexts = {
       ],
     } as Readonly<Record<string, readonly (string | undefined)[]>>,
   },
+  retentionPause: {
+    causes: {
+      restored: ['A restore could not carry over the legal holds', '恢复备份时未能保留法律保全'],
+      'events-lost': ['The store has lost events, which may include legal holds', '存储丢失了事件，其中可能包含法律保全'],
+      'scope-unconfirmed': ['The scope of retention needs your confirmation', '到期数据清理的范围需要您确认'],
+      'log-unchecked': ['The log cannot be compared with its checkpoints yet', '暂时无法将日志与检查点比对'],
+      'inbox-backlog': ['The inbox has a backlog', '收件箱中有积压的回调'],
+      'rewrite-unfinished': ['An erasure or an earlier retention run is unfinished', '有抹除或上一次清理尚未完成'],
+      'instance-silent': ['Another instance is silent or has a backlog', '另一个实例失联或有积压'],
+      'clock-ahead': ['This server’s clock is more than an hour ahead', '本服务器的时钟快了一小时以上'],
+    },
+    continues: ['Expired data is kept meanwhile. Retention continues by itself afterward.', '在此期间到期数据会保留，之后清理将自动继续。'],
+    checkHolds: [
+      'Retention and erasures are paused. Place any missing legal holds first. Once retention resumes, it permanently deletes expired data. Then repeat the missing erasures, and resume each webhook that should still receive events.',
+      '到期数据清理和抹除已暂停。请先补设缺失的法律保全。恢复清理后，到期数据将被永久删除。之后请重新执行缺失的抹除，并逐个恢复仍应接收事件的 Webhook。',
+    ],
+    checkScope: [
+      'Once retention resumes, it also permanently deletes stored callbacks and the old broadcasts of room IDs that are still in use. To keep them, set RETENTION_SCOPE=rooms instead.',
+      '恢复清理后，已存储的回调以及仍在使用的房间 ID 的旧直播也会被永久删除。如需保留，请改为设置 RETENTION_SCOPE=rooms。',
+    ],
+    resume: ['Resume retention', '恢复清理'],
+  },
 }

@@ -1,4 +1,3 @@
-import { accountTexts } from './account.js'
 import { auditTexts } from './audit.js'
 import { broadcastsPageTexts } from './broadcasts.js'
 import { callbacksPageTexts } from './callbacks.js'
@@ -12,15 +11,13 @@ import { layoutTexts } from './layout.js'
 import { onAirTexts } from './on-air.js'
 import { operationsPageTexts } from './operations.js'
 import { overviewTexts } from './overview.js'
-import { privacyTexts } from './privacy.js'
 import { problemTexts } from './problems.js'
 import { roomTexts } from './room.js'
 import { roomsPageTexts } from './rooms.js'
 import { webhooksPageTexts } from './webhooks.js'
 
-/** All of the console's UI strings, each as an [English, Chinese] pair. Each page has its own file. */
+/** The UI strings of the first download, each as an [English, Chinese] pair. Other pages load theirs with `usePageStrings`. */
 const translations = {
-  ...accountTexts,
   ...auditTexts,
   ...broadcastsPageTexts,
   ...callbacksPageTexts,
@@ -34,7 +31,6 @@ const translations = {
   ...onAirTexts,
   ...operationsPageTexts,
   ...overviewTexts,
-  ...privacyTexts,
   ...problemTexts,
   ...roomTexts,
   ...roomsPageTexts,
@@ -42,22 +38,23 @@ const translations = {
 }
 
 /** The type of the UI strings for one language. Each [English, Chinese] pair becomes a single value. */
-type Localized<Texts> = Texts extends readonly (infer Value)[]
+export type Localized<Texts> = Texts extends readonly (infer Value)[]
   ? Value
   : Texts extends (...values: infer Values) => readonly (infer Value)[]
     ? (...values: Values) => Value
     : { readonly [Name in keyof Texts]: Localized<Texts[Name]> }
 
-const localize = <Texts>(all: Texts, index: 0 | 1): Localized<Texts> => {
+export const localize = <Texts>(all: Texts, language: 'en' | 'zh'): Localized<Texts> => {
+  const index = language === 'en' ? 0 : 1
   if (Array.isArray(all)) {
     return all[index]
   }
   if (typeof all === 'function') {
     return ((...values: unknown[]) => all(...values)[index]) as Localized<Texts>
   }
-  return Object.fromEntries(Object.entries(all as object).map(([name, value]) => [name, localize(value, index)])) as Localized<Texts>
+  return Object.fromEntries(Object.entries(all as object).map(([name, value]) => [name, localize(value, language)])) as Localized<Texts>
 }
 
-export const texts = { en: localize(translations, 0), zh: localize(translations, 1) }
+export const texts = { en: localize(translations, 'en'), zh: localize(translations, 'zh') }
 
 export type UiStrings = typeof texts.en
