@@ -61,12 +61,12 @@ const readState = async (database: Database): Promise<StoredState> => {
   return state ?? recreateState(database)
 }
 
-/** Puts back the row of a truncated `sync_state`. Everything is then loaded again. */
+/** Puts back the row of a truncated `sync_state`, with the last migration that cannot run again. Everything is then loaded again. */
 const recreateState = async (database: Database): Promise<StoredState> => {
   await database.query('LOCK TABLE sync_state')
-  let format = 1
-  while (format < migrations.length && (await isApplied(database, migrations[format]!))) {
-    format += 1
+  let format = migrations.length
+  while (format > 1 && !(await isApplied(database, migrations[format - 1]!))) {
+    format -= 1
   }
   await database.query('INSERT INTO sync_state (format) SELECT $1 WHERE NOT EXISTS (SELECT FROM sync_state)', format)
   return readState(database)
