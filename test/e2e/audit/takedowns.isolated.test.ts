@@ -164,14 +164,14 @@ describe('a takedown during an outage', () => {
     expect(await verifyEvidence(`account=${account}`)).toMatch(/Takedowns: 1\n[^]*Probably credential all\|.*Reason: "Fraud"/)
   }
 
-  it('is found for a host who is known for only a moment', async () => {
+  it('is found for an owner whom only a check has shown', async () => {
     const steps = await open('brief', 'brief_host')
     await steps.setFaults({ drop: 1 })
     await steps.actAtVendor('transferOwner', 'brief', { account: 'brief_host', newOwner: 'successor' })
     await steps.reconcile('brief').expect(200)
     await steps.destroy('brief').query({ reason: 'Fraud' })
 
-    await expectFound('brief_host', 'brief')
+    await expectFound('successor', 'brief')
   })
 
   it('is found if another host reopens the room before the check', async () => {

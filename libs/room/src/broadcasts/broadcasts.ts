@@ -300,7 +300,7 @@ const buildOwnerTimes = (
   }
   let coveredUntil = firstIndex > 0 ? getLastKnownTime(owners[firstIndex - 1]!) : start
   for (const owner of owners.slice(firstIndex, includeLastOwner ? undefined : -1)) {
-    const { value, since, sinceWithin } = owner
+    const { value, since, sinceWithin, untilWithin } = owner
     const knownSince = since ?? sinceWithin!.by
     const isPredecessor = owner.link === 'inferred' && owner.reportedBy.summary.type === 'OwnerChanged'
     const isKnownFromFirstFact = coveredUntil === null && knownSince === span.placed[0]!.at && !isPredecessor
@@ -309,9 +309,8 @@ const buildOwnerTimes = (
     }
     const from = isKnownFromFirstFact ? since : knownSince
     coveredUntil = getLastKnownTime(owner)
-    // An owner whose known time is zero is listed too, so that a search by owner finds the broadcast. A first owner who is known only as
-    // a predecessor is not, because the room has no owner at that time.
-    addPeriod(value, from, coveredUntil, !(isPredecessor && owner === owners[0]))
+    // If the room was destroyed at an unknown time, list its last owner even if the confirmed duration of that ownership is zero.
+    addPeriod(value, from, coveredUntil, untilWithin !== undefined && owner === owners.at(-1))
   }
   if (owners.length === 0 && includeLastOwner) {
     addPeriod(null, start, end)

@@ -63,7 +63,7 @@ export const referenceBroadcasts = (facts: readonly RecordedFact[]): ReferenceBr
       if (!isOwnerAtDiscovery) {
         addPeriod(null, unownedSince, since)
       }
-      addPeriod(item.to, since, item.until ?? item.untilWithin?.after ?? null, before !== undefined || !isPredecessor)
+      addPeriod(item.to, since, item.until ?? item.untilWithin?.after ?? null, item === lifeItems.at(-1) && item.untilWithin !== undefined)
     })
     if (lifeItems.length === 0) {
       addPeriod(null, startedAt, endedAt)
