@@ -54,7 +54,9 @@ withRequiredPrograms(['curl', 'openssl', 'sha256sum'], 'the guides for erasure, 
 
   it('imports lost callbacks with a private key file, and resolves their gap', async () => {
     const page = 'find-a-missing-callback'
-    const lines = buildBroadcast('lost', 'carla').map((callback) => JSON.stringify(callback))
+    // The outage follows the erasures of the other tests.
+    const callbacks = [buildCreateCallback('lost', 'carla', Date.now() + 1_000), buildDestroyCallback('lost', Date.now() + 2_000)]
+    const lines = callbacks.map((callback) => JSON.stringify(callback))
     await writeFile(join(world.directory, 'callbacks.ndjson'), lines.join('\n'))
 
     await run(page, '/v1/coverage"')

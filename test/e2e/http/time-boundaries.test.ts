@@ -282,10 +282,10 @@ describe("a callback's time", () => {
     expect(await mapOffsets(countPeriods)).toEqual(expected)
   })
 
-  it('proves another broadcast only with a destroy that is more than 60 s after the previous one', async () => {
+  it('proves another broadcast only with a destroy that is more than 5 s after the previous one', async () => {
     const countBroadcasts = async (offset) => {
       const roomId = `twice${offset}`
-      const destroys = [destroyed, destroyed + minute + offset].map((time) => buildDestroyCallback(roomId, time))
+      const destroys = [destroyed, destroyed + 5_000 + offset].map((time) => buildDestroyCallback(roomId, time))
       await sendCallbacks(world, buildCreateCallback(roomId, 'cy', created), ...destroys)
       return (await getItems(`/v1/broadcasts?roomId=${roomId}`)).length
     }

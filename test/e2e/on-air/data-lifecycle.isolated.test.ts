@@ -105,7 +105,7 @@ describe('a ledger with on-air events', () => {
     )
     await sendCallbacks(world, buildSeatsCallback('never-created', { 0: 'plugh' }, daysAgo(90)))
 
-    await world.restart({ RETENTION_DAYS: '30' })
+    await world.restart({ RETENTION_DAYS: '30', RETENTION_SCOPE: 'rooms' })
     await eventually(async () => (await world.api('get', '/v1/status')).body.retention.rooms === 1)
     await world.api('get', '/v1/rooms/gone/on-air').expect(404)
     expect(await describePeriods(world, 'reused', start)).toHaveLength(4)

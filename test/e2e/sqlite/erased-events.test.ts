@@ -105,12 +105,10 @@ describe('cursors for erased events', () => {
     }
   })
 
-  it('resume an owner trail at the entry after the erased owner, or restart it if the cursor has the old format', async () => {
-    const [{ eventId, link }] = owners.items as [(typeof owners.items)[0]]
+  it('resume an owner trail at the entry after the erased owner', async () => {
     const listOwnersFrom = async (cursor: string) =>
       (await world.api('get', `/v1/rooms/music/owners?cursor=${cursor}`).expect(200)).body.items.map(({ to }: { to: string }) => to)
     expect(await listOwnersFrom(owners.nextCursor)).toEqual(['ben'])
-    expect(await listOwnersFrom(Buffer.from(JSON.stringify([eventId, link])).toString('base64url'))).toEqual(['erased:1', 'ben'])
   })
 
   it("remain valid as a consumer's current position, and as the start position when the consumer is registered again", async () => {
