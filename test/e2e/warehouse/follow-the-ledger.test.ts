@@ -55,6 +55,8 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'sync through changes of th
       EventTime,
     })
     await sendCallbacks(world, buildDestroyCallback('r', start), update(start + 600_000), update(start + 700_000))
+    // The facts after the destroy cause a check, which must not fall between the sync and the comparison.
+    await eventually(async () => (await world.api('get', '/v1/events?roomId=r&types=RoomObserved')).body.events.length > 0)
     await recordOldBroadcast('other', 'ben')
     await syncAndCompare()
 

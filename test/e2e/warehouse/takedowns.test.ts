@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { openWarehouse, readExpectedTables } from '../../support/checks/warehouse.js'
+import { openWarehouse, syncAndReadTables } from '../../support/checks/warehouse.js'
 import { readCodeBlock } from '../../support/programs/documented-programs.js'
 import { withRequiredPrograms } from '../../support/runner/required-programs.js'
 import { startPostgres, type Postgres } from '../../support/servers/postgres.js'
@@ -15,8 +15,8 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'the commands and the histo
   let world: World
   let warehouse: Awaited<ReturnType<typeof openWarehouse>>
   const expectSyncedTables = async (): Promise<void> => {
-    await warehouse.sync(world)
-    expect(await warehouse.readTables()).toEqual(await readExpectedTables(world))
+    const { tables, expected } = await syncAndReadTables(world, warehouse)
+    expect(tables).toEqual(expected)
   }
   beforeAll(async () => {
     postgres = await startPostgres()

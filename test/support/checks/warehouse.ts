@@ -40,6 +40,16 @@ const normalizeRows = (rows: readonly object[]): string[] =>
     .map((row) => JSON.stringify(row, (_key, value) => normalizeValue(value)))
     .toSorted()
 
+/** Returns the tables after a sync, and what they should contain. It starts over if a background check has added an event meanwhile. */
+export const syncAndReadTables = async (access: ServiceAccess, warehouse) => {
+  const client = createLedgerClient({ url: access.url, apiKey: access.secret })
+  const readEnd = async () => (await client.listEvents({ last: 1 })).events[0]?.id
+  const end = await readEnd()
+  await warehouse.sync(access)
+  const result = { tables: await warehouse.readTables(), expected: await readExpectedTables(access) }
+  return end === (await readEnd()) ? result : syncAndReadTables(access, warehouse)
+}
+
 /** Reads what the tables should contain. It uses the ordinary lists, rather than the requests that `sync` sends. */
 export const readExpectedTables = async ({ url, secret }: ServiceAccess): Promise<Record<string, string[]>> => {
   const client = createLedgerClient({ url, apiKey: secret })
