@@ -1,6 +1,6 @@
 /** Plays stories against the real service, each in a room of its own, and collects what happened and what the ledger recorded. */
 import { clock } from '../simulation/clock.js'
-import { deploy, type Conditions, type Deployment } from '../true-record/deployment.js'
+import { deploy, graceMs, type Conditions, type Deployment } from '../true-record/deployment.js'
 import { warmUp } from '../true-record/story.js'
 import { applyStep, findFault, newRoom, type Room, type Step, type Story } from './stories.js'
 
@@ -152,6 +152,8 @@ const playSteps = async (deployment: Deployment, roomId: string, story: Story, c
   const steps: PlayedStep[] = []
   let [room, life] = [newRoom, 1]
   actAsHost(deployment, roomId, { who: 'host', kind: 'open' })
+  // A check is repeated while the create is recent, and would then race a later step.
+  await clock.sleep(graceMs)
   for (const [index, step] of story.entries()) {
     await clock.sleep(step.afterMs ?? defaultPauseMs)
     const after = applyStep(room, step)
