@@ -12,7 +12,7 @@ import { EventSummary } from '../events/event-summary.js'
 import { useRecentEvents } from '../events/recent-events.js'
 import { Time, usePreferences, useUiStrings } from '../preferences/preferences.js'
 import { ImportedBadge } from '../components/provenance.js'
-import { PositionField, toFeedPosition } from './position-field.js'
+import { PositionField, toFeedPosition } from '../components/position-field.js'
 
 type FeedEvent = Schemas['CloudEvent']
 

@@ -5,7 +5,7 @@ import { ConfirmButton } from '../components/confirm-button.js'
 import { DialogForm, SubmitButton } from '../components/form.js'
 import { Button, ErrorNotice } from '../components/page.js'
 import { useLatestResult } from '../components/sending.js'
-import { PositionField, toFeedPosition } from '../feed/position-field.js'
+import { PositionField, toFeedPosition } from '../components/position-field.js'
 import { usePreferences, useUiStrings } from '../preferences/preferences.js'
 
 type Webhook = Schemas['Webhook']

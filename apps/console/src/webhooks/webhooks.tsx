@@ -5,7 +5,7 @@ import { Dialog, Field, DialogForm, Select, SubmitButton, type FieldReader } fro
 import { Button, ErrorNotice, QueryResult, Page, Section } from '../components/page.js'
 import { Badge, RoomLink } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
-import { toFeedPosition } from '../feed/position-field.js'
+import { toFeedPosition } from '../components/position-field.js'
 import { Time, usePreferences, useUiStrings } from '../preferences/preferences.js'
 import type { TimeZoneChoice } from '../preferences/time-zone.js'
 import {

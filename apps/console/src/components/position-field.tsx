@@ -1,4 +1,4 @@
-import { Field } from '../components/form.js'
+import { Field } from './form.js'
 import { useUiStrings } from '../preferences/preferences.js'
 import type { TimeZoneChoice } from '../preferences/time-zone.js'
 import { parseTypedTime } from '../preferences/typed-time.js'
