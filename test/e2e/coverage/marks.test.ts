@@ -1,3 +1,4 @@
+import { parse } from 'csv-parse/sync'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
 import { createWorld, type World } from '../../support/service/world.js'
@@ -59,14 +60,14 @@ describe('after an outage and a brief restart', () => {
   })
 
   it('counts those broadcasts in summaries, and has both columns in the CSV files', async () => {
-    const readLastColumn = async (path: string) => (await world.api('get', `${path}&format=csv`)).text.match(/\w+(?=\r\n)/g)
+    const readRows = async (path: string) => parse((await world.api('get', `${path}&format=csv`)).text, { columns: true, bom: true })
 
     expect((await get('/v1/broadcasts/summary?by=room&sort=-withGaps&limit=5')).items).toMatchObject([
       ...affectedRooms.map((key) => ({ key, withGaps: 1 })),
       { key: 'before', withGaps: 0 },
     ])
-    expect(await readLastColumn('/v1/broadcasts?roomId=across')).toEqual(['overlapsGap', 'true'])
-    expect(await readLastColumn('/v1/broadcasts/summary?roomId=across')).toEqual(['withGaps', '1'])
+    expect(await readRows('/v1/broadcasts?roomId=across')).toMatchObject([{ overlapsGap: 'true' }])
+    expect(await readRows('/v1/broadcasts/summary?roomId=across')).toMatchObject([{ withGaps: '1' }])
   })
 
   it.each([

@@ -80,11 +80,11 @@ describe('list queries', () => {
     const { items } = await get(`/v1/broadcasts/series?from=${start - hour / 2}&to=${start + 3.5 * hour}&step=hour`)
 
     expect(items).toEqual([
-      { start: '2026-03-02T09:30:00.000Z', started: 0, ended: 0, peakOpen: 0, seconds: 0 },
-      { start: '2026-03-02T10:00:00.000Z', started: 1, ended: 0, peakOpen: 1, seconds: 3600 },
-      { start: '2026-03-02T11:00:00.000Z', started: 1, ended: 1, peakOpen: 2, seconds: 3600.333 },
-      { start: '2026-03-02T12:00:00.000Z', started: 0, ended: 1, peakOpen: 1, seconds: 3600 },
-      { start: '2026-03-02T13:00:00.000Z', started: 1, ended: 0, peakOpen: 1, seconds: 1800 },
+      { start: '2026-03-02T09:30:00.000Z', started: 0, ended: 0, peakOpen: 0, seconds: 0, ownerChanges: 0 },
+      { start: '2026-03-02T10:00:00.000Z', started: 1, ended: 0, peakOpen: 1, seconds: 3600, ownerChanges: 0 },
+      { start: '2026-03-02T11:00:00.000Z', started: 1, ended: 1, peakOpen: 2, seconds: 3600.333, ownerChanges: 0 },
+      { start: '2026-03-02T12:00:00.000Z', started: 0, ended: 1, peakOpen: 1, seconds: 3600, ownerChanges: 0 },
+      { start: '2026-03-02T13:00:00.000Z', started: 1, ended: 0, peakOpen: 1, seconds: 1800, ownerChanges: 0 },
     ])
     expect((await get(`/v1/broadcasts/series?from=${start}&to=${start + 2000 * hour}&step=hour`)).items).toHaveLength(2000)
   })
