@@ -1,5 +1,4 @@
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
-import { setTimeout as delay } from 'node:timers/promises'
 import { describe, expect, it } from 'vitest'
 import type { EventStore } from '#store'
 import {
@@ -41,8 +40,9 @@ const startCuttableProxy = async (url: string) => {
 }
 
 /** Each writer has its own stream, so a duplicate or lost event shows up in the numbering. */
-const write = async (store: EventStore, stream: string, count: number, expectRevisions: boolean) => {
+const write = async (store: EventStore, stream: string, count: number, expectRevisions: boolean, beforeAppend: () => void) => {
   for (let n = 0; n < count; n += 1) {
+    beforeAppend()
     await appendOk(store, stream, [numberedEvent(n)], expectRevisions ? (n === 0 ? 'noStream' : n - 1) : 'any')
   }
 }
@@ -67,20 +67,14 @@ export const describeConnectionDrops = (server: { readonly url: string }): void 
         }
       }
       const following = follow()
-      let cutCount = 0
-      const writing = Promise.all([0, 1, 2, 3, 4, 5].map((n) => write(store, `${category}-${n}`, 100, n % 2 === 0))).then(
-        () => (cutCount = -cutCount),
-      )
-      while (cutCount >= 0 && cutCount < 25) {
-        await delay(40)
-        proxy.cut()
-        cutCount += 1
-      }
+      let appendCount = 0
+      // The other writers' appends are then in flight.
+      const cutRegularly = () => void ((appendCount += 1) % 50 === 0 && proxy.cut())
+      const writing = Promise.all([0, 1, 2, 3, 4, 5].map((n) => write(store, `${category}-${n}`, 100, n % 2 === 0, cutRegularly)))
       await expectWithin('all appends', writing)
       await expectWithin('all events at the follower', following)
 
       const loggedEvents = await collect(store.readAll({ prefixes }))
-      expect(Math.abs(cutCount)).toBeGreaterThan(3)
       expect(loggedEvents).toHaveLength(600)
       expect(receivedEvents).toEqual(loggedEvents)
       await store.close()
