@@ -169,7 +169,8 @@ const decideCheckFacts = (state: RoomState, observation: Observation): readonly 
   if (concurrentFacts.some((fact) => fact.metadata.occurredAt <= occurredAt && contradicts(observation, fact))) {
     return []
   }
-  return deriveFacts(state, observation, concurrentFacts).flatMap((fact) => {
+  const laterFacts = concurrentFacts.filter((fact) => fact.metadata.occurredAt > occurredAt)
+  return deriveFacts(state, withoutValuesOf(laterFacts, observation, operation), concurrentFacts).flatMap((fact) => {
     const resolvesOperation = operation && (fact.type === 'RoomObserved' || getFieldsConfirmedBy(operation, fact).length > 0)
     return decideVendorEvent(state, {
       ...describeFinding(state, observation, fact, occurredAt),
@@ -179,6 +180,20 @@ const decideCheckFacts = (state: RoomState, observation: Observation): readonly 
       ...(resolvesOperation && { operationId: operation.operationId }),
     })
   })
+}
+
+/** A slow read can show a change from after the check's time. Such a value is left to its callback, unless the operation needs it. */
+const withoutValuesOf = (laterFacts: readonly RecordedFact[], observation: Observation, operation: Operation | undefined): Observation => {
+  const { owner, info, ...read } = observation
+  const requested = operation?.parameters ?? {}
+  const keepsOwner = 'newOwner' in requested || !laterFacts.some((fact) => getReportedOwners(fact).to === owner)
+  const keepsField = ([field, value]: [string, unknown]): boolean =>
+    field in requested || !laterFacts.some((fact) => isSameValue(getReportedInfo(fact)[field as keyof RoomInfo], value))
+  return {
+    ...read,
+    ...(owner !== undefined && keepsOwner && { owner }),
+    ...(info && { info: Object.fromEntries(Object.entries(info).filter(keepsField)) }),
+  }
 }
 
 /**

@@ -122,6 +122,22 @@ describe('a reconciliation check that resolves an operation', () => {
     return { decided: check.decided.map(({ event, metadata }) => [event.type, metadata.operationId]), operation: operations[0]!, life }
   }
 
+  it('leaves a change that happened during the read to its callback', () => {
+    const changed = room.and(
+      buildRequest('RoomDestroyRequested', {}),
+      updated({ roomName: 'b' }).at(900_100),
+      ownerChanged('anna', 'ben').at(900_200),
+    )
+
+    const { decided } = changed.when(
+      decideCheck({ owner: 'ben', info: { roomName: 'b', notice: 'n' }, knownRevision: 0, operationId: 'op' }),
+    )
+
+    expect(decided.map(({ event }) => event)).toEqual(
+      [observed(true, undefined, { notice: 'n' })].map(({ type, data }) => ({ type, data })),
+    )
+  })
+
   it('links its RoomUpdated and RoomObserved events to an update command for which no callback arrived', () => {
     const earlierCheck = observed(true, 'anna', { notice: 'before' }).at(500)
     const { decided, operation } = resolveOperation([earlierCheck, buildRequest('RoomUpdateRequested', { notice: 'n' }), accepted('op')], {
