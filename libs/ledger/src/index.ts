@@ -12,7 +12,7 @@ export {
   type AccessPage,
   type AccessLogEntry,
 } from './auditing/access-log.js'
-export { readLoggedKeys } from './auditing/key-change-log.js'
+export { readKeyRetirements, readLoggedKeys } from './auditing/key-change-log.js'
 export { createAnomalyListReader, type AnomalyListReader, type AnomalyListPage } from './auditing/anomalies/read-anomalies.js'
 export { createReviewRecorder, type ReviewRecorder } from './auditing/anomalies/reviews.js'
 export { initializeLedger, readLedgerIdentity } from './open/ledger-identity.js'

@@ -77,6 +77,26 @@ describe('the feed API', () => {
     await callWithKey('new-secret', 'get', '/kept').expect(200)
   })
 
+  it('gives the consumers of a removed key back to the same secret, but not to a new key with its ID', async () => {
+    const others = [buildKeyEntry('warehouse', ['events:read']), buildKeyEntry('operator', ['events:read', 'admin'])]
+    const replaceKey = async (secret: string) => {
+      await useKeys(others)
+      await useKeys([...others, buildKeyEntry(secret, ['events:read'], 'reused')])
+    }
+    await replaceKey('leaver')
+    await callWithKey('leaver', 'put', '/former').send({ from: 'start' }).expect(201)
+
+    await replaceKey('leaver')
+    await callWithKey('leaver', 'get', '/former').expect(200)
+
+    await replaceKey('successor')
+    await callWithKey('successor', 'post', '/former/seek').send({ to: 'now' }).expect(403)
+    await callWithKey('successor', 'put', '/former').send({ from: 'start' }).expect(409)
+    await callWithKey('successor', 'put', '/own').send({ from: 'start' }).expect(201)
+    expect(await listNames('successor')).toEqual(['own'])
+    await callWithKey('operator', 'delete', '/former').expect(204)
+  })
+
   it('lets a consumer seek to the start, the current position, a cursor, or a timestamp', async () => {
     await callWithKey('warehouse', 'put', '/moved').send({ from: 'now' }).expect(201)
     const seek = (to: unknown) => callWithKey('warehouse', 'post', '/moved/seek').send({ to } as object)

@@ -14,6 +14,7 @@ const histories = {
   removed: { isReported: true, versions: [null] },
   narrowed: { isReported: true, versions: [{ scopes: ['admin', 'rooms:read'] }] },
   replaced: { isReported: true, versions: [null, { secret: 'successor' }] },
+  inherited: { isReported: true, versions: [null, { secret: 'successor', scopes: ['events:read'] }] },
   rotated: { isReported: false, versions: [{ secret: 'rotated' }] },
   trimmed: { isReported: false, versions: [{ scopes: ['events:read'] }] },
   reinstated: { isReported: false, versions: [{ scopes: ['admin'] }, {}] },
@@ -92,6 +93,11 @@ describe('a webhook whose key loses its access', () => {
     expect((await getWebhook('of-successor')).keyRemoved).toBe(false)
   })
 
+  it("does not belong to a new key with the removed key's ID", async () => {
+    await requestAs('inherited-successor', 'get', 'created-by-inherited').expect(403)
+    await requestAs('inherited-successor', 'post', 'created-by-inherited/resume').expect(403)
+  })
+
   it('has the same webhooks and keys in doctor as in the list', async () => {
     const { items } = (await world.anonymous.get('/v1/webhooks').auth('steady', { type: 'bearer' }).expect(200)).body
     const env = { ...buildTestSettings(world.directory, world.sandbox.url), ...world.store.env, PORT: new URL(world.url).port }
@@ -99,7 +105,7 @@ describe('a webhook whose key loses its access', () => {
     const { stdout } = await callProgram(['doctor'], env, world.directory)
 
     const notes = Array.from(stdout.matchAll(/^note +webhooks +(\S+) .*? API key (\w+)/gm), ([, name, id]) => `${name} ${id}`)
-    expect(notes).toHaveLength(11)
+    expect(notes).toHaveLength(14)
     expect(notes.toSorted()).toEqual(items.flatMap(({ name, removedKeys }) => removedKeys.map((id) => `${name} ${id}`)).toSorted())
   })
 

@@ -35,9 +35,9 @@ export class WebhookRegistry extends SubscriberRegistry {
     @Inject(FEED) feed: Feed,
     @Inject(WEBHOOK_CONSUMERS) consumers: ConsumerStore,
     @Inject(API_KEYS) private readonly apiKeys: ApiKeys | undefined,
-    @Inject(EVENT_STORE) private readonly store: EventStore,
+    @Inject(EVENT_STORE) store: EventStore,
   ) {
-    super('webhook', feed, consumers)
+    super('webhook', feed, consumers, store)
   }
 
   /** Finds a webhook by name, without checking the caller's permissions. */

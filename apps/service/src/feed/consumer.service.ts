@@ -18,12 +18,8 @@ export interface ConsumerPosition extends RestoreNotice {
 /** Manages named consumers. These are clients that pull events from the feed and let the service store their position. */
 @Injectable()
 export class ConsumerService extends SubscriberRegistry {
-  constructor(
-    @Inject(FEED) feed: Feed,
-    @Inject(FEED_CONSUMERS) consumers: ConsumerStore,
-    @Inject(EVENT_STORE) private readonly store: EventStore,
-  ) {
-    super('consumer', feed, consumers)
+  constructor(@Inject(FEED) feed: Feed, @Inject(FEED_CONSUMERS) consumers: ConsumerStore, @Inject(EVENT_STORE) store: EventStore) {
+    super('consumer', feed, consumers, store)
   }
 
   async present(consumers: readonly ConsumerWithLag[]): Promise<readonly PresentedConsumer[]> {

@@ -9,9 +9,9 @@ import {
   type ConsumerRegistrationRequest,
   type ConsumerBacklog,
 } from '#feed'
-import type { Page } from '#ledger'
+import { readKeyRetirements, type Page } from '#ledger'
 import { hasScope, type Requester } from '#platform'
-import { decodeListCursor, encodeListCursor } from '#store'
+import { decodeListCursor, encodeListCursor, type EventStore } from '#store'
 import { defaultPageSize } from '../common/dto/read.dto.js'
 import type { InMemoryPageDto } from '../common/dto/short-list.js'
 import type { ApiErrorResult } from '../common/errors/refusals.js'
@@ -31,10 +31,6 @@ const singleLagBudget: BacklogScanLimits = { events: 100_000, ms: 2_000 }
 /** Limits how many events are read, and how much time is spent, to calculate the lag of all subscribers in a list. */
 const listLagBudget: BacklogScanLimits = { events: 20_000, ms: 1_000 }
 const maxConcurrentReads = 20
-
-/** A subscriber belongs to the credential that created it. Administrators can access all subscribers. */
-const canAccess = (registration: ConsumerRegistration, requester: Requester): boolean =>
-  getConsumerOwner(registration) === getConsumerOwner({ createdBy: { ...requester } }) || hasScope(requester, 'admin')
 
 /** Maps the items with bounded concurrency and keeps their order. */
 const mapConcurrent = async <Item, Result>(items: readonly Item[], load: (item: Item) => Promise<Result>): Promise<Result[]> => {
@@ -57,6 +53,7 @@ export abstract class SubscriberRegistry {
     private readonly kind: SubscriberKind,
     private readonly feed: Feed,
     protected readonly consumers: ConsumerStore,
+    protected readonly store: EventStore,
   ) {}
 
   /** Returns all subscribers, sorted by name. */
@@ -74,7 +71,8 @@ export abstract class SubscriberRegistry {
     if (afterName === undefined) {
       return { refused: 'bad-cursor' }
     }
-    const remaining = registrations.filter((registration) => registration.name > afterName && canAccess(registration, requester))
+    const canAccess = await this.loadAccessCheck(requester)
+    const remaining = registrations.filter((registration) => registration.name > afterName && canAccess(registration))
     const items = remaining.slice(0, limit)
     return { items, nextCursor: remaining.length > limit ? encodeListCursor(items.at(-1)!.name) : null }
   }
@@ -85,7 +83,8 @@ export abstract class SubscriberRegistry {
     if (!subscriber) {
       return { refused: `unknown-${this.kind}`, name }
     }
-    return canAccess(subscriber.registration, requester) ? subscriber : { refused: `${this.kind}-of-another`, name }
+    const canAccess = await this.loadAccessCheck(requester)
+    return canAccess(subscriber.registration) ? subscriber : { refused: `${this.kind}-of-another`, name }
   }
 
   /**
@@ -108,7 +107,8 @@ export abstract class SubscriberRegistry {
     }
     if (outcome === 'same') {
       const existing = (await this.consumers.find(name))?.registration
-      if (existing && (!canAccess(existing, requester) || hasConflict?.(existing))) {
+      const canAccess = await this.loadAccessCheck(requester)
+      if (existing && (!canAccess(existing) || hasConflict?.(existing))) {
         return conflict
       }
     }
@@ -131,6 +131,20 @@ export abstract class SubscriberRegistry {
       progress: await this.consumers.readProgress(registration),
     }))
     return this.countLag(subscribers, listLagBudget)
+  }
+
+  /**
+   * A subscriber belongs to the credential that created it, and not to a later API key with the same ID. Administrators can access all
+   * subscribers.
+   */
+  private async loadAccessCheck(requester: Requester): Promise<(registration: ConsumerRegistration) => boolean> {
+    if (hasScope(requester, 'admin')) {
+      return () => true
+    }
+    const owner = getConsumerOwner({ createdBy: { ...requester } })
+    const retirements = requester.kind === 'apiKey' ? await readKeyRetirements(this.store) : undefined
+    const retiredAtPosition = retirements?.get(requester.id) ?? -1n
+    return (registration) => getConsumerOwner(registration) === owner && registration.createdAtPosition > retiredAtPosition
   }
 
   private async countLag(subscribers: readonly ConsumerWithProgress[], budget: BacklogScanLimits): Promise<readonly ConsumerWithLag[]> {
