@@ -35,7 +35,10 @@ export const simulate = ({ config = correctConfig, isShared = false } = {}) => {
     await travel(outside.responseMs)
     return isProxyUp ? undefined : 'ECONNREFUSED'
   }
-  const losses = { findOutages: async () => [], hasLossIn: async () => outside.hasLoss }
+  const recentLosses: { from: number; to: number }[] = []
+  const losses = { findOutages: async () => [], hasLossIn: async () => outside.hasLoss, listRecentLosses: async () => recentLosses }
+  /** Reconciliation finds a change that happened after this many seconds. */
+  const findLossAfter = (seconds: number) => recentLosses.push({ from: epoch + seconds * 1000, to: now() })
 
   const start = async () => {
     const tracker = new RunTracker({
@@ -82,7 +85,7 @@ export const simulate = ({ config = correctConfig, isShared = false } = {}) => {
           .map(({ cause, from, to }) => [cause, (from - epoch) / 1000, (to - epoch) / 1000]),
     }
   }
-  return { start, outside, store }
+  return { start, outside, store, findLossAfter }
 }
 
 export const pass = (seconds: number) => vi.advanceTimersByTimeAsync(seconds * 1000)

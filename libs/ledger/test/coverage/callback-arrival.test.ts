@@ -297,6 +297,22 @@ describe("the vendor's configuration", () => {
     expect(instance.listGaps()).toEqual([['not-arriving', 0, 70]])
   })
 
+  it("restores the gap before a mirror's first callback if reconciliation finds a loss in it later", async () => {
+    const { start, findLossAfter } = simulate({ config: mirrorConfig })
+    const instance = await start()
+    await pass(60)
+    await instance.receiveFor(30)
+    findLossAfter(75)
+    await pass(5)
+    expect(instance.listGaps()).toEqual([])
+
+    findLossAfter(50)
+    await instance.receiveFor(30)
+
+    expect(instance.listGaps()).toEqual([['not-arriving', 0, 70]])
+    expect(instance.arrival.verdict.outage).toBeUndefined()
+  })
+
   it('is a gap if the token changes behind a mirror', async () => {
     const { start, outside } = simulate({ config: mirrorConfig })
     const instance = await start()

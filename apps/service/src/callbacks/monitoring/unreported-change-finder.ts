@@ -41,7 +41,7 @@ export class UnreportedChangeFinder implements LossSource {
 
   /** Examines every change, because any number of attributes may have differed since a loss. It runs once for an outage. */
   async hasLossIn({ from, to }: TimeSpan): Promise<boolean> {
-    // A withdrawn gap never returns, so a loss must not hide in the index's next batch.
+    // A loss must not hide in the index's next batch.
     if (!(await this.roomIndex.catchUp(indexWaitMs))) {
       throw new Error('The room index has not caught up, so the search for lost callbacks will be repeated.')
     }
@@ -55,26 +55,40 @@ export class UnreportedChangeFinder implements LossSource {
     return lostCreate + createTimePrecisionMs > from
   }
 
+  async listRecentLosses(): Promise<readonly TimeSpan[]> {
+    const { overdue } = await this.examineRecentChanges(Date.now())
+    const { lostCreate } = this.coverage.evidence
+    return lostCreate === undefined ? overdue : [...overdue, { from: lostCreate, to: lostCreate + createTimePrecisionMs }]
+  }
+
   async findOutages(): Promise<readonly OutageFinding[]> {
     const now = Date.now()
     const lastCallbackAt = this.coverage.evidence.delivery
-    const foundAfter = new Date(Math.min(now - lossWindowMs, lastCallbackAt ?? now)).toISOString()
-    const changes = this.roomIndex.listUnreported(foundAfter, maxExamined)
-    // During a rebuild, the index has not seen the late callbacks yet.
-    if (changes.length === 0 || !this.roomIndex.status().caughtUp) {
+    const { foundAfter, changes, overdue } = await this.examineRecentChanges(now)
+    if (overdue.length === 0) {
       return []
     }
-    this.periods = new Map(await Array.fromAsync(changes, async (change) => [change.eventId, await this.findPeriod(change)] as const))
-    // A requested check is recorded at once, so its callback may still be on the way.
-    const isLoss = (period: LossPeriod | null): period is LossPeriod =>
-      period !== null && period.dueAt <= now && this.coverage.findGaps(period).length === 0
-    const losses = [...this.periods.values()].filter(isLoss)
+    const losses = overdue.filter((period) => this.coverage.findGaps(period).length === 0)
     // Only a sample of the changes is examined, so it is compared with the same share of the callbacks.
     const total = changes.length < maxExamined ? changes.length : this.roomIndex.summarizeUnreported(foundAfter).changes
     const counts = this.receivedLog.report().minutes.flatMap(({ results }) => Object.values(results))
     const received = (counts.reduce((sum, count) => sum + count, 0) * changes.length) / total
     const outage = findLossOutage({ losses, received, lastCallbackAt: lastCallbackAt ?? -Infinity, now })
     return outage ? [{ part: 'delivery', problem: 'callbacks-missing', from: outage.from, detectedAt: outage.to }] : []
+  }
+
+  /** `overdue` has the periods of the changes whose callbacks should have arrived by now. */
+  private async examineRecentChanges(now: number) {
+    const foundAfter = new Date(Math.min(now - lossWindowMs, this.coverage.evidence.delivery ?? now)).toISOString()
+    const changes = this.roomIndex.listUnreported(foundAfter, maxExamined)
+    // During a rebuild, the index has not seen the late callbacks yet.
+    if (changes.length === 0 || !this.roomIndex.status().caughtUp) {
+      return { foundAfter, changes, overdue: [] }
+    }
+    this.periods = new Map(await Array.fromAsync(changes, async (change) => [change.eventId, await this.findPeriod(change)] as const))
+    // A requested check is recorded at once, so its callback may still be on the way.
+    const overdue = [...this.periods.values()].filter((period): period is LossPeriod => period !== null && period.dueAt <= now)
+    return { foundAfter, changes, overdue }
   }
 
   private async findPeriod({ roomId, eventId, foundAt }: UnreportedChange): Promise<LossPeriod | null> {

@@ -67,6 +67,15 @@ it('gives the callback of a change 10 s to arrive before it counts towards an ou
   expect(await detector.findOutages()).toMatchObject([{ problem: 'callbacks-missing' }])
 })
 
+it('lists a single overdue change as a recent loss, but not an attribute', async () => {
+  vi.useFakeTimers({ toFake: ['Date'], now: Date.parse(toTime(3)) + 9_999 })
+  onTestFinished(() => vi.useRealTimers())
+
+  const losses = await createDetector(['RoomUpdated', 'OwnerChanged', 'OwnerChanged']).listRecentLosses()
+
+  expect(losses).toMatchObject([{ from: 60_000, to: 120_000 }])
+})
+
 describe('the start of an outage that lost creates', () => {
   const toSecond = (second) => new Date(second * 1000).toISOString()
   const findStartMs = async (times, offset?) => {

@@ -11,11 +11,12 @@
 // - A fault is *known to work* if it is the working setting. It is *harmless* if it is known to work, or once a trusted callback has
 //   arrived under it, which makes it the working setting.
 // - An outage is *withdrawn*, and leaves no gap, if its fault is harmless, its part had not worked before, and reconciliation found no loss.
+//   If reconciliation finds one later, that period is recorded again as a new outage.
 import type { Logger } from 'pino'
 import { Mutex, PeriodicTask } from '#async'
 import { reportIntervalMs, type TimeSpan } from '#room'
 import { maxInstanceSkewMs } from '#store'
-import { findLastEvidence, toOutageKey, type ArrivalProblem, type Outage, type OutageFinding } from '../outage.js'
+import { findLastEvidence, toOutageGaps, toOutageKey, type ArrivalProblem, type Outage, type OutageFinding } from '../outage.js'
 import { ConfigWatch, type ConfigSummary, type ConfigWatchDeps } from './config-watch.js'
 import { findCurrentOutage, type CurrentOutage } from './current-outage.js'
 import { Probe, type ProbeDeps } from './probe.js'
@@ -25,6 +26,8 @@ import { judgeRefusals, type RefusalJudgeDeps } from './refusal-judge.js'
 export interface LossSource {
   findOutages(): Promise<readonly OutageFinding[]>
   hasLossIn(span: TimeSpan): Promise<boolean>
+  /** Returns the periods in which the recently found losses happened. */
+  listRecentLosses(): Promise<readonly TimeSpan[]>
 }
 
 export interface CallbackArrivalDeps extends Pick<ConfigWatchDeps, 'requirements' | 'readConfig'>, RefusalJudgeDeps {
@@ -136,6 +139,7 @@ export class CallbackArrival {
       }
       this.endOutages()
     }
+    await this.reinstateOutages()
     await this.withdrawOutages()
   }
 
@@ -196,6 +200,19 @@ export class CallbackArrival {
       } else {
         tracker.arrival.noteOutage({ ...outage, status: 'withdrawn' })
       }
+    }
+  }
+
+  /** A withdrawal is final in the merged records, so a loss that is found afterward needs a new outage for the same period. */
+  private async reinstateOutages(): Promise<void> {
+    const { coverage, tracker, losses, now } = this.deps
+    const isInGap = ({ from, to }: Outage): boolean => toOutageGaps(coverage.outages).some((gap) => gap.from <= from && to <= gap.to)
+    const withdrawn = coverage.outages.filter((outage) => outage.status === 'withdrawn' && !isInGap(outage))
+    const recentLosses = withdrawn.length === 0 ? [] : await losses.listRecentLosses()
+    const outage = withdrawn.find(({ from, to }) => from < to && recentLosses.some((loss) => loss.from < to && loss.to > from))
+    if (outage) {
+      const { from, to } = outage
+      tracker.arrival.noteOutage({ part: 'delivery', problem: 'callbacks-missing', from, to, detectedAt: now(), status: 'ended' })
     }
   }
 
