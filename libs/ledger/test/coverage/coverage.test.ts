@@ -89,23 +89,31 @@ describe('the gaps', () => {
     expect(await a.listGaps()).toEqual([])
   })
 
-  it('contain every moment without an instance, and begin at most a minute early', async () => {
+  it('contain every crash and every moment without an instance, and begin at most a minute early', async () => {
     const step = fc.record({ name: fc.constantFrom('a', 'b'), crashes: fc.boolean(), seconds: fc.integer({ min: 1, max: 200 }) })
     const property = fc.asyncProperty(fc.array(step, { minLength: 2, maxLength: 12 }), async (steps) => {
       const { start, pass } = simulate(createSharedStore())
       const instances = new Map<string, Awaited<ReturnType<typeof start>>>()
       const isDown: boolean[] = []
       const isUnsure: boolean[] = []
+      const crashTimes: number[] = []
+      const crashTimesOfAbsent = new Map<string, number>()
       for (const { name, crashes, seconds } of steps) {
         const instance = instances.get(name)
         if (instance) {
           await (crashes ? instance.crash() : instance.stop())
           instances.delete(name)
+          if (crashes) {
+            crashTimes.push(isDown.length)
+            crashTimesOfAbsent.set(name, isDown.length)
+          }
         } else {
+          crashTimesOfAbsent.delete(name)
           instances.set(name, await start(name))
         }
         isDown.push(...Array(seconds).fill(instances.size === 0))
-        isUnsure.push(...Array(seconds).fill(instances.size === 0 || (instance !== undefined && crashes)))
+        const unsureSeconds = instances.size === 0 ? seconds : Math.max(...crashTimesOfAbsent.values()) + 70 - isUnsure.length
+        isUnsure.push(...Array.from({ length: seconds }, (_, second) => second < unsureSeconds))
         await pass(seconds)
       }
       const [reader] = [instances.get('a') ?? (await start('a')), instances.get('b') ?? (await start('b'))]
@@ -113,6 +121,7 @@ describe('the gaps', () => {
 
       const gaps = await reader.listGaps()
       const isInGap = (second: number) => gaps.some(([, from, to]) => from <= second && second < to)
+      expect(crashTimes.filter((second) => !isInGap(second))).toEqual([])
       expect(isDown.findIndex((wasDown, second) => wasDown && !isInGap(second))).toBe(-1)
       expect(isDown.findIndex((_, second) => isInGap(second) && !isUnsure.slice(second, second + 60).includes(true))).toBe(-1)
     })
@@ -210,6 +219,24 @@ describe('a silent instance', () => {
 
     await start('b')
     expect(await a.listGaps()).toEqual([])
+  })
+
+  it.each([
+    [20, 120],
+    [600, 170],
+  ])('leaves a gap for the callbacks that its crash lost, if it returns after %i s', async (seconds, end) => {
+    const { start, pass } = simulate(createSharedStore())
+    const [a, b] = [await start('a'), await start('b')]
+    await pass(100)
+    b.crash()
+    await pass(seconds)
+
+    const returned = await start('b')
+    await pass(10)
+
+    expect(await a.listGaps()).toEqual([['instance-silent', 98, end]])
+    expect(await returned.listGaps()).toEqual(await a.listGaps())
+    expect(a.coverage.silentInstances).toEqual([])
   })
 
   it.each([35, 50, 110])('is told from one whose clock is %i s behind', async (clockLag) => {

@@ -111,11 +111,34 @@ export const deriveCoverageGaps = (records: CoverageRecords): readonly GapSpan[]
       cause: 'instance-silent',
     }))
   // A restore also loses the reports of its period, which does not mean that nothing was running.
-  const notRunning = findUncoveredSpans([...listAcceptingSpans(records), ...restored])
-  return [...notRunning, ...observed, ...mergeSpans(silent)].toSorted((a, b) => a.from - b.from || a.cause.localeCompare(b.cause, 'en'))
+  const accepting = listAcceptingSpans(records)
+  const notRunning = findUncoveredSpans([...accepting, ...restored])
+  // A crash of the only instance is a `not-running` gap. A run that a restore cut short only looks like a crash.
+  const crashes = listCrashes(accepting).filter(
+    (crash) =>
+      !notRunning.some(({ from, to }) => from <= crash.from && crash.to <= to) &&
+      !restored.some(({ from, to }) => from < crash.to && crash.from < to),
+  )
+  const gaps = [...notRunning, ...observed, ...mergeSpans([...silent, ...crashes])]
+  return gaps.toSorted((a, b) => a.from - b.from || a.cause.localeCompare(b.cause, 'en'))
 }
 
-type CoveredSpan = TimeSpan & { readonly run?: InstanceRun }
+type CoveredSpan = TimeSpan & {
+  readonly run?: InstanceRun
+  /** When the instance returned, if the run ended without an orderly shutdown. */
+  readonly returnedAt?: number | undefined
+}
+
+/**
+ * An instance that returns drains its inbox, but the callbacks that it had not acknowledged are lost, even if another instance was running.
+ * It may have been sent callbacks until its next report was overdue.
+ */
+const listCrashes = (accepting: readonly CoveredSpan[]): readonly GapSpan[] =>
+  accepting.flatMap(({ to: from, run, returnedAt }): GapSpan[] =>
+    run && returnedAt !== undefined && from < returnedAt
+      ? [{ from, to: Math.min(returnedAt, run.until + silentAfterMs), cause: 'instance-silent' }]
+      : [],
+  )
 
 const listAcceptingSpans = ({ runs, now }: CoverageRecords): readonly CoveredSpan[] => {
   const nextRuns = new Map<string, InstanceRun>()
@@ -130,8 +153,9 @@ const listAcceptingSpans = ({ runs, now }: CoverageRecords): readonly CoveredSpa
       return { from: run.startedAt, to: Infinity, run }
     }
     const end = run.cleanStop ? run.until : Math.max(run.startedAt, run.until - inFlightMs)
+    const returnedAt = run.cleanStop ? undefined : nextRun?.startedAt
     // A run that seems to outlast the start of the next one had a wrong clock, and must not cover later outages.
-    return { from: Math.min(run.startedAt, nextStart), to: Math.min(end, nextStart), run }
+    return { from: Math.min(run.startedAt, nextStart), to: Math.min(end, nextStart), run, returnedAt }
   })
 }
 
