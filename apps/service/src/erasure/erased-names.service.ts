@@ -22,17 +22,28 @@ export class ErasedIdentifierDetector {
   ) {}
 
   /**
-   * Returns true if the value may be an erased ID. Erased IDs are not stored anywhere, so they cannot be looked up. Once any account has
-   * been erased, every room, account, person, or event that is not in the ledger counts as possibly erased.
-   * @param parameter The name of a path or query parameter.
-   * @throws StoreUnavailableError
+   * Returns a test for the path and query parameters of one request. The test returns true if the value may be an erased ID, and can throw
+   * StoreUnavailableError.
    */
-  async mayBeErased(parameter: string, value: string, accessLog: Pick<AccessLog, 'list'>): Promise<boolean> {
-    // During an erasure, the room index still has the account, so the lookup below would let its name into the access log.
-    const mayNameAccount = parameter === 'requestedBy' || getParameterKind(parameter) !== 'other'
-    if (mayNameAccount && this.erasures.isBeingErased(value)) {
-      return true
+  createCheck(accessLog: Pick<AccessLog, 'list'>): (parameter: string, value: string) => Promise<boolean> {
+    let runningErasureCheck: Promise<(text: string) => boolean> | undefined
+    return async (parameter, value) => {
+      // During an erasure, the room index still has the account, so a lookup would let its name into the access log.
+      if (parameter === 'requestedBy' || getParameterKind(parameter) !== 'other') {
+        const isBeingErased = await (runningErasureCheck ??= this.erasures.loadRunningErasureCheck())
+        if (isBeingErased(value)) {
+          return true
+        }
+      }
+      return this.mayHaveBeenErased(parameter, value, accessLog)
     }
+  }
+
+  /**
+   * Erased IDs are not stored anywhere, so they cannot be looked up. Once any account has been erased, every room, account, person, or
+   * event that is not in the ledger counts as possibly erased.
+   */
+  private async mayHaveBeenErased(parameter: string, value: string, accessLog: Pick<AccessLog, 'list'>): Promise<boolean> {
     if (!this.erasures.isAnyRecorded() || !(await this.isUnknown(parameter, value, accessLog))) {
       return false
     }

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
 import { getRoomIdOfStream } from '#room'
-import { markErrorAsSensitive, readFirstOwnEvent, type RecordedEvent } from '#store'
+import { isSharedStore, markErrorAsSensitive, readFirstOwnEvent, type RecordedEvent } from '#store'
 import type { SilentInstance } from '../common/silent-instance.js'
 import type { LegalHoldSubject } from '../legal-holds/hold-records.js'
 import {
@@ -146,9 +146,13 @@ export class AccountErasureService {
     return this.#isAnyRecorded
   }
 
-  /** Returns true if the text names an account that this process is erasing. An erasure skips events that are written while it runs. */
-  isBeingErased(text: string): boolean {
-    return this.#accountsInProgress.values().some((account) => text === account || containsAccount(text, account))
+  /** Returns a test for texts that name an account which any instance is erasing. An erasure skips events that are written while it runs. */
+  async loadRunningErasureCheck(): Promise<(text: string) => boolean> {
+    const journaled = isSharedStore(this.#deps.store) ? await this.#journal.listRunning() : []
+    return (text) =>
+      [...this.#accountsInProgress.values(), ...journaled.map(({ account }) => account)].some(
+        (account) => text === account || containsAccount(text, account),
+      )
   }
 
   /** Lists all erasures, oldest first. */

@@ -27,6 +27,8 @@ export const resumedStream = 'resumedErasures'
 export const finishedBatchesStream = 'retentionBatches'
 const maxBeginAttempts = 20
 const idlePollIntervalMs = 200
+/** An instance finishes all unfinished work before it begins more, so only the entries of competing instances can follow a running erasure. */
+const maxCompetingEntries = 100
 
 const toEntry = ({ data, metadata, position }: RecordedEvent): JournalEntry => ({
   erasureId: String(data['erasureId']),
@@ -91,6 +93,13 @@ export class ErasureJournal {
 
   listPending(): Promise<readonly PendingErasure[]> {
     return listPendingErasures(this.#store)
+  }
+
+  /** Like `listPending`, but its cost does not grow with the journal, which has an entry for every retention batch. */
+  async listRunning(): Promise<readonly PendingErasure[]> {
+    const newest = this.#store.readStream(erasureJournalStream, { direction: 'backwards', limit: maxCompetingEntries })
+    const erasures = (await Array.fromAsync(newest)).filter(({ type }) => type === 'ErasureBegun')
+    return findPending(this.#store, erasures.toReversed())
   }
 
   /** Records a new erasure. If another instance is already erasing the account, returns that erasure instead. */

@@ -15,7 +15,7 @@ import { accessLogStream, isReadMethod } from '#room'
 import { readLastOwnEvent, type EventStore } from '#store'
 import { ErasedIdentifierDetector } from '../../erasure/erased-names.service.js'
 import { EVENT_STORE, ROOM_LEDGER } from '../../infrastructure/tokens.js'
-import { describeAccess, maskErasedIdentifiers, roomAndAccountParameters } from './describe-access.js'
+import { describeAccess, maskErasedIdentifiers, roomAndAccountParameters, type AccessDescription } from './describe-access.js'
 import { KeyChangeRecorder } from './key-change-recorder.service.js'
 import { ACCESS_LOG } from '../tokens.js'
 
@@ -89,17 +89,17 @@ export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog
       return
     }
     const isDeniedWrite = rejection !== undefined && !isRead(request)
-    const access = await this.describe(request, { isDeniedWrite })
+    const description = describeAccess(request, { isDeniedWrite })
     if (isDeniedWrite) {
-      return this.recordActivity(access, 403)
+      return this.recordActivity(await this.buildEntry(request, description), 403)
     }
     if (rejection || !isRead(request)) {
-      return this.accessLog.record(access, rejection?.status)
+      return this.accessLog.record(await this.buildEntry(request, description), rejection?.status)
     }
-    request.recordResponse = (status) => {
+    request.recordResponse = async (status) => {
       // If recording fails, the resulting error response must not try to record the access again.
       delete request.recordResponse
-      return this.accessLog.record(access, status)
+      return this.accessLog.record(await this.buildEntry(request, description), status)
     }
   }
 
@@ -108,7 +108,7 @@ export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog
       // A webhook is paused if the removal of its key follows it in the log, so an earlier removal of the same ID must get there first.
       await this.keyChanges.recordNow()
     }
-    const record = async (): Promise<void> => this.recordActivity(await this.describe(request), status)
+    const record = async (): Promise<void> => this.recordActivity(await this.buildEntry(request, describeAccess(request)), status)
     if (status === undefined || status < 400) {
       return record()
     }
@@ -127,12 +127,11 @@ export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog
     return this.rejectedAttempts.recordFailure(`${kind} ${id}`, withinLimit) === withinLimit
   }
 
-  private async describe(request: AuthenticatedRequest, { isDeniedWrite = false } = {}): Promise<AccessRecord> {
+  /** Call this just before the entry is written, because an erasure can begin while a request is in flight. */
+  private async buildEntry(request: AuthenticatedRequest, description: AccessDescription): Promise<AccessRecord> {
     return {
       requestId: request.id,
-      ...(await maskErasedIdentifiers(describeAccess(request, { isDeniedWrite }), (parameter, value) =>
-        this.erasedNames.mayBeErased(parameter, value, this.accessLog),
-      )),
+      ...(await maskErasedIdentifiers(description, this.erasedNames.createCheck(this.accessLog))),
       ...(isAutomaticRead(request) && { automatic: true }),
       requestedBy: { ...(request.requester ?? request.identified!) },
     }
