@@ -204,6 +204,22 @@ tests:
               summary: '1 webhooks stopped after three days of failures. Nothing is sent until they are resumed'
               runbook: docs/how-to/receive-webhooks.md
 
+  - name: alerts once for a webhook that the service has paused, and not for one that a client has paused
+    interval: 1m
+    input_series:
+      - { series: 'room_ledger_webhook_paused_by_service{instance="a", job="room-ledger", webhook="gone"}', values: '0x9 1x20' }
+      - { series: 'room_ledger_webhook_paused_by_service{instance="b", job="room-ledger", webhook="gone"}', values: '0x9 1x20' }
+      - { series: 'room_ledger_webhook_paused_by_service{instance="a", job="room-ledger", webhook="resting"}', values: '0x30' }
+    alert_rule_test:
+      - { eval_time: 9m, alertname: RoomLedgerWebhookPaused }
+      - eval_time: 20m
+        alertname: RoomLedgerWebhookPaused
+        exp_alerts:
+          - exp_labels: { severity: critical, job: room-ledger, webhook: gone }
+            exp_annotations:
+              summary: The service has paused the webhook gone. Its why field has the reason. Nothing is sent until it is resumed
+              runbook: docs/reference/webhooks.md
+
   - name: given a vendor that is away for a moment, then no alert; given one for longer than five minutes, then one
     interval: 1m
     input_series:

@@ -237,6 +237,13 @@ groups:
         annotations:
           summary: '{{ $value }} webhooks stopped after three days of failures. Nothing is sent until they are resumed'
           runbook: docs/how-to/receive-webhooks.md
+      - alert: RoomLedgerWebhookPaused
+        expr: max by (job, webhook) (room_ledger_webhook_paused_by_service) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The service has paused the webhook {{ $labels.webhook }}. Its why field has the reason. Nothing is sent until it is resumed'
+          runbook: docs/reference/webhooks.md
 
       # The audit log
       - alert: RoomLedgerNotSigned

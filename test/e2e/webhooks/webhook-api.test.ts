@@ -207,6 +207,10 @@ describe('the webhook API', () => {
       { ok: false, answer: '410', events: 1 },
     ])
     expect(endpoint.deliveries).toHaveLength(1)
+    const getMetrics = async () => (await world().anonymous.get('/metrics').auth('admin', { type: 'bearer' }).expect(200)).text
+    await expect.poll(getMetrics).toMatch(/^room_ledger_webhook_paused_by_service\{webhook="gone"\} 1$/m)
+    await post('gone/pause').expect(200)
+    await expect.poll(getMetrics).toMatch(/^room_ledger_webhook_paused_by_service\{webhook="gone"\} 0$/m)
     await post('gone/resume').expect(200)
     expect(await waitForEvents(endpoint, 2)).toEqual([0, 0])
   })

@@ -63,6 +63,15 @@ export class DeliveriesMetrics implements OnModuleInit {
       },
     )
     registerSingleLabelGauge(
+      'room_ledger_webhook_paused_by_service',
+      '1 if the service paused the webhook: its receiver responded with 410, its API key lost access, or a restore lost decisions',
+      'webhook',
+      async () => {
+        const webhooks = await this.status.webhookStatuses()
+        return webhooks.map(({ name, isPausedByService }) => [name, Number(isPausedByService)])
+      },
+    )
+    registerSingleLabelGauge(
       'room_ledger_forward_waiting_seconds',
       'How long the oldest pending callback has been waiting to be forwarded to a backend, or 0 if there is none. Absent while the store is unavailable',
       'target',

@@ -12,6 +12,8 @@ export interface WebhookStatus extends WebhookBacklog {
   readonly name: string
   /** `failing` means that a delivery failed and will be retried. `failed` means that the service has stopped retrying. */
   readonly state: 'active' | 'failing' | 'paused' | 'failed'
+  /** False if the webhook is not paused, or if a client paused it. */
+  readonly isPausedByService: boolean
 }
 
 export const calculateBacklog = ({ progress, waiting }: ConsumerWithLag): WebhookBacklog => {
@@ -23,9 +25,10 @@ export const calculateBacklog = ({ progress, waiting }: ConsumerWithLag): Webhoo
 }
 
 export const toWebhookStatus = (webhook: ConsumerWithLag): WebhookStatus => {
-  const { state } = getWebhookSettings(webhook.registration)
+  const { state, why } = getWebhookSettings(webhook.registration)
   const isFailing = state === 'active' && listFailingStreams(getDeliveryState(webhook)).length > 0
-  return { name: webhook.registration.name, state: isFailing ? 'failing' : state, ...calculateBacklog(webhook) }
+  const isPausedByService = state === 'paused' && Boolean(why)
+  return { name: webhook.registration.name, state: isFailing ? 'failing' : state, isPausedByService, ...calculateBacklog(webhook) }
 }
 
 export const countByState = (webhooks: readonly WebhookStatus[]) => {
