@@ -59,6 +59,14 @@ describe('after an outage and a brief restart', () => {
     expect((await get(`/v1/broadcasts?roomId=across&to=${times.beforeOutage}`)).items).toMatchObject([{ overlapsGap: true }])
   })
 
+  it('reports the gaps of its period in a poll that finds no changed broadcast', async () => {
+    const path = `/v1/broadcasts?from=${times.beforeOutage}&recordedSince=${Date.now() + 60_000}`
+
+    const { body } = await world.api('get', path).expect('Ledger-Coverage-Gaps', '2')
+
+    expect(body).toMatchObject({ items: [], coverageGaps: { count: 2, briefRestarts: 1 } })
+  })
+
   it('counts those broadcasts in summaries, and has both columns in the CSV files', async () => {
     const readRows = async (path: string) => parse((await world.api('get', `${path}&format=csv`)).text, { columns: true, bom: true })
 
