@@ -87,6 +87,17 @@ describe("a webhook's own headers", () => {
     expect([...new Set(accepted)]).toEqual([0, 1, 2])
   })
 
+  it('are in no response or export after they are replaced', async () => {
+    await create('forgotten', (await startReceiver()).url).expect(201)
+    await post('forgotten/headers', { headers: { Authorization: 'Bearer new' } }).expect(200)
+
+    for (const path of ['webhooks', 'webhooks/forgotten/attempts', 'events', 'audit/access-log', 'audit/export']) {
+      const response = await fetch(`${world().url}/v1/${path}`, { headers: { authorization: 'Bearer auditor' } })
+      expect([path, response.status]).toEqual([path, 200])
+      expect(await response.text()).not.toContain(marker)
+    }
+  })
+
   it('stay through a repeated PUT, which must not name other ones', async () => {
     const receiver = await startReceiver()
     await create('repeated', receiver.url, { headers: { ...headers, 'X-Key': 'a' } }).expect(201)

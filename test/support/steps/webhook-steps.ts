@@ -27,6 +27,7 @@ export const setUpWebhookSteps = () => {
       buildKeyEntry('pages', ['events:read']),
       buildKeyEntry('operator', ['events:read', 'admin']),
       buildKeyEntry('admin', ['admin']),
+      buildKeyEntry('auditor', ['events:read', 'audit:read', 'admin']),
     ]
     await writeFile(file, JSON.stringify(keys))
     await world.restart({ API_KEYS_FILE: file })
