@@ -13,7 +13,8 @@ import { PeriodPicker } from '../components/period-picker.js'
 import { Sentence, toPlainText } from '../components/sentence.js'
 import { Table, type TableColumn } from '../components/table.js'
 import { toSearchText, useTableSearch } from '../components/table-search.js'
-import { Time, useUiStrings } from '../preferences/preferences.js'
+import { Time, usePageStrings, useUiStrings } from '../preferences/preferences.js'
+import { anomaliesPageTexts } from '../texts/anomalies.js'
 import { TimeOrRange } from '../components/provenance.js'
 import { kindsBySeverity, toneByKind, useAnomaliesBySeverity } from '../anomalies/anomalies-by-severity.js'
 import { AnomalyRoomLink } from '../anomalies/anomaly-room-link.js'
@@ -37,7 +38,8 @@ const keepListed = (anomalies: readonly Anomaly[], list: readonly Anomaly[]): re
 }
 
 const AnomalyInbox = () => {
-  const { anomalies, audit: texts, any, rooms, history, fields, event, downloadCsv } = useUiStrings()
+  const { anomalies } = usePageStrings(anomaliesPageTexts)
+  const { audit: texts, any, rooms, history, fields, event, downloadCsv } = useUiStrings()
   const summarize = useAnomalySummary()
   const [search, setFilters] = useFilters()
   const { kind, roomId, reviewed } = search
@@ -225,7 +227,8 @@ const ReviewForm = ({ selected, keepsNote, onSelect: setSelected, selectable, co
 }
 
 const AnomalyDescription = ({ anomaly }: { readonly anomaly: Anomaly }) => {
-  const { anomalies, audit: texts, actor } = useUiStrings()
+  const { anomalies } = usePageStrings(anomaliesPageTexts)
+  const { audit: texts, actor } = useUiStrings()
   const summarize = useAnomalySummary()
   const { kind, eventIds, reviews = [] } = anomaly
   return (
