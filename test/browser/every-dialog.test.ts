@@ -98,6 +98,8 @@ withRequiredPrograms(['chromium'], 'sending a change', () => {
       await reject(sent[0], 409, 'Rejected for the test')
       await expectError('Rejected for the test')
       expect([...held, ...sent]).toHaveLength(1)
+      // The focus returns, unless it was on a confirmation's button, which is gone.
+      await (row.firstButton ?? container.locator(':focus').waitFor())
 
       // An ended session.
       await send()

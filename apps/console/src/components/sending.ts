@@ -1,6 +1,6 @@
 /** The rules for sending a change from a dialog or a form: once, and with nothing to select until it has a result. */
 import { useIsMutating, useMutationState, useQueryClient, type MutationFilters } from '@tanstack/react-query'
-import { createContext, useState, type DOMAttributes, type SyntheticEvent } from 'react'
+import { createContext, useEffect, useRef, useState, type DOMAttributes, type SyntheticEvent } from 'react'
 
 /** True while the surrounding dialog or form waits for the result of a change. Buttons are then disabled. */
 export const SendingContext = createContext(false)
@@ -18,15 +18,25 @@ export const useSendGuard = (): SendGuard => {
     const earlier = new Set(queryClient.getMutationCache().getAll())
     return { predicate: (mutation) => !earlier.has(mutation) }
   })
+  const isSending = useIsMutating(filters) > 0
+  // A button loses the focus when it is disabled, and a keyboard user would have to start again from the top.
+  const lastFocused = useRef<HTMLElement>(null)
+  useEffect(() => {
+    if (!isSending && document.activeElement === document.body) {
+      lastFocused.current?.focus({ preventScroll: true })
+    }
+  }, [isSending])
   // This asks the cache, because a second event can arrive before React has disabled the buttons.
   const blockWhileSending = (event: SyntheticEvent, isRepeat = false): void => {
     if (isRepeat || queryClient.isMutating(filters) > 0) {
       event.preventDefault()
       event.stopPropagation()
+    } else {
+      lastFocused.current = document.activeElement as HTMLElement
     }
   }
   return {
-    isSending: useIsMutating(filters) > 0,
+    isSending,
     handlers: {
       onSubmitCapture: blockWhileSending,
       // After a quick response, the second click of a double click could land on another button, such as "Continue anyway".
