@@ -59,6 +59,16 @@ withRequiredPrograms(['chromium'], 'what the pages say', () => {
       expect((await setup.world.api('get', '/v1/operations?kind=change-owner')).body.items).toHaveLength(3)
     })
 
+    it('says that a transfer was not sent if the network failed before its commands', async () => {
+      const page = await openTransfer('nora', 2)
+      await page.route('**/v1/rooms/**', (route) => route.abort())
+
+      await getSubmitButton(page).click()
+
+      const lines = page.getByRole('dialog').locator('.progress')
+      await expect.poll(() => lines.allTextContents()).toEqual(Array(2).fill(expect.stringContaining('not sent')))
+    })
+
     it('follows the retry of a room that a transfer could not move', async () => {
       const page = await openTransfer('mara', 2)
       await setFaults({ failWith: { code: 100006, probability: 1 } })

@@ -68,19 +68,23 @@ const sendCommand = async ({ method, path, body }: RoomCommand, commonHeaders: R
 const maxAttempts = 5
 
 /** Sends a command, unless its room has changed in a way that matters since the user saw it. */
-const sendUnlessChanged = async (command: RoomCommand, seenRoom: RoomState, headers: RequestHeaders): Promise<Operation | RoomConflict> => {
+const sendUnlessChanged = async (
+  command: RoomCommand,
+  seenRoom: RoomState,
+  send: (headers?: RequestHeaders) => Promise<Operation>,
+): Promise<Operation | RoomConflict> => {
   for (let attempt = 1; ; attempt += 1) {
     const { room, etag } = await fetchRoomState(seenRoom.roomId, { retryOf: seenRoom.retryOf })
     const comparison = await compareRoom(command, seenRoom, room)
     const isConflict = comparison.changes.length + comparison.pending.length > 0
     // A create takes no `If-Match`.
     if (command.method === 'POST') {
-      return isConflict ? comparison : sendCommand(command, headers)
+      return isConflict ? comparison : send()
     }
     // The conflict may be this very command, whose response was lost. With a tag that matches nothing, its key still returns the operation.
     const ifMatch = isConflict ? '"changed"' : etag
     try {
-      return await sendCommand(command, ifMatch ? { ...headers, 'If-Match': ifMatch } : headers)
+      return await send(ifMatch ? { 'If-Match': ifMatch } : {})
     } catch (error) {
       const isOutdated = toProblem(error).status === 412
       if (isOutdated && isConflict) {
@@ -120,8 +124,14 @@ export const useSendCommands = (isBatch: boolean, onSent: (result: SubmissionRes
     const attempt = attempts.get(id) ?? { idempotencyKey: createIdempotencyKey(), isOutcomeUnknown: false }
     attempts.set(id, attempt)
     const headers = { 'Idempotency-Key': attempt.idempotencyKey, ...(onBehalfOf && { 'On-Behalf-Of': encodeURIComponent(onBehalfOf) }) }
+    // Only the command's own request can leave its outcome unknown. If the read before it fails, nothing has been sent.
+    const sendAttempt = (conditions?: RequestHeaders): Promise<Operation> =>
+      sendCommand(command, { ...headers, ...conditions }).catch((error: unknown) => {
+        attempt.isOutcomeUnknown ||= leavesOutcomeUnknown(error)
+        throw error
+      })
     try {
-      return await (seenRoom ? sendUnlessChanged(command, seenRoom, headers) : sendCommand(command, headers))
+      return await (seenRoom ? sendUnlessChanged(command, seenRoom, sendAttempt) : sendAttempt())
     } catch (error) {
       const problem = toProblem(error)
       const { operationId } = problem
@@ -131,7 +141,6 @@ export const useSendCommands = (isBatch: boolean, onSent: (result: SubmissionRes
       if (!isBatch) {
         throw error
       }
-      attempt.isOutcomeUnknown ||= leavesOutcomeUnknown(error)
       const operation = operationId === undefined ? undefined : await ledger.getOperation({ operationId }).catch(() => undefined)
       return operation ?? { seenRoom: seenRoom!, error, isOutcomeUnknown: attempt.isOutcomeUnknown }
     }
