@@ -139,5 +139,24 @@ withRequiredPrograms(['chromium'], 'unintended changes', () => {
 
       await expectInDialog(page, 'Your reason was not recorded.')
     })
+
+    it.each([
+      ['2099-01-01 10:00', 'Must not be in the future.'],
+      ['2025-10-26 02:30', 'Add its offset: 2025-10-26 02:30+02:00 or 2025-10-26 02:30+01:00.'],
+      ['last week', 'Enter start, now, a cursor, or a time such as'],
+    ])('explains why a consumer cannot continue from %s, and skips nothing', async (position, message) => {
+      await setup.world.api('put', '/v1/consumers/reader').send({ from: 'start' })
+      const page = await open('/feed')
+      await page.evaluate(`localStorage.preferences = '{"language":"en","zone":"Europe/Berlin"}'`)
+      onTestFinished(() => page.evaluate('localStorage.removeItem("preferences")'))
+      await page.reload()
+      await getButton(page, 'Set position').click()
+      await page.getByLabel('Continue from').fill(position)
+
+      await getSubmitButton(page).click()
+
+      await expectInDialog(page, message)
+      expect((await setup.world.api('get', '/v1/consumers/reader')).body.lag).toBeGreaterThan(0)
+    })
   })
 })

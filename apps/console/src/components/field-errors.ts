@@ -22,6 +22,7 @@ const textsByCode = [
   ['maxLength', 'maxCharacters'],
   ['noControlCharacters', 'controlCharacters'],
   ['isPast', 'notPast'],
+  ['isPosition', 'position'],
   ['namesAccount', 'namesAccount'],
   ['isPlaceholder', 'isPlaceholder'],
   ['headersRequired', 'headersRequired'],

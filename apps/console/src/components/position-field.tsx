@@ -1,10 +1,36 @@
+import type { ComponentProps } from 'react'
 import { Field } from './form.js'
-import { useUiStrings } from '../preferences/preferences.js'
+import { usePreferences, useUiStrings } from '../preferences/preferences.js'
+import { appendUtcOffset, parseTimeCandidates } from '../preferences/time-input.js'
 import type { TimeZoneChoice } from '../preferences/time-zone.js'
-import { parseTypedTime } from '../preferences/typed-time.js'
+import { normalizeTypedTime, parseTypedTime } from '../preferences/typed-time.js'
 
 /** Converts a typed time for the API. It leaves `start`, `now`, and a cursor as they are. */
 export const toFeedPosition = (text: string, zone: TimeZoneChoice): string => (text === 'now' ? text : (parseTypedTime(text, zone) ?? text))
+
+/** A time that the console has just printed can lie in the future of a slow clock. */
+const clockToleranceMs = 60_000
+
+/** An input for a position in the feed. The service reads a future time as `now`, so a mistyped date would skip every waiting event. */
+export const PositionInput = (field: ComponentProps<typeof Field>) => {
+  const { feed: texts, fieldErrors } = useUiStrings()
+  const { zone } = usePreferences()
+  const findProblem = (typed: string): string => {
+    const text = normalizeTypedTime(typed, zone)
+    const instants = parseTimeCandidates(text, zone)
+    if (instants.some((instant) => Date.parse(instant) > Date.now() + clockToleranceMs)) {
+      return fieldErrors.notPast
+    }
+    return instants.length > 1 ? texts.ambiguousTime(instants.map((instant) => appendUtcOffset(text, instant, zone))) : ''
+  }
+  return (
+    <Field
+      {...field}
+      placeholder={texts.seekDetail}
+      onInput={({ currentTarget }) => currentTarget.setCustomValidity(findProblem(currentTarget.value))}
+    />
+  )
+}
 
 /** The field `to`, for the new position of a consumer or a webhook. */
 export const PositionField = () => {
@@ -12,7 +38,7 @@ export const PositionField = () => {
   return (
     <>
       <p className="quiet">{texts.seekEffect}</p>
-      <Field label={texts.seekTo} name="to" required placeholder={texts.seekDetail} />
+      <PositionInput label={texts.seekTo} name="to" required />
     </>
   )
 }

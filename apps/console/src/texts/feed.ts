@@ -32,6 +32,10 @@ export const feedTexts = {
       'Waiting events before this position are never delivered. Later events are delivered again.',
       '此位置之前等待中的事件将不再投递，之后的事件会重新投递。',
     ],
+    ambiguousTime: (choices: readonly string[]) => [
+      `This time occurred twice because clocks were set back. Add its offset: ${choices.join(' or ')}.`,
+      `由于时钟回拨，此时间出现过两次。请加上时差：${choices.join(' 或 ')}。`,
+    ],
     seekDetail: ['start, now, a cursor, or a time', 'start、now、游标或时间'],
     delete: ['Delete', '删除'],
     deleteDetail: (name: string) => [

@@ -93,6 +93,7 @@ export const problemTexts = {
     blank: ['Enter more than spaces, or leave the field empty.', '不能只填写空格。如无需填写，请留空。'],
     url: ['Enter a whole URL, such as https://example.com/events.', '请输入完整的 URL，例如 https://example.com/events。'],
     notPast: ['Must not be in the future.', '不能晚于当前时间。'],
+    position: ['Enter start, now, a cursor, or a time such as 2026-03-26 17:29.', '请输入 start、now、游标或时间，例如 2026-03-26 17:29。'],
     isPlaceholder: ['This is the placeholder of an account that has been erased already.', '这是已抹除账号的化名，无需再次抹除。'],
     integer: ['Enter whole numbers only.', '只能填写整数。'],
     minimum: (limit: number) => [`Must not be less than ${limit}.`, `不能小于 ${limit}。`],

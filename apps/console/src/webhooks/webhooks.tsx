@@ -5,7 +5,7 @@ import { Dialog, Field, DialogForm, Select, SubmitButton, type FieldReader } fro
 import { Button, ErrorNotice, QueryResult, Page, Section } from '../components/page.js'
 import { Badge, RoomLink } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
-import { toFeedPosition } from '../components/position-field.js'
+import { PositionInput, toFeedPosition } from '../components/position-field.js'
 import { Time, usePreferences, useUiStrings } from '../preferences/preferences.js'
 import type { TimeZoneChoice } from '../preferences/time-zone.js'
 import {
@@ -164,7 +164,7 @@ const NewWebhookDialog = ({ onClose }: { readonly onClose: () => void }) => {
           placeholder="warehouse"
         />
         <Field label={texts.url} name="url" type="url" required placeholder="https://example.com/events" />
-        <Field label={texts.from} name="from" placeholder={feed.seekDetail} defaultValue="now" />
+        <PositionInput label={texts.from} name="from" defaultValue="now" />
         <HeadersField label={texts.optionalHeaders} />
         <details>
           <summary>{more}</summary>

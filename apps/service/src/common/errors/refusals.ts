@@ -221,7 +221,10 @@ const problems: {
     detail: `Room ${JSON.stringify(roomId)} was not found at the vendor or in the ledger.`,
   }),
 
-  'bad-place': ({ field, problem }) => ({ ...invalidField(field, cursorProblems[problem].message), type: cursorProblems[problem].type }),
+  'bad-place': ({ field, problem }) => {
+    const { type, message } = cursorProblems[problem]
+    return problem === 'unreadable' ? violatedRule(field, 'isPosition', message) : { ...invalidField(field, message), type }
+  },
   'unknown-consumer': ({ name }) => subscriberNotFound('consumer', name),
   'consumer-of-another': ({ name }) => subscriberForbidden('consumer', name),
   // Use the same message regardless of who owns the consumer, so that a caller cannot discover the settings of a consumer that belongs to
