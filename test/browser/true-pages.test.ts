@@ -8,7 +8,7 @@ import { withRequiredPrograms } from '../support/runner/required-programs.js'
 import { startReceiver } from '../support/servers/receiver.js'
 import { eventually } from '../support/service/world.js'
 import { createRoomSteps } from '../support/steps/room-steps.js'
-import { getSubmitButton, openConsole, setUpBrowserAndService } from './console.js'
+import { getSubmitButton, openConsole, setUpBrowserAndService, switchToChinese } from './console.js'
 import { getButton } from './dialog-table.js'
 import { download } from './download.js'
 
@@ -224,6 +224,33 @@ withRequiredPrograms(['chromium'], 'what the pages say', () => {
       await expect.poll(() => suggestions.textContent()).toContain('cafe-1')
       await page.getByRole('search').getByRole('searchbox').fill('4711')
       await expect.poll(() => suggestions.textContent()).toContain('Ticket 4711')
+    })
+
+    it('describes failing and stopped webhooks in full, and in Chinese', async () => {
+      const [closed, gone] = [await startReceiver(() => 204), await startReceiver(() => 410)]
+      onTestFinished(() => gone.close())
+      await closed.close()
+      for (const [name, { url }] of Object.entries({ closed, gone })) {
+        await setup.world.api('put', `/v1/webhooks/${name}`).send({ url, from: 'now' }).expect(201)
+        onTestFinished(async () => void (await setup.world.api('delete', `/v1/webhooks/${name}`)))
+      }
+      await confirm(steps.create('undelivered'))
+      const page = await open('/webhooks')
+      const getRow = (name: string) => page.getByRole('row').filter({ hasText: name })
+      const badge = getRow('closed').first().getByText('the connection was refused: ECONNREFUSED')
+      const [badgeBox, buttonBox] = [await badge.boundingBox(), await getButton(getRow('closed'), 'Manage').boundingBox()]
+      expect.soft(badgeBox.x + badgeBox.width).toBeLessThan(buttonBox.x)
+      await getRow('gone').first().getByText('Paused', { exact: true }).waitFor()
+      expect.soft(await getRow('gone').last().getByRole('cell').last().textContent()).toBe('Paused')
+      await getButton(getRow('closed'), 'Manage').click()
+      expect.soft(await page.getByRole('dialog').textContent()).toContain('Deliveries are failing')
+
+      await switchToChinese(page)
+
+      await getRow('gone').first().waitFor()
+      const text = await page.locator('#main').textContent()
+      expect(text).toMatch(/连接被拒绝：ECONNREFUSED.*接收端返回了 410 Gone/s)
+      expect(text).not.toMatch(/refused|responded/)
     })
 
     it('has the last callback on Health after a restart', async () => {

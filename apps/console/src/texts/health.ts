@@ -16,7 +16,7 @@ export const healthTexts = {
       stopped: (name: string, reason: string) => [`${name} has stopped: ${reason}`, `${name} 已停止：${reason}`],
       vendor: (cause?: string) => [
         `the vendor is not responding${cause ? ` (${describeConnectionFailure(cause)})` : ''}`,
-        `服务商没有响应${cause ? `（${cause}）` : ''}`,
+        `服务商没有响应${cause ? `（${describeConnectionFailure(cause, 'zh')}）` : ''}`,
       ],
       clock: (leadSeconds: number) => [
         `the clock is ${Math.abs(leadSeconds)} s ${leadSeconds > 0 ? 'ahead of' : 'behind'} the vendor’s. Synchronize it, because callbacks are rejected from 60 s`,

@@ -1,3 +1,11 @@
+import { describeConnectionFailure } from '#formats'
+
+/** An attempt's `answer` is an HTTP status, a text that ends with Node's error code, or a text without a code, as after a timeout. */
+const translateAnswer = (answer: string): string => {
+  const [code] = /^\d+$|\b[A-Z][A-Z\d_]{4,}$/.exec(answer) ?? []
+  return code ? describeConnectionFailure(code, 'zh') : `没有收到响应（${answer}）`
+}
+
 export const webhooksPageTexts = {
   webhooks: {
     description: ['Send signed events to your own systems as they are recorded.', '在事件记录后，把带签名的事件发送到您自己的系统。'],
@@ -12,8 +20,14 @@ export const webhooksPageTexts = {
     states: { active: ['Active', '运行中'], paused: ['Paused', '已暂停'], failed: ['Failed', '已失败'] },
     stateDetails: {
       active: ['Events are being sent', '正在发送事件'],
+      failing: ['Deliveries are failing, and are being retried.', '投递失败，正在重试。'],
       paused: ['Paused. Events wait until you resume it.', '已暂停。恢复之前，事件会一直等待。'],
       failed: ['Stopped after failures. Events wait until you resume it.', '因投递失败而停止。恢复之前，事件会一直等待。'],
+    },
+    answer: (answer: string) => [answer, translateAnswer(answer)],
+    stopCauses: {
+      failed: ['Deliveries failed for three days.', '投递已连续失败三天。'],
+      gone: ['The receiver responded with 410 Gone.', '接收端返回了 410 Gone。'],
     },
     shownTypes: ['Event types', '事件类型'],
     shownBatch: ['Events per delivery', '每次投递的事件数'],

@@ -88,11 +88,11 @@ export const ManageWebhookDialog = ({ webhook, onClose }: ManageWebhookDialogPro
   )
 }
 
-const WebhookSettings = ({ webhook: { state, roomId, types, batch } }: { readonly webhook: Webhook }) => {
+const WebhookSettings = ({ webhook: { state, waitingRooms, roomId, types, batch } }: { readonly webhook: Webhook }) => {
   const { webhooks: texts, fields, eventTypes, any } = useUiStrings()
   return (
     <dl className="pairs compact">
-      <DescriptionItem name={fields.status} value={texts.stateDetails[state]} />
+      <DescriptionItem name={fields.status} value={texts.stateDetails[state === 'active' && waitingRooms.length > 0 ? 'failing' : state]} />
       <DescriptionItem name={fields.roomId} value={roomId ?? any} />
       <DescriptionItem name={texts.shownTypes} value={types?.map((type) => getFieldLabel(eventTypes, type)).join(', ') ?? any} />
       <DescriptionItem name={texts.shownBatch} value={String(batch ?? 1)} />
@@ -130,10 +130,10 @@ export const SendTestButton = ({ name }: { readonly name: string }) => {
 
 /** Shows the result and time of a delivery attempt. */
 export const DeliveryAttemptResult = ({ attempt: { ok, answer, at } }: { readonly attempt: Schemas['Attempt'] }) => (
-  <>
-    <Badge tone={ok ? 'good' : 'bad'}>{answer}</Badge>{' '}
+  <span className="attempt">
+    <Badge tone={ok ? 'good' : 'bad'}>{useUiStrings().webhooks.answer(answer)}</Badge>{' '}
     <span className="quiet small">
       <Time at={at} isRelative />
     </span>
-  </>
+  </span>
 )

@@ -79,6 +79,8 @@ const tones = { active: 'good', paused: 'quiet', failed: 'bad' } as const
 
 const WebhookState = ({ webhook: { state, why, waitingRooms, removedKeys } }: { readonly webhook: Webhook }) => {
   const texts = useUiStrings().webhooks
+  const isGone = waitingRooms.some(({ answer }) => answer === '410')
+  const otherCause = isGone ? texts.stopCauses.gone : removedKeys.length === 0 && why
   const failing = state === 'active' ? waitingRooms[0] : undefined
   return (
     <>
@@ -88,7 +90,7 @@ const WebhookState = ({ webhook: { state, why, waitingRooms, removedKeys } }: { 
           {texts.keyRemoved(id)}
         </span>
       ))}
-      {why !== null && <span className="line quiet">{why}</span>}
+      {why !== null && <span className="line quiet">{state === 'failed' ? texts.stopCauses.failed : otherCause}</span>}
       {failing && (
         <span className="line quiet">
           {texts.nextAttempt} <Time at={failing.retryAt} />
@@ -101,13 +103,13 @@ const WebhookState = ({ webhook: { state, why, waitingRooms, removedKeys } }: { 
 /** Lists the rooms whose next event cannot be delivered. Deliveries for other rooms continue. */
 const BlockedRooms = ({ webhooks }: { readonly webhooks: readonly Webhook[] }) => {
   const { webhooks: texts, rooms, feed } = useUiStrings()
-  const rows = webhooks.flatMap(({ name, waitingRooms }) => waitingRooms.map((room) => ({ name, ...room })))
+  const rows = webhooks.flatMap(({ name, state, waitingRooms }) => waitingRooms.map((room) => ({ name, state, ...room })))
   const columns: readonly TableColumn<(typeof rows)[0]>[] = [
     { title: rooms.room, cell: ({ roomId }) => <RoomLink roomId={roomId} /> },
     { title: feed.name, cell: ({ name }) => name },
-    { title: texts.lastResponse, cell: ({ answer }) => answer },
+    { title: texts.lastResponse, cell: ({ answer }) => texts.answer(answer) },
     { title: texts.failingSince, cell: ({ since }) => <Time at={since} /> },
-    { title: texts.nextAttempt, cell: ({ retryAt }) => <Time at={retryAt} /> },
+    { title: texts.nextAttempt, cell: ({ state, retryAt }) => (state === 'active' ? <Time at={retryAt} /> : texts.states[state]) },
   ]
   if (rows.length === 0) {
     return null
