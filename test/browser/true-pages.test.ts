@@ -1,5 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
 import { parse } from 'csv-parse/sync'
 import type { Page } from 'playwright-core'
@@ -204,6 +205,19 @@ withRequiredPrograms(['chromium'], 'what the pages say', () => {
 
       await expect.poll(() => page.getByLabel('Room', { exact: true }).inputValue()).toBe('slow')
       await page.getByRole('status').getByText('slow').first().waitFor()
+    })
+
+    it('points to a change of owner within the second of a lookup', async () => {
+      await confirm(steps.create('handed'))
+      // The transfer lies in the middle of a later second than the create.
+      await setTimeout(1_200 - (Date.now() % 1_000))
+      await confirm(steps.changeOwner('handed', 'ben'))
+      const [{ since }] = (await steps.getOwners('handed')).items.filter(({ to }) => to === 'ben')
+      const page = await open(`/audit?room=handed&at=${since.slice(0, 19)}Z`)
+
+      await getButton(page, 'Look up that moment').click()
+
+      await expect.poll(() => page.locator('.result strong').textContent()).toBe('ben')
     })
 
     it('says that a credential with curly quotes is invalid', async () => {

@@ -6,14 +6,14 @@ import { withBasePath, apiClient } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
 import { useFilters } from '../components/filters.js'
 import { Form, type FieldReader } from '../components/form.js'
-import { CopyButton, Notice, QueryResult, Section } from '../components/page.js'
+import { Button, CopyButton, Notice, QueryResult, Section } from '../components/page.js'
 import { IdField, TimeField } from '../components/pickers.js'
 import { Avatar, EventLink } from '../components/inline.js'
 import { markName, Sentence } from '../components/sentence.js'
 import { CoverageLines } from '../coverage/coverage-lines.js'
 import { parseTime } from '../preferences/time-input.js'
 import { parseTypedTime } from '../preferences/typed-time.js'
-import { usePreferences, useUiStrings, useTimeZoneName } from '../preferences/preferences.js'
+import { usePreferences, useUiStrings, useTimeFormat, useTimeZoneName } from '../preferences/preferences.js'
 import { OwnersTable } from '../room/owner-trail.js'
 import { EvidencePageLink } from '../components/evidence-link.js'
 import { OwnerStatement } from './owner-statement.js'
@@ -93,6 +93,7 @@ const LookupResult = ({ roomId, at }: OwnerQuery) => {
       {(lookup) => (
         <>
           <Result lookup={lookup} />
+          <ChangeWithinSecond lookup={lookup} />
           {lookup.owners.length > 0 && <OwnersTable owners={lookup.owners} />}
           <CoverageLines data={lookup} mentionsResolved />
           <EarlierKnowledge lookup={lookup} />
@@ -152,6 +153,22 @@ const ResultActions = ({ lookup: { roomId, at, sentence } }: LookupProps) => {
         </Link>
       )}
     </p>
+  )
+}
+
+/** Tables print whole seconds, so the time that a row gives for a change lies just before that change. */
+const ChangeWithinSecond = ({ lookup: { at, owners } }: LookupProps) => {
+  const texts = useUiStrings().audit
+  const formatTime = useTimeFormat({ precise: true })
+  const [filters, setFilters] = useFilters()
+  const toSecond = (time: string): number => Math.floor(Date.parse(time) / 1000)
+  const end = owners.find(({ until }) => until && Date.parse(until) > Date.parse(at) && toSecond(until) === toSecond(at))?.until
+  return (
+    end && (
+      <Notice tone="warn" title={texts.endsWithinSecond(formatTime(end))}>
+        <Button label={texts.lookUpMoment} onClick={() => setFilters({ ...filters, at: end })} />
+      </Notice>
+    )
   )
 }
 

@@ -39,6 +39,8 @@ export const auditTexts = {
       '此结果依据的事件来自导入的文件，其可信度取决于该文件。',
     ],
     copyStatement: ['Copy statement', '复制结论'],
+    endsWithinSecond: (time: string) => [`This ownership ended within the same second: ${time}`, `该房主的任期在同一秒内结束：${time}`],
+    lookUpMoment: ['Look up that moment', '查询该时刻'],
     recordedLater: [
       'This owner was not yet known at that time. The evidence was recorded later.',
       '当时账本尚不知道这位房主，相关依据是之后才记录的。',
