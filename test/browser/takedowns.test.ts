@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest'
 import { withRequiredPrograms } from '../support/runner/required-programs.js'
 import { host, moderator, playTakedowns, takedowns } from '../support/steps/takedown-steps.js'
-import { expectAccessible, openConsoleAs, setUpBrowserAndService, switchToChinese } from './console.js'
+import { expectAccessible, openConsole, openConsoleAs, setUpBrowserAndService, switchToChinese } from './console.js'
 import { downloadCsv } from './download.js'
 
 const labels = {
@@ -38,6 +38,16 @@ withRequiredPrograms(['chromium'], "a host's takedowns", () => {
       const request = page.waitForRequest(/\/v1\/audit\/evidence/)
       await page.locator('form:has(textarea) button[type=submit]').click()
       expect(Object.fromEntries(new URL((await request).url()).searchParams)).toMatchObject({ account: host, content: 'all' })
+    })
+
+    it("fit among the audit's tabs on a laptop, and label the owner on a phone", async () => {
+      const page = await openConsole(setup.browser, setup.world, '/audit/takedowns')
+      await page.locator('td.account').first().waitFor()
+      expect.soft(await page.locator('.tabs').evaluate((tabs) => tabs.scrollWidth - tabs.clientWidth)).toBe(0)
+
+      await page.setViewportSize({ width: 390, height: 800 })
+
+      expect(await page.evaluate("getComputedStyle(document.querySelector('td.account'), '::before').content")).toBe('"Owner"')
     })
   })
 })
