@@ -19,6 +19,8 @@ withRequiredPrograms(['chromium'], 'the console after an outage', () => {
         await steps.actAtVendor('transferOwner', 'handed-over', { newOwner: 'ben' })
         await steps.actAtVendor('create', 'opened')
       })
+      const uncheckedPage = await openConsoleAs('operator', setup, '/coverage')
+      await expect.poll(() => uncheckedPage.locator('#main').textContent()).toContain('may not have reached every room yet')
       await steps.reconcile('handed-over').expect(200)
       await steps.reconcile('opened').expect(200)
       expect(await runDoctor()).toMatch(/note +coverage +callbacks may have been missed from .* \(not-running\)/)

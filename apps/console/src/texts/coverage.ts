@@ -44,8 +44,8 @@ export const coverageTexts = {
         `该时段有 ${formatNumber(count)} 场直播的开始、结束或房主变更仍没有回调佐证：`,
       ],
       foundNone: [
-        'So far, no broadcast of that period lacks its start, its end, or an owner change.',
-        '目前没有发现该时段的直播缺少开始、结束或房主变更的记录。',
+        'No start, end, or owner change of that period is known to be missing. The checks may not have reached every room yet.',
+        '目前没有发现该时段的直播缺少开始、结束或房主变更的记录。核对可能还没有覆盖所有房间。',
       ],
       invisible: [
         'A check sees only the current state. A broadcast that began and ended within the gap is missing without a trace.',
