@@ -116,5 +116,18 @@ withRequiredPrograms(['chromium'], 'sending a change', () => {
       await page.getByRole('dialog').waitFor({ state: 'detached' })
       expect(sent).toHaveLength(2)
     })
+
+    it('requires more than spaces in the note of a review', async () => {
+      const row = dialogRows.find(({ name }) => name === 'review anomalies')
+      const page = await openConsole(setup.browser, setup.world, row.path)
+      const held = await holdChanges(page, row)
+      await row.open(page)
+      await page.getByLabel('Review note').fill('   ')
+
+      await getButton(page, row.button).click()
+
+      await page.getByText('This field is required.').waitFor()
+      expect(held).toEqual([])
+    })
   })
 })
