@@ -1,5 +1,6 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { withRequiredPrograms } from '../support/runner/required-programs.js'
@@ -185,7 +186,10 @@ withRequiredPrograms(['chromium'], 'the Audit page', () => {
       await setFaults({ delayMs: 300 })
       await actAtVendor('transferOwner', 'late', { newOwner: 'mia' })
       await setFaults()
+      // Changes within a millisecond of each other would share a lookup.
+      await setTimeout(5)
       await actAtVendor('transferOwner', 'late', { account: 'mia', newOwner: 'noah' })
+      await setTimeout(5)
       await destroy('late').set('Prefer', 'wait=10').expect(200)
       await eventually(
         () => getOwners('late'),
