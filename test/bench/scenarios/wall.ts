@@ -1,10 +1,13 @@
-import { activitySettings, importActivity } from '../../support/activity/activity.js'
+import { generateActivity, toImportLine } from '../../support/activity/generate-activity.js'
 import { readCpuTimeMs } from '../../support/programs/process-stats.js'
 import type { Bench } from '../bench.js'
 import { waitUntilIdle } from '../idle.js'
+import { importLines } from '../ledger.js'
 import type { Measurement } from '../measurement.js'
 
 const dayMs = 86_400_000
+/** The queries read no other facts, and those would make the larger ledger take hours to generate. */
+const broadcastCommands = /AfterCreateRoom|AfterDestroyRoom|AfterChangeOwner/
 
 /** Returns each query with the nearest one that asks nothing about endings, categories, weeks, or owner changes. */
 const listQueries = (until: number, owner: string): Record<string, readonly [path: string, baselinePath: string]> => {
@@ -24,12 +27,11 @@ const listQueries = (until: number, owner: string): Record<string, readonly [pat
 const measureLedger = async (bench: Bench, hosts: number): Promise<readonly Measurement[]> => {
   const ledger = await bench.keep(`wall-${hosts}`, async (directory) => {
     const until = Date.now()
-    const importer = await bench.service(directory, activitySettings)
-    await importActivity(importer, { hosts, days: 365, until, includeLive: true, includeGifts: false })
-    await importer.stop()
+    const activity = generateActivity({ hosts, days: 365, until, includeLive: true, includeGifts: false })
+    await importLines(directory, activity.filter(({ body }) => broadcastCommands.test(body.CallbackCommand)).map(toImportLine))
     return { until }
   })
-  const service = await bench.service(ledger.directory, activitySettings)
+  const service = await bench.service(ledger.directory, { RECONCILE_RATE: '0' })
   await service.caughtUp()
   await waitUntilIdle(service.pid)
   const { url, secret, pid } = service
