@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { readSmallFile } from '#files'
 import { describeConnectionFailure, decodeText, findEncodingProblem } from '#formats'
 import { isProxyVariable, SettingsError } from '#platform/settings'
 import { getErrorCode, UserError } from './run-command.js'
@@ -192,7 +192,7 @@ export const readSecret = ([option, source]: NamedOptionValue<string>): string =
 export const readFileOption = ([option, file]: NamedOptionValue<string>): string => {
   let text: string
   try {
-    text = decodeText(readFileSync(file))
+    text = decodeText(readSmallFile(file))
   } catch (error) {
     throw new UserError(`${option}: ${file} cannot be read (${getErrorCode(error)})`, { cause: error })
   }

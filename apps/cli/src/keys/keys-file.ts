@@ -15,7 +15,7 @@ import {
 import { uptime } from 'node:os'
 import { dirname } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { createDirectoryDurably, syncDirectory } from '#files'
+import { createDirectoryDurably, readSmallFile, syncDirectory } from '#files'
 import { decodeText } from '#formats'
 import { checkDirectoryWritable, checkFileAccess, openApiKeys, parseApiKeys } from '#platform/settings'
 import { getErrorCode, printError, UserError } from '../common/run-command.js'
@@ -34,7 +34,7 @@ export interface KeyEntry {
 export const readKeyEntries = (file: string): readonly KeyEntry[] => {
   let text: string
   try {
-    text = decodeText(readFileSync(file)).trim() || '[]'
+    text = decodeText(readSmallFile(file)).trim() || '[]'
   } catch (error) {
     if (getErrorCode(error) === 'ENOENT') {
       return []

@@ -1,3 +1,4 @@
+import { FileTooLargeError } from '#files'
 import { decodeText, findEncodingProblem } from '#formats'
 import { readTextChunks } from '../common/read-text.js'
 import { getErrorCode, UserError } from '../common/run-command.js'
@@ -6,6 +7,8 @@ import { readJsonIds } from './read-json-ids.js'
 import { readTableIds } from './read-table-ids.js'
 
 const maxReportedErrors = 20
+/** It is enough for a table of half a million rooms. */
+const maxListMb = 128
 /** Matches Markdown code fences, which are often left in a list that was copied from a chat or a ticket. */
 const codeFence = /^```\w*[ \t]*$/gm
 
@@ -52,8 +55,20 @@ const parseList = (text: string, file: string, kind: IdKind): readonly IdCandida
   }
 }
 
+/** The bytes are counted as they come, because the file may be compressed. */
+const readChunksWithinLimit = async (file: string): Promise<readonly Buffer[]> => {
+  let size = 0
+  return Array.fromAsync(readTextChunks(file), (chunk) => {
+    size += chunk.length
+    if (size > maxListMb * 1_000_000) {
+      throw new FileTooLargeError(maxListMb)
+    }
+    return chunk
+  })
+}
+
 const readListText = async (file: string): Promise<string> => {
-  const chunks = await Array.fromAsync(readTextChunks(file)).catch((error: unknown) => {
+  const chunks = await readChunksWithinLimit(file).catch((error: unknown) => {
     throw new UserError(`${file} cannot be read (${getErrorCode(error)})`, { cause: error })
   })
   const bytes = Buffer.concat(chunks)

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { readSmallFile } from '#files'
 import { decodeText, findEncodingProblem, parseHeaderLines } from '#formats'
 import { getErrorCode, UserError } from '../common/run-command.js'
 
@@ -30,7 +30,7 @@ const describeProblem = (result: Exclude<ReturnType<typeof parseHeaderLines>, { 
 
 const readText = (file: string): string => {
   try {
-    return decodeText(readFileSync(file))
+    return decodeText(readSmallFile(file))
   } catch (error) {
     // The message omits the path, because someone may have passed the header itself.
     // oxlint-disable-next-line preserve-caught-error -- So does the error, whose cause would have the path.

@@ -1,7 +1,7 @@
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject } from 'node:crypto'
 import { existsSync, linkSync, lstatSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { createDirectoryDurably, replaceFileAtomically, syncDirectory } from '#files'
+import { createDirectoryDurably, readSmallFile, replaceFileAtomically, syncDirectory } from '#files'
 import { decodeText, findEncodingProblem } from '#formats'
 import { signRotationStatement } from '../notes/sign.js'
 import { createNoteVerifier } from '../notes/verifier.js'
@@ -14,7 +14,7 @@ export const readKeyFile = (file: string) => {
   const unreadable = (why: string) => ({ ok: false, problem: 'unreadable', why }) as const
   let text: string
   try {
-    text = decodeText(readFileSync(file))
+    text = decodeText(readSmallFile(file))
   } catch (error) {
     const { code = 'unknown reason' } = error as NodeJS.ErrnoException
     return code === 'ENOENT' ? ({ ok: false, problem: 'missing', why: 'does not exist' } as const) : unreadable(`cannot be read (${code})`)

@@ -1,5 +1,6 @@
 import { hash, timingSafeEqual } from 'node:crypto'
-import { readFileSync, statSync } from 'node:fs'
+import { statSync } from 'node:fs'
+import { readSmallFile } from '#files'
 import { decodeText, findEncodingProblem, tryParseJson } from '#formats'
 import { isHashOfWeakSecret } from '../settings/published-secrets.js'
 import { scopes, type Credential, type Scope } from '../routes/credential.js'
@@ -95,7 +96,7 @@ export type ApiKeys = ReturnType<typeof openApiKeys>
 /** Fingerprints a file by its content. The modification time is unreliable: copying can preserve it, and some file systems round it. */
 const fingerprintFile = (file: string): string => {
   try {
-    return `${statSync(file).mode} ${hash('sha256', readFileSync(file))}`
+    return `${statSync(file).mode} ${hash('sha256', readSmallFile(file))}`
   } catch (error) {
     return String((error as NodeJS.ErrnoException).code)
   }
@@ -152,7 +153,7 @@ export const parseApiKeys = (text: string, file: string, { isSandbox = false }: 
 
 const readText = (file: string): string => {
   try {
-    return decodeText(readFileSync(file))
+    return decodeText(readSmallFile(file))
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException
     const remedy = code === 'ENOENT' ? '. Create it with: room-ledger keys add operator --scopes admin,rooms:read' : ''

@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs'
 import { parseEnv } from 'node:util'
 import { distance } from 'fastest-levenshtein'
+import { readSmallFile } from '#files'
 import { decodeText } from '#formats'
 import { isKubernetesVariable, isVariableSet, type Environment } from './environment.js'
 import { isSetting, listSettingNames } from './setting-variables.js'
@@ -93,7 +93,7 @@ const readEnvFile = (file: string): { readonly variables: Environment; readonly 
 
 const readText = (file: string): string => {
   try {
-    return decodeText(readFileSync(file)).replaceAll(/\r\n?/g, '\n')
+    return decodeText(readSmallFile(file)).replaceAll(/\r\n?/g, '\n')
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException
     if (code === 'ENOENT') {

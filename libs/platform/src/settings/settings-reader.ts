@@ -1,6 +1,7 @@
-import { constants, existsSync, readFileSync } from 'node:fs'
+import { constants, existsSync } from 'node:fs'
 import type { BlockList } from 'node:net'
 import { resolve } from 'node:path'
+import { readSmallFile } from '#files'
 import { decodeText, findEncodingProblem } from '#formats'
 import { hasMinPrefixLength, parseIpRanges } from './addresses.js'
 import type { Environment } from './environment.js'
@@ -97,7 +98,7 @@ export const createSettingsReader = (env: Environment) => {
   const readSecretFile = (fileVariable: string, file: string): string | undefined => {
     let value: string
     try {
-      value = unquote(decodeText(readFileSync(file)))
+      value = unquote(decodeText(readSmallFile(file)))
     } catch (error) {
       // Do not print a nonexistent path, because the user may have set the variable to the secret instead of a file name.
       const problem = existsSync(file) ? `${file} cannot be read` : 'names a file that cannot be found'

@@ -1,5 +1,6 @@
-import { readFileSync, statSync } from 'node:fs'
+import { statSync } from 'node:fs'
 import { resolve } from 'node:path'
+import { readSmallFile } from '#files'
 import { decodeText } from '#formats'
 import { readEnvFileVariables } from './env-file.js'
 import { isVendorConfigured, type Environment } from './environment.js'
@@ -84,7 +85,7 @@ const isSpecialFile = (path: string): boolean => statSync(path, { throwIfNoEntry
 
 const tryReadSecret = (path: string): string | undefined => {
   try {
-    return isSpecialFile(path) ? undefined : unquote(decodeText(readFileSync(path)))
+    return isSpecialFile(path) ? undefined : unquote(decodeText(readSmallFile(path)))
   } catch {
     return undefined
   }

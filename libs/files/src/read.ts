@@ -1,0 +1,35 @@
+import { closeSync, openSync, readSync, type PathLike } from 'node:fs'
+
+const bytesPerRead = 64 * 1024
+/** Far more than any file of settings, keys, or certificates needs. */
+const maxSmallFileMb = 16
+
+/** Its `code` completes a message such as "The file cannot be read (…)", like that of a system error. */
+export class FileTooLargeError extends Error {
+  readonly code: string
+
+  constructor(maxMb: number) {
+    super(`The file is larger than the limit of ${maxMb} MB.`)
+    this.code = `larger than the limit of ${maxMb} MB`
+  }
+}
+
+/**
+ * Like `readFileSync`, for a file that a user has named. It can be a pipe, whose size is not known beforehand.
+ * @throws FileTooLargeError
+ */
+export const readSmallFile = (path: PathLike): Buffer => {
+  using cleanup = new DisposableStack()
+  const descriptor = cleanup.adopt(openSync(path, 'r'), closeSync)
+  const chunks: Buffer[] = []
+  for (let size = 0; size <= maxSmallFileMb * 1_000_000;) {
+    const chunk = Buffer.alloc(bytesPerRead)
+    const length = readSync(descriptor, chunk)
+    if (length === 0) {
+      return Buffer.concat(chunks)
+    }
+    chunks.push(chunk.subarray(0, length))
+    size += length
+  }
+  throw new FileTooLargeError(maxSmallFileMb)
+}
