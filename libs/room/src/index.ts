@@ -30,6 +30,7 @@ export * from './events/access.js'
 export * from './time/timeline.js'
 export * from './state/room-state.js'
 export * from './state/fold.js'
+export * from './state/memory-use.js'
 export * from './events/compare-values.js'
 // Attribution: which command caused a change, whether it had its effect, and how certain that is.
 export * from './attribution/operation.js'

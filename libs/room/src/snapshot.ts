@@ -11,6 +11,7 @@ import { isOkFinding } from './events/ok-finding.js'
 import { getInitialLifecycle } from './state/emptied-lives.js'
 import { buildRoomLifeState, findLastRecordedFact, isBackfilled } from './state/fold.js'
 import { groupByRoomLife } from './state/life-spans.js'
+import { sumLargeDataBytes } from './state/memory-use.js'
 import type { Life, RoomState } from './state/room-state.js'
 import { getOwnerPeriodsInLife } from './state/value-periods.js'
 import { buildRoomTimeline, maxVendorClockLeadMs, summarizeFact, type LifecycleState, type RoomTimelineEntry } from './time/timeline.js'
@@ -28,6 +29,9 @@ export interface CompactionLimits {
 }
 const defaultLimits: CompactionLimits = { min: 16, max: 64 }
 
+/** Compaction also runs once the large values of the events after the snapshot exceed this size. It then retains half as much. */
+const maxRecentDataBytes = 80_000
+
 /**
  * Replaces a room's old events with a snapshot. Old events that newer events depend on are retained. Compaction changes neither the room's
  * current state nor the effect of later events. A function that needs a removed event throws `FullHistoryRequiredError`.
@@ -41,10 +45,14 @@ const defaultLimits: CompactionLimits = { min: 16, max: 64 }
 export const compactRoom = (state: RoomState, { min, max } = defaultLimits): RoomState => {
   const { facts, snapshot, operations, calls } = state
   const start = snapshot ? facts.findIndex(({ metadata }) => metadata.occurredAt > snapshot.until) : 0
-  if (start < 0 || facts.length - start < max || needsReconciliation(state)) {
+  if (start < 0 || (facts.length - start < max && sumLargeDataBytes(facts.slice(start)) < maxRecentDataBytes)) {
     return state
   }
-  const end = findSecondBoundary(facts, start, facts.length - countRecentFactsToRetain(state, min))
+  if (needsReconciliation(state)) {
+    return state
+  }
+  const retainedCount = Math.min(countRecentFactsToRetain(state, min), countRecentFactsWithin(facts, maxRecentDataBytes / 2))
+  const end = findSecondBoundary(facts, start, facts.length - retainedCount)
   if (end === undefined) {
     return state
   }
@@ -112,6 +120,13 @@ const countRecentFactsToRetain = ({ facts, factRevision }: RoomState, min: numbe
   const recentSince = new Date(Date.parse(facts.at(-1)!.metadata.occurredAt) - recentMs).toISOString()
   const recentCount = facts.slice(-maxRecentFacts).filter(({ metadata }) => metadata.occurredAt >= recentSince).length
   return Math.max(min, recentCount)
+}
+
+/** The last event always counts. */
+const countRecentFactsWithin = (facts: readonly RecordedFact[], maxBytes: number): number => {
+  let bytes = 0
+  const lastExcess = facts.findLastIndex(({ largeDataBytes = 0 }) => (bytes += largeDataBytes) > maxBytes)
+  return Math.max(1, facts.length - 1 - lastExcess)
 }
 
 const getSecond = ({ metadata }: RecordedFact): string => metadata.occurredAt.slice(0, 'yyyy-mm-ddThh:mm:ss'.length)

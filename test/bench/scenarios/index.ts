@@ -37,6 +37,7 @@ import { measureViewerCallbacks } from './viewers.js'
 import { measureEventStoreSize, measureExpiredRooms } from './aged-eventstore.js'
 import { measureGifts } from './gifts.js'
 import { measureGrowth } from './growth.js'
+import { measureLargeMetadata } from './large-metadata.js'
 import { measureManyRooms } from './many-rooms.js'
 import { measurePayStatement } from './pay-statement.js'
 
@@ -50,6 +51,7 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
   inbox: measureInboxOverhead,
   'inbox-drain': measureInboxDrain,
   shapes: measureWorkloadShapes,
+  'large-metadata': measureLargeMetadata,
   viewers: measureViewerCallbacks,
   'endless-broadcast': measureEndlessBroadcast,
   'drift-recovery': measureDriftRecovery,

@@ -2,6 +2,7 @@ import { LRUCache } from 'lru-cache'
 import type { RawEventLog, VersionedState, RecordedEvent } from '#store'
 import {
   currentSchemaVersion,
+  estimateRoomBytes,
   evolveRoom,
   initialRoomState,
   maxTimestamp,
@@ -24,7 +25,7 @@ export const getEventRecordedAt = ({ metadata: { recordedAt }, foreign }: Record
   foreign === undefined && typeof recordedAt === 'string' ? recordedAt : ''
 
 export interface RoomStateBuilderOptions {
-  /** The maximum total number of events and operations in the LRU cache of rooms. Each takes a few hundred bytes. Default: 100,000. */
+  /** The budget of the LRU cache of rooms, in bytes. Default: 80 MB. */
   readonly cacheSize?: number
   /**
    * Returns true if a vendor response means "room not found", in which case the room needs reconciliation. The default function always
@@ -44,14 +45,13 @@ const foldChunkSize = 2_000
  */
 export const createRoomStateBuilder = (
   store: RawEventLog,
-  { cacheSize = 100_000, isRoomNotFound = () => false, compactionLimits }: RoomStateBuilderOptions,
+  { cacheSize = 80_000_000, isRoomNotFound = () => false, compactionLimits }: RoomStateBuilderOptions,
   loadSnapshot: (roomId: string) => VersionedState<RoomState> | undefined,
 ) => {
   const cachedRooms = new LRUCache<string, Pick<VersionedRoomChange, 'state' | 'revision'>>({
     maxSize: cacheSize,
     // A room that outweighs the cache would never be cached, so every batch would load it again.
-    sizeCalculation: ({ state }) =>
-      Math.min(1 + state.facts.length + state.operations.length + state.calls.length, Math.ceil(cacheSize / 2)),
+    sizeCalculation: ({ state }) => Math.min(estimateRoomBytes(state), Math.ceil(cacheSize / 2)),
   })
 
   const evolve = (state: RoomState, events: readonly RecordedEvent[]): RoomState => {

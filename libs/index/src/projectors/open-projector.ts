@@ -80,6 +80,9 @@ const selectStreamChanges = (batch: LogBatch, isMatch: (stream: string) => boole
   rewritten: batch.rewritten?.streams.some(isMatch) ? batch.rewritten : undefined,
 })
 
+/** A read of the log is limited in bytes, so this limits the memory of a batch of large events. */
+const maxBufferedReads = 8
+
 /**
  * Opens a projector. Once started, it keeps a read-model database (see `openReadModelFile`) up to date with the event log. Use
  * `openReadModelReader` to query the database.
@@ -154,8 +157,10 @@ export const openProjector = async (
 
   const consumeSubscription = async (signal: AbortSignal): Promise<void> => {
     let buffered: RecordedEvent[] = []
+    let bufferedReads = 0
     const flush = async (count: number): Promise<void> => {
       const batch = buffered.splice(0, count)
+      bufferedReads = 0
       file.db.exec(`PRAGMA wal_autocheckpoint = ${status.caughtUp ? walCheckpointPages.following : walCheckpointPages.catchingUp}`)
       await writer.writeBatch(batch)
       // The batch is committed, so the position must advance even if the refresh fails.
@@ -175,12 +180,13 @@ export const openProjector = async (
       }
       writer.reportForeignEvents?.(batch.events.filter((event) => isForeignEvent(event) && !isSourceStream(event.stream)))
       buffered = buffered.concat(batch.events.filter(isForWriter))
+      bufferedReads += 1
       if (deleted.length > 0) {
         writer.remove?.(deleted)
       }
       writer.watch?.([...deleted, ...reconfigured, ...[...(batch.deleted ?? []), ...(batch.reconfigured ?? [])].filter(isMonitoredStream)])
       // While catching up, wait for a full batch, because one large transaction is cheaper than many small ones.
-      while (buffered.length >= (caughtUp ? 1 : batchSize)) {
+      while (buffered.length >= (caughtUp || bufferedReads >= maxBufferedReads ? 1 : batchSize)) {
         await flush(batchSize)
         if (signal.aborted) {
           return

@@ -236,7 +236,7 @@ describe('the room index', () => {
       fc.asyncProperty(
         fc.array(step, { maxLength: 40 }),
         fc.integer({ min: 1, max: 6 }),
-        fc.constantFrom(1, 6, 1000),
+        fc.constantFrom(1, 5_000, 1_000_000),
         fc.constantFrom(undefined, { min: 1, max: 2 }),
         async (steps, batchSize, cacheSize, compactionLimits) => {
           const store = createMemoryStore()

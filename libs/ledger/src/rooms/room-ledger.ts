@@ -3,6 +3,7 @@ import { stringify } from 'safe-stable-stringify'
 import { AggregateStore, type AggregateStoreOptions, type CommandOptions, type EventStore, type VersionedState } from '#store'
 import { isRoomNotFound, toRfc3339, toUnixMs } from '#live-engine'
 import {
+  estimateRoomBytes,
   evolveRoom,
   getRoomStateInSegment,
   initialRoomState,
@@ -25,11 +26,8 @@ import { TimelineCache } from './timeline/timeline-cache.js'
 import type { Refusal } from '../common/refusal.js'
 import { readCallbackValues } from '../stored-events/stored-callback.js'
 
-/**
- * Limits the total number of events and operations in all cached rooms. It is enough for 15,000 active rooms. Processing a callback takes
- * nearly twice as long if its room is not cached.
- */
-const maxCachedItems = 100_000
+/** It is enough for 15,000 ordinary active rooms. Processing a callback takes nearly twice as long if its room is not cached. */
+const maxCachedBytes = 80_000_000
 const maxEventsInShortRoom = 64
 /** The latest finished rooms stay cached, because a late callback or a new broadcast usually comes soon. */
 const maxCachedFinishedRooms = 500
@@ -252,8 +250,8 @@ const createRoomAggregates = (
     initialState: () => initialRoomState,
     evolvesForeignEvents: true,
     evolve: (state, events) => evolveRoom(state, readRoomEvents(events, isRoomNotFound)),
-    weigh: ({ facts, operations, calls }) => 1 + facts.length + operations.length + calls.length,
-    maxWeight: maxCachedItems,
+    weigh: estimateRoomBytes,
+    maxWeight: maxCachedBytes,
     guessState: (stream) => guessRoom?.(parseRoomStreamName(stream)),
     compaction: {
       compact: compactRoom,

@@ -343,6 +343,8 @@ export type RoomEvent = (Fact | Request | Outcome | Notice) & {
   readonly knownByBytes?: boolean
   /** Set by `toInMemoryFact` if the callback was imported or replayed from quarantine. `receivedAt` is the original receipt time, if known. */
   readonly backfilled?: { readonly receivedAt?: string; readonly isImported?: boolean }
+  /** The size of `data`, if it is unusually large. Set by `toInMemoryFact`. */
+  readonly largeDataBytes?: number
   /** True if the vendor rejected the request because the room does not exist. Set by `readRoomEvents`. */
   readonly deniesRoom?: boolean
 }

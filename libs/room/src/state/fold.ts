@@ -6,6 +6,7 @@ import { provesRoomWasRecreated } from '../time/lost-lives.js'
 import { buildOperations, evolveOperations } from '../attribution/fold-operations.js'
 import { getOperationId, isOperationOpen, isRequest, isRequestOrOutcome, type Operation } from '../attribution/operation.js'
 import { extractReviews } from '../events/reviews.js'
+import { measureLargeData } from './memory-use.js'
 import {
   FullHistoryRequiredError,
   initialRoomState,
@@ -179,6 +180,7 @@ export const toInMemoryFact = ({ id, type, data, revision, metadata }: RecordedF
     },
     knownByBytes: (callback && callback.contentSha256 === undefined) || undefined,
     backfilled: receivedAt !== undefined || isImported ? { receivedAt, isImported } : undefined,
+    largeDataBytes: measureLargeData(data),
   } as RecordedFact
 }
 

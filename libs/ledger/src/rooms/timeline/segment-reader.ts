@@ -2,6 +2,7 @@ import { LRUCache } from 'lru-cache'
 import { yieldIfBusy } from '#async'
 import { isRoomNotFound } from '#live-engine'
 import {
+  estimateEventsBytes,
   isFact,
   isRequestOrOutcome,
   keepFirstCopies,
@@ -21,8 +22,8 @@ const eventsPerRead = 100
 /** The maximum number of unneeded events to read between two needed events. Beyond this, a separate read is cheaper. */
 const maxSkippedEvents = 50
 
-/** Each cached event takes up to a kilobyte. */
-const maxCachedEvents = 3_000
+/** It is enough for 3,000 ordinary events, or a segment of the largest metadata. */
+const maxCachedBytes = 2_400_000
 
 /** Thrown when the stream no longer has an event that a segment refers to, because the stream was rewritten, truncated, or deleted. */
 export class OutdatedSegmentError extends StoreUnavailableError {
@@ -33,8 +34,8 @@ export class OutdatedSegmentError extends StoreUnavailableError {
 export class SegmentReader {
   readonly #store: Pick<EventLog, 'readStream'>
   readonly #events = new LRUCache<TimelineSegment, SegmentEvents>({
-    maxSize: maxCachedEvents,
-    sizeCalculation: ({ facts, calls }) => 1 + facts.length + calls.length,
+    maxSize: maxCachedBytes,
+    sizeCalculation: ({ facts, calls }) => 1 + estimateEventsBytes(facts) + estimateEventsBytes(calls),
   })
 
   constructor(store: Pick<EventLog, 'readStream'>) {

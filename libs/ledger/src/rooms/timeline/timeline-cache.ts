@@ -2,7 +2,9 @@ import { KeyedMutex, yieldIfBusy } from '#async'
 import {
   createFirstSnapshot,
   createSegment,
+  estimateRoomBytes,
   initialLifecycle,
+  sumLargeDataBytes,
   toRoomStreamName,
   type RoomEvent,
   type RoomState,
@@ -127,12 +129,13 @@ const estimateTimelineBytes = ({ segments, operations, room }: RoomTimeline): nu
   const step = Math.ceil(segments.length / sampleSize)
   const sample = segments.filter((_, index) => index % step === step - 1)
   const averageBytes = sample.reduce((sum, segment) => sum + estimateSegmentBytes(segment), 0) / sample.length
-  const bytes = averageBytes * segments.length + operations.size * bytesPerOperation + room.facts.length * 500
+  const bytes = averageBytes * segments.length + operations.size * bytesPerOperation + estimateRoomBytes(room)
   return Math.ceil(Math.min(bytes, maxCachedBytes / 4))
 }
 
 const estimateSegmentBytes = ({ snapshot, revisions, ownerRevisions, uncertainPeriods, ownerCaveats }: TimelineSegment): number => {
   const jsonBytes = JSON.stringify([snapshot.life, uncertainPeriods, ownerCaveats]).length
   const ownerBytes = (8 + bytesPerOwnership) * ownerRevisions.length
-  return 1_000 + jsonBytes + ownerBytes + 500 * snapshot.earlierFacts.length + 80 * snapshot.values.size + 8 * revisions.length
+  const earlierBytes = 500 * snapshot.earlierFacts.length + sumLargeDataBytes(snapshot.earlierFacts.map(({ fact }) => fact))
+  return 1_000 + jsonBytes + ownerBytes + earlierBytes + 80 * snapshot.values.size + 8 * revisions.length
 }

@@ -1,0 +1,32 @@
+/** Estimates the memory of a room's state, so that caches can have a budget in bytes. */
+import type { RoomEvent } from '../events/events.js'
+import type { RoomState } from './room-state.js'
+
+/** Covers an event or an operation with ordinary values. */
+const bytesPerItem = 800
+const ordinaryValueBytes = 500
+const bytesPerValue = 16
+
+/** Estimates the size of a JSON value. */
+export const estimateValueBytes = (value: unknown): number => {
+  if (typeof value !== 'object' || value === null) {
+    return bytesPerValue + (typeof value === 'string' ? value.length : 0)
+  }
+  return Object.entries(value).reduce((sum, [key, item]) => sum + key.length + estimateValueBytes(item), bytesPerValue)
+}
+
+/** Returns the size of a fact's data, or undefined if it is ordinary. */
+export const measureLargeData = (data: object): number | undefined => {
+  const bytes = estimateValueBytes(data)
+  return bytes > ordinaryValueBytes ? bytes : undefined
+}
+
+export const sumLargeDataBytes = (events: readonly Pick<RoomEvent, 'largeDataBytes'>[]): number =>
+  events.reduce((sum, { largeDataBytes = 0 }) => sum + largeDataBytes, 0)
+
+export const estimateEventsBytes = (events: readonly Pick<RoomEvent, 'largeDataBytes'>[]): number =>
+  events.length * bytesPerItem + sumLargeDataBytes(events)
+
+/** Only the snapshot's values are counted beside the facts, because the current ones are the same strings as one of those. */
+export const estimateRoomBytes = ({ facts, operations, calls, snapshot }: RoomState): number =>
+  (1 + operations.length + calls.length) * bytesPerItem + estimateEventsBytes(facts) + estimateValueBytes(snapshot?.life?.metadata)
