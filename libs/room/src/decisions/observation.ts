@@ -17,6 +17,7 @@ import {
   getReportedInfo,
   getReportedOwners,
   isPlausibleTime,
+  maxEarlyFindingMs,
   maxTimestamp,
   maxVendorClockLeadMs,
 } from '../time/timeline.js'
@@ -169,8 +170,7 @@ const decideCheckFacts = (state: RoomState, observation: Observation): readonly 
   if (concurrentFacts.some((fact) => fact.metadata.occurredAt <= occurredAt && contradicts(observation, fact))) {
     return []
   }
-  const laterFacts = concurrentFacts.filter((fact) => fact.metadata.occurredAt > occurredAt)
-  return deriveFacts(state, withoutValuesOf(laterFacts, observation, operation), concurrentFacts).flatMap((fact) => {
+  return deriveFacts(state, observation, concurrentFacts).flatMap((fact) => {
     const resolvesOperation = operation && (fact.type === 'RoomObserved' || getFieldsConfirmedBy(operation, fact).length > 0)
     return decideVendorEvent(state, {
       ...describeFinding(state, observation, fact, occurredAt),
@@ -182,23 +182,19 @@ const decideCheckFacts = (state: RoomState, observation: Observation): readonly 
   })
 }
 
-/** A slow read can show a change from after the check's time. Such a value is left to its callback, unless the operation needs it. */
-const withoutValuesOf = (laterFacts: readonly RecordedFact[], observation: Observation, operation: Operation | undefined): Observation => {
-  const { owner, info, ...read } = observation
-  const requested = operation?.parameters ?? {}
-  const keepsOwner = 'newOwner' in requested || !laterFacts.some((fact) => getReportedOwners(fact).to === owner)
-  const keepsField = ([field, value]: [string, unknown]): boolean =>
-    field in requested || !laterFacts.some((fact) => isSameValue(getReportedInfo(fact)[field as keyof RoomInfo], value))
-  return {
-    ...read,
-    ...(owner !== undefined && keepsOwner && { owner }),
-    ...(info && { info: Object.fromEntries(Object.entries(info).filter(keepsField)) }),
-  }
+/** True for a change whose new values the read has. A slow read can show one that happened after it began. */
+const isShownByRead = (observation: Observation, fact: RecordedFact): boolean => {
+  const sharesValues =
+    fact.type === 'OwnerChanged'
+      ? observation.owner !== undefined
+      : fact.type === 'RoomUpdated' && getSharedFields(fact.data.info, observation.info ?? {}).length > 0
+  const isDuringRead = fact.metadata.occurredAt <= addMilliseconds(getLatestReadTime(observation), maxEarlyFindingMs)
+  return sharesValues && isDuringRead && !contradicts(observation, fact)
 }
 
 /**
  * Returns the `occurredAt` time for a reconciliation check. It is the earliest time that the vendor's clock can have shown, so that the
- * check never sorts after a later change. It must still sort after the room's creation, and after the facts that were known before it.
+ * check never sorts after a later change. It must still sort after the room's creation, and after the facts that it knew or shows.
  * For example, if `RoomCreated` is dated 10:00:02 and the estimate is 10:00:01, the check is dated 10:00:02.001. Otherwise, it would appear
  * to belong to an earlier broadcast.
  */
@@ -213,7 +209,9 @@ const getCheckEventTime = ({ facts, life }: RoomState, observation: Observation)
   const readAt = observation.hasPassedGracePeriod ? maxTimestamp(earliest, addMilliseconds(latest, -estimateErrorMs)) : earliest
   const time = maxTimestamp(readAt, isCreatedDuringRead ? latest : latestCreateTime)
   const limit = addMilliseconds(maxTimestamp(observation.sentAt, earliest), maxVendorClockLeadMs)
-  const newest = facts.findLast((fact) => isKnownBeforeRead(observation, fact) && fact.metadata.occurredAt <= limit)
+  const newest = facts.findLast((fact) =>
+    isKnownBeforeRead(observation, fact) ? fact.metadata.occurredAt <= limit : isShownByRead(observation, fact),
+  )
   return newest && newest.metadata.occurredAt >= time ? addMilliseconds(newest.metadata.occurredAt, 1) : time
 }
 

@@ -122,7 +122,7 @@ describe('a reconciliation check that resolves an operation', () => {
     return { decided: check.decided.map(({ event, metadata }) => [event.type, metadata.operationId]), operation: operations[0]!, life }
   }
 
-  it('leaves a change that happened during the read to its callback', () => {
+  it('follows the changes that it shows, if they happened during its read', () => {
     const changed = room.and(
       buildRequest('RoomDestroyRequested', {}),
       updated({ roomName: 'b' }).at(900_100),
@@ -133,9 +133,7 @@ describe('a reconciliation check that resolves an operation', () => {
       decideCheck({ owner: 'ben', info: { roomName: 'b', notice: 'n' }, knownRevision: 0, operationId: 'op' }),
     )
 
-    expect(decided.map(({ event }) => event)).toEqual(
-      [observed(true, undefined, { notice: 'n' })].map(({ type, data }) => ({ type, data })),
-    )
+    expect(decided).toMatchObject([{ event: { type: 'RoomObserved' }, metadata: { occurredAt: at(900_201) } }])
   })
 
   it('links its RoomUpdated and RoomObserved events to an update command for which no callback arrived', () => {
