@@ -27,7 +27,7 @@ import type { Refusal } from '../common/refusal.js'
 import { readCallbackValues } from '../stored-events/stored-callback.js'
 
 /** It is enough for 15,000 ordinary active rooms. Processing a callback takes nearly twice as long if its room is not cached. */
-const maxCachedBytes = 80_000_000
+const maxCachedRoomBytes = 80_000_000
 const maxEventsInShortRoom = 64
 /** The latest finished rooms stay cached, because a late callback or a new broadcast usually comes soon. */
 const maxCachedFinishedRooms = 500
@@ -251,7 +251,7 @@ const createRoomAggregates = (
     evolvesForeignEvents: true,
     evolve: (state, events) => evolveRoom(state, readRoomEvents(events, isRoomNotFound)),
     weigh: estimateRoomBytes,
-    maxWeight: maxCachedBytes,
+    maxWeight: maxCachedRoomBytes,
     guessState: (stream) => guessRoom?.(parseRoomStreamName(stream)),
     compaction: {
       compact: compactRoom,

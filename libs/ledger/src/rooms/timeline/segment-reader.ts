@@ -23,7 +23,7 @@ const eventsPerRead = 100
 const maxSkippedEvents = 50
 
 /** It is enough for 3,000 ordinary events, or a segment of the largest metadata. */
-const maxCachedBytes = 2_400_000
+const maxCachedSegmentBytes = 2_400_000
 
 /** Thrown when the stream no longer has an event that a segment refers to, because the stream was rewritten, truncated, or deleted. */
 export class OutdatedSegmentError extends StoreUnavailableError {
@@ -34,7 +34,7 @@ export class OutdatedSegmentError extends StoreUnavailableError {
 export class SegmentReader {
   readonly #store: Pick<EventLog, 'readStream'>
   readonly #events = new LRUCache<TimelineSegment, SegmentEvents>({
-    maxSize: maxCachedBytes,
+    maxSize: maxCachedSegmentBytes,
     sizeCalculation: ({ facts, calls }) => 1 + estimateEventsBytes(facts) + estimateEventsBytes(calls),
   })
 
