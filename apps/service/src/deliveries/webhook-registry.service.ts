@@ -34,10 +34,10 @@ export class WebhookRegistry extends SubscriberRegistry {
   constructor(
     @Inject(FEED) feed: Feed,
     @Inject(WEBHOOK_CONSUMERS) consumers: ConsumerStore,
-    @Inject(API_KEYS) private readonly apiKeys: ApiKeys | undefined,
+    @Inject(API_KEYS) apiKeys: ApiKeys | undefined,
     @Inject(EVENT_STORE) store: EventStore,
   ) {
-    super('webhook', feed, consumers, store)
+    super('webhook', feed, consumers, store, apiKeys)
   }
 
   /** Finds a webhook by name, without checking the caller's permissions. */

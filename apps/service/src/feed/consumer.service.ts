@@ -1,9 +1,10 @@
 import { Inject, Injectable } from '@nestjs/common'
 import type { ConsumerRegistration, ConsumerStore, Feed, ConsumerProgressResult, FeedLocation } from '#feed'
 import { isRefusal, readLastRestoreMark } from '#ledger'
+import type { ApiKeys } from '#platform'
 import type { EventStore } from '#store'
 import type { ApiErrorResult } from '../common/errors/refusals.js'
-import { EVENT_STORE } from '../infrastructure/tokens.js'
+import { API_KEYS, EVENT_STORE } from '../infrastructure/tokens.js'
 import { presentConsumer, type PresentedConsumer } from './present-consumer.js'
 import { getRestoreNotice, type RestoreNotice } from './restore-notice.js'
 import { SubscriberRegistry, type ConsumerWithLag } from './subscriber-registry.js'
@@ -18,8 +19,13 @@ export interface ConsumerPosition extends RestoreNotice {
 /** Manages named consumers. These are clients that pull events from the feed and let the service store their position. */
 @Injectable()
 export class ConsumerService extends SubscriberRegistry {
-  constructor(@Inject(FEED) feed: Feed, @Inject(FEED_CONSUMERS) consumers: ConsumerStore, @Inject(EVENT_STORE) store: EventStore) {
-    super('consumer', feed, consumers, store)
+  constructor(
+    @Inject(FEED) feed: Feed,
+    @Inject(FEED_CONSUMERS) consumers: ConsumerStore,
+    @Inject(EVENT_STORE) store: EventStore,
+    @Inject(API_KEYS) apiKeys: ApiKeys | undefined,
+  ) {
+    super('consumer', feed, consumers, store, apiKeys)
   }
 
   async present(consumers: readonly ConsumerWithLag[]): Promise<readonly PresentedConsumer[]> {

@@ -10,7 +10,7 @@ import {
   type ConsumerBacklog,
 } from '#feed'
 import { readKeyRetirements, type Page } from '#ledger'
-import { hasScope, type Requester } from '#platform'
+import { hasScope, type ApiKeys, type Requester } from '#platform'
 import { decodeListCursor, encodeListCursor, type EventStore } from '#store'
 import { defaultPageSize } from '../common/dto/read.dto.js'
 import type { InMemoryPageDto } from '../common/dto/short-list.js'
@@ -54,6 +54,7 @@ export abstract class SubscriberRegistry {
     private readonly feed: Feed,
     protected readonly consumers: ConsumerStore,
     protected readonly store: EventStore,
+    protected readonly apiKeys: ApiKeys | undefined,
   ) {}
 
   /** Returns all subscribers, sorted by name. */
@@ -142,7 +143,9 @@ export abstract class SubscriberRegistry {
       return () => true
     }
     const owner = getConsumerOwner({ createdBy: { ...requester } })
-    const retirements = requester.kind === 'apiKey' ? await readKeyRetirements(this.store) : undefined
+    const loadedKey = this.apiKeys?.findById(requester.id)
+    const loadedKeys = loadedKey ? [{ id: requester.id, fingerprint: loadedKey.fingerprint }] : []
+    const retirements = requester.kind === 'apiKey' ? await readKeyRetirements(this.store, loadedKeys) : undefined
     const retiredAtPosition = retirements?.get(requester.id) ?? -1n
     return (registration) => getConsumerOwner(registration) === owner && registration.createdAtPosition > retiredAtPosition
   }

@@ -57,15 +57,20 @@ export const readLoggedKeys = async (log: EventLog) => {
 /**
  * Returns the log position at which each key ID last ceased to mean the same credential. That is a removal, unless the key came back with
  * the same secret, as after a start with an outdated keys file.
+ * @param loadedKeys This instance's keys. They decide while a removal is a key's last entry, because only a reload logs a key again.
  * @throws StoreUnavailableError
  */
-export const readKeyRetirements = async (log: EventLog): Promise<ReadonlyMap<string, bigint>> => {
+export const readKeyRetirements = async (
+  log: EventLog,
+  loadedKeys: readonly Pick<KeyVersion, 'id' | 'fingerprint'>[],
+): Promise<ReadonlyMap<string, bigint>> => {
   const history = (await Array.fromAsync(log.readStream(apiKeyChangesStream))).filter(isChange)
   const retirements = new Map<string, bigint>()
   for (const [id, events] of Map.groupBy(history, (event) => readChange(event).key.id)) {
     const retirement = events.findLast((event, index) => {
       const { change, key } = readChange(event)
-      return change === 'removed' && readResult(events[index + 1])?.fingerprint !== key.fingerprint
+      const nextKey = readResult(events[index + 1]) ?? loadedKeys.find((loaded) => loaded.id === id)
+      return change === 'removed' && nextKey?.fingerprint !== key.fingerprint
     })
     if (retirement) {
       retirements.set(id, retirement.position)
