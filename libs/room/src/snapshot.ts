@@ -14,7 +14,14 @@ import { groupByRoomLife } from './state/life-spans.js'
 import { sumLargeDataBytes } from './state/memory-use.js'
 import type { Life, RoomState } from './state/room-state.js'
 import { getOwnerPeriodsInLife } from './state/value-periods.js'
-import { buildRoomTimeline, maxVendorClockLeadMs, summarizeFact, type LifecycleState, type RoomTimelineEntry } from './time/timeline.js'
+import {
+  addMilliseconds,
+  buildRoomTimeline,
+  maxVendorClockLeadMs,
+  summarizeFact,
+  type LifecycleState,
+  type RoomTimelineEntry,
+} from './time/timeline.js'
 import { clockToleranceMs, getVendorRequestTime } from './time/vendor-time.js'
 
 /** Limits on the number of events that a room keeps in memory. */
@@ -31,6 +38,8 @@ const defaultLimits: CompactionLimits = { min: 16, max: 64 }
 
 /** Compaction also runs once the large values of the events after the snapshot exceed this size. It then retains half as much. */
 const maxRecentDataBytes = 80_000
+/** Events of the longest grace period stay whatever their size, because late callbacks and reads that lag depend on them. */
+const sizeExemptMs = 10_000
 
 /**
  * Replaces a room's old events with a snapshot. Old events that newer events depend on are retained. Compaction changes neither the room's
@@ -122,11 +131,13 @@ const countRecentFactsToRetain = ({ facts, factRevision }: RoomState, min: numbe
   return Math.max(min, recentCount)
 }
 
-/** The last event always counts. */
+/** The events of the last seconds always count. */
 const countRecentFactsWithin = (facts: readonly RecordedFact[], maxBytes: number): number => {
   let bytes = 0
   const lastExcess = facts.findLastIndex(({ largeDataBytes = 0 }) => (bytes += largeDataBytes) > maxBytes)
-  return Math.max(1, facts.length - 1 - lastExcess)
+  const exemptSince = addMilliseconds(facts.at(-1)!.metadata.occurredAt, -sizeExemptMs)
+  const lastOlder = facts.findLastIndex(({ metadata }) => metadata.occurredAt <= exemptSince)
+  return facts.length - 1 - Math.min(lastExcess, lastOlder)
 }
 
 const getSecond = ({ metadata }: RecordedFact): string => metadata.occurredAt.slice(0, 'yyyy-mm-ddThh:mm:ss'.length)

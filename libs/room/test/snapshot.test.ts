@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest'
-import { compactRoom, estimateRoomBytes, evolveRoom, foldRoom, FullHistoryRequiredError } from '../src/index.js'
-import { metadataSet } from './support/fixtures.js'
+import { compactRoom, estimateRoomBytes, evolveRoom, findReversedFields, foldRoom, FullHistoryRequiredError } from '../src/index.js'
+import { at, created, metadataSet, updated } from './support/fixtures.js'
 
 const scoreEvent = (revision: number, ms = revision * 100) => metadataSet({ score: String(revision) }).at(ms, {}, { revision })
+const largeEvent = (revision: number, ms: number) => metadataSet({ value: String(revision).padEnd(16_000, '.') }).at(ms, {}, { revision })
 const buildCompactedRoom = (length: number) => compactRoom(foldRoom(Array.from({ length }, (_, revision) => scoreEvent(revision))))
 
 it("applies a slightly late event to a busy room without loading the room's full history", () => {
@@ -16,9 +17,7 @@ it('requires the full history to apply a late event to a room with few events', 
 })
 
 it('keeps few updates of large metadata in memory, and counts their bytes', () => {
-  const updates = Array.from({ length: 60 }, (_, revision) =>
-    metadataSet({ value: String(revision).padEnd(16_000, '.') }).at(revision * 5_000, {}, { revision }),
-  )
+  const updates = Array.from({ length: 60 }, (_, revision) => largeEvent(revision, revision * 5_000))
   const fullRoom = foldRoom(updates)
 
   const room = updates.reduce((state, update) => compactRoom(evolveRoom(state, [update])), foldRoom([]))
@@ -27,4 +26,24 @@ it('keeps few updates of large metadata in memory, and counts their bytes', () =
   expect(room.facts.length).toBeLessThan(9)
   expect(estimateRoomBytes(room)).toBeLessThan(160_000)
   expect(estimateRoomBytes(fullRoom)).toBeGreaterThan(60 * 16_000)
+})
+
+it('applies a slightly late event to a busy room with large metadata without loading its full history', () => {
+  const room = compactRoom(foldRoom(Array.from({ length: 1_200 }, (_, revision) => largeEvent(revision, revision * 500))))
+
+  expect(room.facts.length).toBeLessThan(25)
+  expect(evolveRoom(room, [largeEvent(1_200, 596_400)]).life).toEqual(room.life)
+})
+
+it('keeps a recent change that large metadata follows, so that a read that lags cannot reverse it', () => {
+  const room = compactRoom(
+    foldRoom([
+      created('anna', { roomName: 'a' }).at(0, {}, { revision: 0 }),
+      updated({ roomName: 'b' }).at(60_000, {}, { revision: 1 }),
+      ...[2, 3, 4, 5, 6, 7].map((revision) => largeEvent(revision, 60_000 + revision * 1_000)),
+    ]),
+  )
+  const read = { roomId: 'r', exists: true, info: { roomName: 'a' }, sentAt: at(68_000), knownRevision: 7, eventId: String }
+
+  expect(findReversedFields(room, read, 10_000)).toEqual(['roomName'])
 })
