@@ -19,8 +19,16 @@ export class FileTooLargeError extends Error {
  * @throws FileTooLargeError
  */
 export const readSmallFile = (path: PathLike): Buffer => {
-  using cleanup = new DisposableStack()
-  const descriptor = cleanup.adopt(openSync(path, 'r'), closeSync)
+  // The standalone verifier has this code, and runs on versions of Node that lack `DisposableStack`.
+  const descriptor = openSync(path, 'r')
+  try {
+    return readWithinLimit(descriptor)
+  } finally {
+    closeSync(descriptor)
+  }
+}
+
+const readWithinLimit = (descriptor: number): Buffer => {
   const chunks: Buffer[] = []
   for (let size = 0; size <= maxSmallFileMb * 1_000_000;) {
     const chunk = Buffer.alloc(bytesPerRead)
