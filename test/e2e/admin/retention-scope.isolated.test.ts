@@ -67,8 +67,8 @@ describe('retention for a room ID that is still in use', () => {
   })
   afterAll(() => world.close())
 
-  it('keeps expired data by default, and the doctor command reports that data', async () => {
-    await world.restart({ RETENTION_DAYS: '30' })
+  it('keeps expired data with RETENTION_SCOPE=rooms, and the doctor command reports that data', async () => {
+    await world.restart({ RETENTION_DAYS: '30', RETENTION_SCOPE: 'rooms' })
     await eventually(async () => (await get('/v1/status')).retention.rooms === 1)
     expect((await getLives('/v1/broadcasts?roomId=host')).toSorted()).toEqual([1, 2, 3, 4])
     expect(await runDoctorCheck()).toMatchObject([

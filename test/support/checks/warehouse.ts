@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import { Client, escapeIdentifier, types } from 'pg'
 import { createLedgerClient } from '#client'
 import { findLongestServingOwner, getKnownOwnerPeriods, onAirEventTypes, roomEventTypes } from '#room'
@@ -40,14 +41,12 @@ const normalizeRows = (rows: readonly object[]): string[] =>
     .map((row) => JSON.stringify(row, (_key, value) => normalizeValue(value)))
     .toSorted()
 
-/** Returns the tables after a sync, and what they should contain. It starts over if a background check has added an event meanwhile. */
+/** Returns the tables after a sync, and what they should contain. It starts over if background work has changed the ledger meanwhile. */
 export const syncAndReadTables = async (access: ServiceAccess, warehouse) => {
-  const client = createLedgerClient({ url: access.url, apiKey: access.secret })
-  const readEnd = async () => (await client.listEvents({ last: 1 })).events[0]?.id
-  const end = await readEnd()
+  const expected = await readExpectedTables(access)
   await warehouse.sync(access)
-  const result = { tables: await warehouse.readTables(), expected: await readExpectedTables(access) }
-  return end === (await readEnd()) ? result : syncAndReadTables(access, warehouse)
+  const tables = await warehouse.readTables()
+  return isDeepStrictEqual(expected, await readExpectedTables(access)) ? { tables, expected } : syncAndReadTables(access, warehouse)
 }
 
 /** Reads what the tables should contain. It uses the ordinary lists, rather than the requests that `sync` sends. */
