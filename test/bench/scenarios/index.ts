@@ -38,6 +38,7 @@ import { measureEventStoreSize, measureExpiredRooms } from './aged-eventstore.js
 import { measureGifts } from './gifts.js'
 import { measureGrowth } from './growth.js'
 import { measureLargeMetadata } from './large-metadata.js'
+import { measureManyGaps } from './many-gaps.js'
 import { measureManyRooms } from './many-rooms.js'
 import { measurePayStatement } from './pay-statement.js'
 
@@ -72,6 +73,7 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
   'aged-retention': measureAgedRetention,
   gifts: measureGifts,
   'pay-statement': measurePayStatement,
+  'many-gaps': measureManyGaps,
   'many-rooms': measureManyRooms,
   'eventstore-size': measureEventStoreSize,
   'expired-rooms': measureExpiredRooms,

@@ -160,6 +160,7 @@ export class CoverageReader<Store extends EventLog = EventLog> {
   /** @param writtenAfter A time on our clock at which the events did not exist yet. An earlier timestamp comes from a clock that is behind. */
   private apply(events: readonly RecordedEvent[], writtenAfter = -Infinity): void {
     const outageRecords: Outage[] = []
+    const statements: GapStatement[] = []
     for (const event of events) {
       const { stream, type, data, position, revision } = event
       const at = Date.parse(String(event.metadata['recordedAt']))
@@ -167,7 +168,7 @@ export class CoverageReader<Store extends EventLog = EventLog> {
       this.lastEvents.set(stream, event)
       if (type === 'GapObserved' && data['cause'] === 'resolved') {
         const { from, to, gaps = [] } = data as StoredResolution
-        this.storedStatements = [...this.storedStatements, { kind: 'resolved', from, to, gaps, at, position }]
+        statements.push({ kind: 'resolved', from, to, gaps, at, position })
       } else if (type === 'GapObserved') {
         const { from, to, cause, actualCause = cause, outage } = data as StoredGap
         if (outage) {
@@ -177,7 +178,7 @@ export class CoverageReader<Store extends EventLog = EventLog> {
           this.gaps.push(gap)
           this.recordingTimes.set(gap, at)
           if (actualCause === 'declared') {
-            this.storedStatements = [...this.storedStatements, { kind: 'declared', from, to, gaps: [], at, position }]
+            statements.push({ kind: 'declared', from, to, gaps: [], at, position })
           }
         }
       } else if (type === 'ReportsRequested') {
@@ -199,6 +200,9 @@ export class CoverageReader<Store extends EventLog = EventLog> {
           this.reports.set(id, { ...previous, run: { ...previous.run, until: at } })
         }
       }
+    }
+    if (statements.length > 0) {
+      this.storedStatements = [...this.storedStatements, ...statements]
     }
     if (outageRecords.length > 0) {
       this.storedOutages = mergeOutageRecords([...this.storedOutages, ...outageRecords])

@@ -1,5 +1,6 @@
 // What administrators have stated about the coverage: the gaps that they declared, and those that they resolved.
-import type { GapResolution, GapSpan, Requester, TimeSpan } from '#room'
+import { yieldIfBusy } from '#async'
+import { selectIntervalsWithin, type GapResolution, type GapSpan, type Requester, type TimeSpan } from '#room'
 import { bisectStream, type EventLog, type RecordedEvent } from '#store'
 import { accessLogStream } from '../common/streams.js'
 
@@ -27,24 +28,37 @@ export interface StatementEntry {
 /** The entry is written just before its statement, so only concurrent requests can come between them. */
 const maxEntriesSearched = 5_000
 
-const contains = (outer: TimeSpan, inner: TimeSpan): boolean => outer.from <= inner.from && inner.to <= outer.to
+interface GapStatements {
+  /** Oldest first. */
+  readonly declarations: readonly GapStatement[]
+  /** The first resolution that covers the gap. It ceases to count if the gap grows, or is declared again. */
+  resolution?: GapStatement
+}
 
-const listDeclarations = (gap: GapSpan, statements: readonly GapStatement[]): readonly GapStatement[] =>
-  gap.cause === 'declared' ? statements.filter((statement) => statement.kind === 'declared' && contains(gap, statement)) : []
+const sortByStart = <Span extends TimeSpan>(spans: readonly Span[]): readonly Span[] => spans.toSorted((a, b) => a.from - b.from)
 
-/** Returns the first resolution that covers a gap. It ceases to count if the gap grows, or is declared again. */
-const findResolution = (gap: GapSpan, statements: readonly GapStatement[]): GapStatement | undefined => {
-  const declaredAt = listDeclarations(gap, statements).at(-1)?.position ?? -1n
-  return statements.find(
-    ({ position, gaps }) => position > declaredAt && gaps.some((resolved) => contains(resolved, gap) && resolved.cause === gap.cause),
-  )
+/** Finds the statements about each gap, without comparing every pair. */
+const matchStatements = (gaps: readonly GapSpan[], statements: readonly GapStatement[]): ReadonlyMap<GapSpan, GapStatements> => {
+  const allDeclarations = sortByStart(statements.filter(({ kind }) => kind === 'declared'))
+  const listDeclarations = (gap: GapSpan): readonly GapStatement[] =>
+    gap.cause === 'declared' ? selectIntervalsWithin(allDeclarations, gap).toSorted((a, b) => Number(a.position - b.position)) : []
+  const matches = new Map(gaps.map((gap): [GapSpan, GapStatements] => [gap, { declarations: listDeclarations(gap) }]))
+  const sortedGaps = sortByStart(gaps)
+  for (const statement of statements) {
+    for (const gap of statement.gaps.flatMap((span) =>
+      selectIntervalsWithin(sortedGaps, span).filter(({ cause }) => cause === span.cause),
+    )) {
+      const match = matches.get(gap)!
+      if (statement.position > (match.declarations.at(-1)?.position ?? -1n)) {
+        match.resolution ??= statement
+      }
+    }
+  }
+  return matches
 }
 
 export const markResolvedGaps = (gaps: readonly GapSpan[], statements: readonly GapStatement[]): readonly GapSpan[] =>
-  gaps.map((gap) => {
-    const resolution = findResolution(gap, statements)
-    return resolution ? { ...gap, resolvedAt: resolution.at } : gap
-  })
+  Array.from(matchStatements(gaps, statements), ([gap, { resolution }]) => (resolution ? { ...gap, resolvedAt: resolution.at } : gap))
 
 /** Returns true for the access log entry of a declaration or a resolution. The guard's entry for the same request has no period. */
 export const isStatementEntry = ({ data }: Pick<RecordedEvent, 'data'>): boolean => {
@@ -76,10 +90,10 @@ export class StatementAuthors {
       }
       return entries.get(statement)
     }
-    return Array.fromAsync(gaps, async (gap): Promise<DescribedGap> => {
-      const declarations = await Array.fromAsync(listDeclarations(gap, statements), readOnce)
+    return Array.fromAsync(matchStatements(gaps, statements), async ([gap, match]): Promise<DescribedGap> => {
+      const declarations = await Array.fromAsync(match.declarations, readOnce)
       const reason = [...new Set(declarations.flatMap((entry) => entry?.query['reason'] ?? []))].join('; ') || undefined
-      const statement = gap.resolvedAt === undefined ? undefined : findResolution(gap, statements)
+      const statement = gap.resolvedAt === undefined ? undefined : match.resolution
       if (!statement) {
         return { ...gap, reason }
       }
@@ -90,6 +104,7 @@ export class StatementAuthors {
   }
 
   private async readEntry(statement: GapStatement): Promise<StatementEntry | undefined> {
+    await yieldIfBusy()
     if (!this.revisions.has(statement)) {
       this.revisions.set(statement, await this.findRevision(statement))
     }

@@ -41,3 +41,28 @@ export const overlapsAnyInterval = (merged: readonly Interval[], from: number, t
   }
   return false
 }
+
+/**
+ * Returns the intervals that lie wholly within `outer`.
+ * @param sorted Ordered by their start. They may overlap.
+ */
+export const selectIntervalsWithin = <Item extends Interval>(sorted: readonly Item[], outer: Interval): readonly Item[] => {
+  const first = countLeadingItems(sorted, ({ from }) => from < outer.from)
+  const end = countLeadingItems(sorted, ({ from }) => from <= outer.to)
+  return sorted.slice(first, end).filter(({ to }) => to <= outer.to)
+}
+
+/** Uses binary search, so the items that match must precede all others. */
+const countLeadingItems = <Item>(items: readonly Item[], matches: (item: Item) => boolean): number => {
+  let low = 0
+  let high = items.length
+  while (low < high) {
+    const middle = (low + high) >> 1
+    if (matches(items[middle]!)) {
+      low = middle + 1
+    } else {
+      high = middle
+    }
+  }
+  return low
+}
