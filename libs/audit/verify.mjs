@@ -1425,6 +1425,7 @@ var englishMessages = {
 	"other-archive": "{file} is packed with {format}, and only ZIP files can be opened here. Extract it, and verify the extracted files.",
 	"cannot-run": "The verifier cannot run here. Use a current browser, or Node 20 or later. ({why})",
 	unreadable: "{file} cannot be read. Choose it again.",
+	"line-too-long": "A line is larger than the limit of {limit} MiB, so the file is not an export as the ledger wrote it.",
 	"not-an-export": "{file} is not an NDJSON export. Other formats, such as CSV, cannot be verified. Export the events again as NDJSON."
 };
 /** @param catalog The messages of the target language. Defaults to English. */
@@ -5526,7 +5527,7 @@ var selectExportOrArchive = (files) => {
 };
 // libs/audit/src/export/verify/lines.ts
 /** The maximum line length, which bounds memory use. Lines in a valid export never exceed it. */
-var maxLineBytes = 268435456;
+var maxLineMib = 256;
 /**
 * Reads an export's lines as the ledger wrote them. It undoes the harmless changes that editors, shells, and email make to a file:
 * different line endings, a byte order mark, UTF-16 encoding, and trailing blank lines.
@@ -5594,7 +5595,10 @@ async function* normalizeLineEndings(chunks) {
 		yield asBytes(bytes.subarray(0, length));
 	}
 }
-/** Splits bytes into lines, keeping only the current line and chunk in memory. Reading stops at a line that is too long. */
+/**
+* Splits bytes into lines, keeping only the current line and chunk in memory.
+* @throws CannotVerifyError at a line that is too long
+*/
 async function* splitLines(chunks) {
 	let partialLine = [];
 	let length = 0;
@@ -5612,7 +5616,7 @@ async function* splitLines(chunks) {
 		}
 		if (from < bytes.length) partialLine.push(joinBytes([bytes.subarray(from)]));
 		length += bytes.length - from;
-		if (length > maxLineBytes) break;
+		if (length > maxLineMib * 1024 * 1024) throw new CannotVerifyError("line-too-long", { limit: maxLineMib });
 	}
 	if (length > 0) yield {
 		bytes: joinBytes(partialLine),
@@ -6228,6 +6232,7 @@ var messageCatalogs = {
 		"other-archive": "{file} 是 {format} 格式的压缩包，此处只能打开 ZIP 文件。请先解压，再验证解压出的文件。",
 		"cannot-run": "验证程序无法在此运行。请使用新版浏览器，或 Node 20 及以上版本。（{why}）",
 		unreadable: "无法读取 {file}。请重新选择文件。",
+		"line-too-long": "有一行超过了 {limit} MiB 的上限，因此该文件不是账本写出的原始导出。",
 		"not-an-export": "{file} 不是 NDJSON 导出。CSV 等其他格式无法验证。请重新导出为 NDJSON。"
 	}
 };

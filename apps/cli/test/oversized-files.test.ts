@@ -1,3 +1,4 @@
+import { generateKeyPairSync } from 'node:crypto'
 import { mkdtemp, rm, truncate, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -11,6 +12,8 @@ beforeAll(async () => {
   await writeFile(getPath('key'), 'secret')
   await writeFile(getPath('huge'), '')
   await truncate(getPath('huge'), 600_000_000)
+  await writeFile(getPath('export'), '{"roomLedgerExport":')
+  await truncate(getPath('export'), 600_000_000)
 })
 afterAll(() => rm(directory, { recursive: true }))
 
@@ -28,4 +31,20 @@ it.each([
   const { code, stderr } = await callProgram(args, {}, directory)
 
   expect([code, stderr]).toEqual([1, expect.stringContaining(`larger than the limit of ${limit} MB`)])
+})
+
+it('refuses a certificate file that is far too large', async () => {
+  const env = { EVENT_STORE_URL: `esdb://127.0.0.1:1?tlsCAFile=${getPath('huge')}`, SANDBOX: 'allow' }
+
+  const { code, stderr } = await callProgram(['erase', 'anna', '--reason', 'Request'], env, directory)
+
+  expect([code, stderr]).toEqual([1, expect.stringContaining('larger than the limit of 16 MB')])
+})
+
+it('stops verifying at a line that is far too long', async () => {
+  await writeFile(getPath('public.pem'), generateKeyPairSync('ed25519').publicKey.export({ type: 'spki', format: 'pem' }))
+
+  const { code, stderr } = await callProgram(['verify', getPath('export'), '--key', getPath('public.pem')], {}, directory)
+
+  expect([code, stderr]).toEqual([2, expect.stringContaining('larger than the limit of 256 MiB')])
 })

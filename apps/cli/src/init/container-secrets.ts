@@ -1,6 +1,7 @@
 // With Docker Compose and EventStoreDB, the signing key and the store's certificates are in one directory that every instance mounts.
-import { chownSync, readdirSync, readFileSync, statSync } from 'node:fs'
+import { chownSync, readdirSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
+import { readSmallFile } from '#files'
 import { syncOwnership } from '../common/file-ownership.js'
 import { getErrorCode, printError, UserError } from '../common/run-command.js'
 
@@ -15,7 +16,7 @@ export const readCertificateFiles = (connectionString: string): ReadonlyMap<stri
   new Map(
     connectionString.matchAll(fileOptionPattern).map(([, option, file]) => {
       try {
-        return [toCopyPath(option!), readFileSync(file!)]
+        return [toCopyPath(option!), readSmallFile(file!)]
       } catch (error) {
         throw new UserError(`--event-store: the file in ${option} cannot be read (${getErrorCode(error)}), so nothing was written.`)
       }

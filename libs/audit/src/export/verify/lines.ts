@@ -1,5 +1,6 @@
 import { getBOMEncoding } from '@exodus/bytes/encoding-browser.js'
 import { encodeUtf8, joinBytes, asBytes, type Bytes } from '#audit/crypto'
+import { CannotVerifyError } from './input-file.js'
 
 /** A line of a file, without the line break. */
 export interface RawLine {
@@ -9,7 +10,7 @@ export interface RawLine {
 }
 
 /** The maximum line length, which bounds memory use. Lines in a valid export never exceed it. */
-const maxLineBytes = 256 * 1024 * 1024
+const maxLineMib = 256
 
 /**
  * Reads an export's lines as the ledger wrote them. It undoes the harmless changes that editors, shells, and email make to a file:
@@ -92,7 +93,10 @@ async function* normalizeLineEndings(chunks: AsyncIterable<Bytes>): AsyncGenerat
   }
 }
 
-/** Splits bytes into lines, keeping only the current line and chunk in memory. Reading stops at a line that is too long. */
+/**
+ * Splits bytes into lines, keeping only the current line and chunk in memory.
+ * @throws CannotVerifyError at a line that is too long
+ */
 export async function* splitLines(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<RawLine> {
   let partialLine: Bytes[] = []
   let length = 0
@@ -110,8 +114,8 @@ export async function* splitLines(chunks: AsyncIterable<Uint8Array>): AsyncGener
       partialLine.push(joinBytes([bytes.subarray(from)]))
     }
     length += bytes.length - from
-    if (length > maxLineBytes) {
-      break
+    if (length > maxLineMib * 1024 * 1024) {
+      throw new CannotVerifyError('line-too-long', { limit: maxLineMib })
     }
   }
   if (length > 0) {

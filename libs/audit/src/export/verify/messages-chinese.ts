@@ -231,5 +231,6 @@ export const chineseMessages: VerifierMessageCatalog = {
   'other-archive': '{file} 是 {format} 格式的压缩包，此处只能打开 ZIP 文件。请先解压，再验证解压出的文件。',
   'cannot-run': '验证程序无法在此运行。请使用新版浏览器，或 Node 20 及以上版本。（{why}）',
   unreadable: '无法读取 {file}。请重新选择文件。',
+  'line-too-long': '有一行超过了 {limit} MiB 的上限，因此该文件不是账本写出的原始导出。',
   'not-an-export': '{file} 不是 NDJSON 导出。CSV 等其他格式无法验证。请重新导出为 NDJSON。',
 }

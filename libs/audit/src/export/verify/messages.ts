@@ -267,6 +267,7 @@ export const englishMessages = {
   'other-archive': '{file} is packed with {format}, and only ZIP files can be opened here. Extract it, and verify the extracted files.',
   'cannot-run': 'The verifier cannot run here. Use a current browser, or Node 20 or later. ({why})',
   unreadable: '{file} cannot be read. Choose it again.',
+  'line-too-long': 'A line is larger than the limit of {limit} MiB, so the file is not an export as the ledger wrote it.',
   'not-an-export': '{file} is not an NDJSON export. Other formats, such as CSV, cannot be verified. Export the events again as NDJSON.',
 } as const
 

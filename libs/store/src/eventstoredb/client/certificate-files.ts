@@ -1,6 +1,7 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { readSmallFile } from '#files'
 import { decodeText, findEncodingProblem } from '#formats'
 
 export class CertificateEncodingError extends Error {
@@ -12,12 +13,12 @@ const fileOptionPattern = /([?&](?:tlsCAFile|userCertFile|userKeyFile)=)([^&]+)/
 /**
  * Calls `createClient` with a connection string in which each certificate or key file that is not plain UTF-8 is replaced by a temporary
  * copy that is. The client reads these files itself when it is created, and cannot decode UTF-16.
- * @throws CertificateEncodingError
+ * @throws CertificateEncodingError, FileTooLargeError
  */
 export const withUtf8CertificateFiles = <Client>(connectionString: string, createClient: (connectionString: string) => Client): Client => {
   let directory: string | undefined
   const convertFile = (option: string, prefix: string, file: string, offset: number): string => {
-    const bytes = existsSync(file) ? readFileSync(file) : Buffer.alloc(0)
+    const bytes = existsSync(file) ? readSmallFile(file) : Buffer.alloc(0)
     const text = decodeText(bytes)
     if (text.includes('\0')) {
       throw new CertificateEncodingError(`${file} ${findEncodingProblem(text)}`)

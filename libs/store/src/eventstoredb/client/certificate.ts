@@ -1,7 +1,7 @@
-import { readFileSync } from 'node:fs'
 import { connect, type PeerCertificate, type TLSSocket } from 'node:tls'
-import { toServerName } from './server-name.js'
+import { readSmallFile } from '#files'
 import { decodeText } from '#formats'
+import { toServerName } from './server-name.js'
 
 const handshakeTimeoutMs = 3_000
 
@@ -18,7 +18,7 @@ export const diagnoseCertificates = async (connectionString: string): Promise<st
     return undefined
   }
   const caFile = options.get('tlscafile')
-  const ca = caFile === undefined ? undefined : decodeText(readFileSync(caFile))
+  const ca = caFile === undefined ? undefined : decodeText(readSmallFile(caFile))
   for (const host of hosts.split(',')) {
     const [, hostname = '', port = '2113'] = /^\[?(.*?)\]?(?::(\d+))?$/.exec(host) ?? []
     const problem = await diagnoseHost(hostname, Number(port), ca)

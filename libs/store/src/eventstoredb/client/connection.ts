@@ -5,6 +5,7 @@ import { disableGrpcCompression } from './compression.js'
 import { enableGrpcConnectionTimeouts } from './connection-timeouts.js'
 import { disableGrpcSniForIpAddresses } from './server-name.js'
 import { ServerGuard } from './server-guard.js'
+import { FileTooLargeError } from '#files'
 import { CertificateEncodingError, withUtf8CertificateFiles } from './certificate-files.js'
 
 /** The connection string is unusable. The message explains why, and never contains the password. */
@@ -144,6 +145,9 @@ const createClient = (connectionString: string, logger?: Logger): EventStoreDBCl
   } catch (error) {
     if (error instanceof CertificateEncodingError) {
       throw createInvalidError(error.message)
+    }
+    if (error instanceof FileTooLargeError) {
+      throw createInvalidError(`the file in tlsCAFile, userCertFile, or userKeyFile is ${error.code}`)
     }
     // The client's message is not passed on, because it may quote the connection string and its password.
     const isFileError = error instanceof Error && error.message.includes('certificate')
