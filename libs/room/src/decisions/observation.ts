@@ -4,6 +4,7 @@ import { getFieldsConfirmedBy, isOperationOpen, type Operation } from '../attrib
 import { decideOkFindings, selectOperationsWithOk } from './decide-ok-findings.js'
 import { decideVendorEvent, ledgerActor, toProvisionalFact, type UncommittedRoomEvent } from './decide-vendor-event.js'
 import { computeOccurredAfter, type UnchangedRoomObservation } from './occurred-after.js'
+import { withoutFields, type RoomField } from './recent-callbacks.js'
 import { needsReconciliation } from './reconciliation-needs.js'
 import { decideEarlierLifeStart } from './reopened-room.js'
 import { getEarliestReadTime, getLatestReadTime, isKnownBeforeRead, isNewerRoom, isReadOvertaken, type Observation } from './room-read.js'
@@ -167,7 +168,12 @@ const decideCheckFacts = (state: RoomState, observation: Observation): readonly 
   const operation = state.operations.find((candidate) => candidate.operationId === operationId)
   const occurredAt = getCheckEventTime(state, observation)
   const concurrentFacts = hasPassedGracePeriod ? [] : state.facts.filter((fact) => !isKnownBeforeRead(observation, fact))
-  if (concurrentFacts.some((fact) => fact.metadata.occurredAt <= occurredAt && contradicts(observation, fact))) {
+  if (
+    contradictsOutcome(
+      observation,
+      concurrentFacts.filter(({ metadata }) => metadata.occurredAt <= occurredAt),
+    )
+  ) {
     return []
   }
   return deriveFacts(state, observation, concurrentFacts).flatMap((fact) => {
@@ -180,6 +186,17 @@ const decideCheckFacts = (state: RoomState, observation: Observation): readonly 
       ...(resolvesOperation && { operationId: operation.operationId }),
     })
   })
+}
+
+/** True if the read contradicts one of the facts in a value that no later one has replaced. */
+const contradictsOutcome = (observation: Observation, facts: readonly RecordedFact[]): boolean =>
+  facts.some((fact, index) => contradicts(withoutFields(observation, facts.slice(index + 1).flatMap(listChangedFields)), fact))
+
+const listChangedFields = (fact: Fact): readonly RoomField[] => {
+  if (fact.type === 'OwnerChanged') {
+    return ['owner']
+  }
+  return fact.type === 'RoomUpdated' ? (Object.keys(withoutUnknownSeatMode(fact.data.info)) as RoomField[]) : []
 }
 
 /** True for a change whose new values the read has. A slow read can show one that happened after it began. */

@@ -136,6 +136,14 @@ describe('a reconciliation check that resolves an operation', () => {
     expect(decided).toMatchObject([{ event: { type: 'RoomObserved' }, metadata: { occurredAt: at(900_201) } }])
   })
 
+  it('is stored if it shows the last of two changes during its read', () => {
+    const changed = room.and(updated({ roomName: 'b' }).at(900_100), updated({ roomName: 'c' }).at(900_200))
+
+    const { decided } = changed.when(decideCheck({ owner: 'ben', info: { roomName: 'c' }, knownRevision: room.state.factRevision }))
+
+    expect(decided.map(({ event }) => event.type)).toEqual(['OwnerChanged', 'RoomObserved'])
+  })
+
   it('links its RoomUpdated and RoomObserved events to an update command for which no callback arrived', () => {
     const earlierCheck = observed(true, 'anna', { notice: 'before' }).at(500)
     const { decided, operation } = resolveOperation([earlierCheck, buildRequest('RoomUpdateRequested', { notice: 'n' }), accepted('op')], {
