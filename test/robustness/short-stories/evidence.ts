@@ -67,3 +67,11 @@ export const hasUnseenReopening = ({ steps }: PlayedStory): boolean => {
   const changes = steps.filter(({ hadEffect }) => hadEffect)
   return changes.some((played, index) => played.step.kind === 'open' && isLost(played) && isLost(changes[index - 1]))
 }
+
+/** True if a host opened and ended a broadcast of which nothing was shown. The next one then gets its number. */
+export const hasUnseenBroadcast = ({ steps, readTimes }: PlayedStory): boolean =>
+  steps.slice(1).some((end, index) => {
+    const start = steps[index]
+    const wasRead = readTimes.some((time) => start.at < time && time < end.at)
+    return start.step.kind === 'open' && end.step.kind === 'end' && end.step.who === 'host' && isLost(start) && isLost(end) && !wasRead
+  })

@@ -3,6 +3,7 @@ import { expect } from 'vitest'
 import {
   getTrueValue,
   hasLoss,
+  hasUnseenBroadcast,
   hasUnseenReopening,
   isConcernedByLoss,
   isLost,
@@ -72,7 +73,7 @@ const judgeCallback = (played: PlayedStory, step: PlayedStep, number: number): s
     return []
   }
   const entry = findCallback(played, step)
-  const tookEffect = entry && !entry.afterDestroy && (entry.life === step.life || hasUnseenReopening(played))
+  const tookEffect = entry && !entry.afterDestroy && (entry.life === step.life || hasUnseenReopening(played) || hasUnseenBroadcast(played))
   const isMiscredited = entry && entry.operationId !== step.operationId && !mayBeWrong(played, entry.attribution)
   return [
     !tookEffect && `callback ${number} is not in its broadcast`,

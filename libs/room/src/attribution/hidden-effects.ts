@@ -11,7 +11,7 @@ import { estimateErrorMs, getVendorRequestTime } from '../time/vendor-time.js'
 /** A read of the room, and what the ledger knows beside it. */
 interface Situation extends Pick<KnownRoom, 'facts' | 'operations'> {
   readonly observed: ObservedRoom
-  /** True if the read shows that the room which the ledger has open is gone. */
+  /** True if the read shows that the room which the request went to is gone. */
   readonly hasEnded: boolean
 }
 
@@ -22,7 +22,7 @@ interface Situation extends Pick<KnownRoom, 'facts' | 'operations'> {
 export const seemsIgnored = (operation: Operation, { facts, operations, observed, hasEnded }: Situation): boolean => {
   const fields = getUnexplainedFields(operation, observed, operations)
   if (!setsValues(operation)) {
-    return fields.length > 0
+    return fields.length > 0 && !(operation.kind === 'destroy-room' && hasEnded)
   }
   const laterFacts = facts.filter((fact) => !precedesRequest(fact, operation, operations) && mayFollowRequest(fact, operation))
   const end = laterFacts.findIndex(({ type }) => type === 'RoomDestroyed' || type === 'RoomCreated')

@@ -9,7 +9,7 @@ import { getFieldsConfirmedBy, setsValues, sharesField, type Operation } from '.
 import { decideVendorEvent, ledgerActor, type IncomingFact, type UncommittedRoomEvent } from './decide-vendor-event.js'
 import { computeOccurredAfter } from './occurred-after.js'
 import { findFirstFactOfOpenLife } from './recreated-room.js'
-import { isNewerRoom, type Observation } from './room-read.js'
+import { isCreatedAfterRequest, type Observation } from './room-read.js'
 import { isSameValue, withoutUnknownSeatMode } from '../events/compare-values.js'
 import type { Fact, OperationParameters, RecordedFact } from '../events/events.js'
 import { isOkFinding } from '../events/ok-finding.js'
@@ -20,7 +20,7 @@ import { estimateErrorMs, getVendorRequestTime, toVendorTime } from '../time/ven
 
 /** True if the room is not as an accepted operation requested, and nothing hides its effect. */
 export const isIgnoredByVendor = (state: RoomState, operation: Operation, observed: Observation): boolean =>
-  seemsIgnored(operation, { ...state, observed, hasEnded: !observed.exists || isNewerRoom(state, observed) })
+  seemsIgnored(operation, { ...state, observed, hasEnded: !observed.exists || isCreatedAfterRequest(state, operation, observed) })
 
 const awaitsOkFinding = ({ kind, status, hasCallback, hasOkFinding }: Operation): boolean =>
   status === 'accepted' && kind !== 'create-room' && !hasCallback && !hasOkFinding
@@ -79,7 +79,7 @@ export const decideOkFindings = (
       : []
   const fact =
     operation.kind === 'destroy-room'
-      ? findBreak(state, operation, occurredAt, roomAtOk.life !== undefined)
+      ? findBreak(state, operation, occurredAt, roomAtOk.life !== undefined, observation)
       : findAcceptedValues(roomAtOk, operation, withoutConcurrentValues(state, operation), observation, isContradicted)
   return [...lifeStart, ...(fact ? decide('OK', fact, { occurredAt, operationId }) : [])]
 }
@@ -149,12 +149,18 @@ const dateLifeStart = (
  * An accepted destroy needs a finding only if its life seems to go on. The room was then either opened again unseen, or never destroyed.
  * Otherwise, the check or the next create ends the life within bounds.
  */
-const findBreak = (state: RoomState, operation: Operation, okTime: string, isRoomKnown: boolean): Fact | undefined => {
+const findBreak = (
+  state: RoomState,
+  operation: Operation,
+  okTime: string,
+  isRoomKnown: boolean,
+  { exists }: Observation,
+): Fact | undefined => {
   const concurrentCallbacks = findConcurrentCallbacks(state, operation)
   const next = state.facts.find(({ metadata }) => metadata.occurredAt > okTime)
   const isEndedNext = next?.type === 'RoomCreated' || (next?.type === 'RoomDestroyed' && next.metadata.source === 'reconciliation')
   const hasLaterOk = getLaterCommands(operation, state.operations).some((later) => setsValues(later) && later.vendor?.errorCode === 0)
-  const seemsToGoOn = hasLaterOk || (next !== undefined && !isEndedNext)
+  const seemsToGoOn = hasLaterOk || (next ? !isEndedNext : exists)
   const isReported = concurrentCallbacks.some(({ type }) => type === 'RoomDestroyed')
   return isRoomKnown && seemsToGoOn && !isReported ? { type: 'RoomObserved', data: { roomId: operation.roomId, exists: false } } : undefined
 }

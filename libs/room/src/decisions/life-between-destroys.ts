@@ -1,14 +1,22 @@
 /**
- * Two destroy callbacks that are over 5 s apart enclose a life whose create callback is missing. The timeline finds such a life by itself
- * only beyond 60 s, because stored lives must keep their numbers. A shorter one gets a `RoomObserved` when its callbacks are appended.
+ * If a destroy callback follows the end of a life by over 5 s, they enclose a life whose create callback is missing. The timeline finds such
+ * a life by itself only beyond 60 s, because stored lives must keep their numbers. A shorter one gets a `RoomObserved` when its callbacks
+ * are appended.
  */
 import { decideVendorEvent, ledgerActor, toProvisionalFact, type UncommittedRoomEvent } from './decide-vendor-event.js'
-import type { RecordedFact } from '../events/events.js'
+import { isImported, type RecordedFact } from '../events/events.js'
 import { isFact } from '../events/fact-types.js'
 import { getInitialLifecycle } from '../state/emptied-lives.js'
 import { FullHistoryRequiredError, type RoomState } from '../state/room-state.js'
 import { sameEndToleranceMs } from '../time/lost-lives.js'
-import { addMilliseconds, buildRoomTimeline, summarizeFact, type FactSummary, type RoomTimelineEntry } from '../time/timeline.js'
+import {
+  addMilliseconds,
+  buildRoomTimeline,
+  isDestroyEventFromReconciliation,
+  summarizeFact,
+  type FactSummary,
+  type RoomTimelineEntry,
+} from '../time/timeline.js'
 import { clockToleranceMs } from '../time/vendor-time.js'
 
 const isTimedDestroy = ({ type, source, timeSource }: FactSummary): boolean =>
@@ -67,8 +75,8 @@ const findFirstFacts = (timeline: readonly Entry[], newFacts: ReadonlySet<Record
   let end: Entry | undefined
   let factsSinceEnd: Entry[] = []
   for (const entry of timeline) {
-    const { fact, summary, at, afterDestroy } = entry
-    if (end && isTimedDestroy(summary) && isShortLife(end.at, at)) {
+    const { fact, summary, afterDestroy } = entry
+    if (end && isTimedDestroy(summary) && isShortLife(end, entry)) {
       const [first = entry] = factsSinceEnd
       const hasLaterStart = factsSinceEnd.some((other) => isLifeStart(other.fact)) && newFacts.has(first.fact)
       const needsStart = hasLaterStart || newFacts.has(end.fact) || newFacts.has(fact)
@@ -78,7 +86,7 @@ const findFirstFacts = (timeline: readonly Entry[], newFacts: ReadonlySet<Record
       end = entry
       factsSinceEnd = []
     } else if (summary.type === 'RoomDestroyed' && !afterDestroy) {
-      end = isTimedDestroy(summary) ? entry : undefined
+      end = isTimedDestroy(summary) || isDestroyEventFromReconciliation(summary) ? entry : undefined
       factsSinceEnd = []
     } else if (summary.type === 'RoomCreated' || (summary.exists === true && !isLifeStart(fact))) {
       end = undefined
@@ -91,7 +99,19 @@ const findFirstFacts = (timeline: readonly Entry[], newFacts: ReadonlySet<Record
   return firstFacts
 }
 
-const isShortLife = (endedAt: string, endedAgainAt: string): boolean => {
-  const ms = Date.parse(endedAgainAt) - Date.parse(endedAt)
-  return ms > clockToleranceMs && ms <= sameEndToleranceMs
+const isShortLife = (end: Entry, nextEnd: Entry): boolean => {
+  const endedAgainAt = Date.parse(nextEnd.at)
+  return endedAgainAt - getLatestEndTime(end, nextEnd.fact) > clockToleranceMs && endedAgainAt - Date.parse(end.at) <= sameEndToleranceMs
+}
+
+/**
+ * A check's time is the earliest possible one, but its read was over when it was recorded. The callback tells how the vendor's clock
+ * differed from ours, unless it was imported.
+ */
+const getLatestEndTime = ({ fact, summary, at }: Entry, callback: RecordedFact): number => {
+  if (isTimedDestroy(summary)) {
+    return Date.parse(at)
+  }
+  const recordedAt = Date.parse(fact.metadata.recordedAt) + (callback.metadata.clockOffsetMs ?? 0)
+  return isImported(callback) ? Infinity : Math.max(Date.parse(at), recordedAt)
 }

@@ -7,7 +7,15 @@ import { computeOccurredAfter, type UnchangedRoomObservation } from './occurred-
 import { withoutFields, type RoomField } from './recent-callbacks.js'
 import { needsReconciliation } from './reconciliation-needs.js'
 import { decideEarlierLifeStart } from './reopened-room.js'
-import { getEarliestReadTime, getLatestReadTime, isKnownBeforeRead, isNewerRoom, isReadOvertaken, type Observation } from './room-read.js'
+import {
+  getEarliestReadTime,
+  getLatestReadTime,
+  isCreatedAfterRequest,
+  isKnownBeforeRead,
+  isNewerRoom,
+  isReadOvertaken,
+  type Observation,
+} from './room-read.js'
 import { contradicts, getSharedFields, isSameValue, withoutUnknownSeatMode } from '../events/compare-values.js'
 import { matchesErasedValue } from '../events/erased-values.js'
 import type { Fact, RecordedFact, RoomInfo } from '../events/events.js'
@@ -22,7 +30,7 @@ import {
   maxTimestamp,
   maxVendorClockLeadMs,
 } from '../time/timeline.js'
-import { estimateErrorMs, getVendorRequestTime } from '../time/vendor-time.js'
+import { estimateErrorMs } from '../time/vendor-time.js'
 
 /**
  * Decides what to store for a reconciliation check: the OKs of commands whose callbacks are missing, an event for each other change that no
@@ -100,15 +108,12 @@ const decideLostLifeChange = (state: RoomState, observation: Observation): reado
   ]
 }
 
-/** True for an accepted destroy if the vendor's room was created after it. That room's existence does not contradict the destroy. */
-export const isDestroyProvenBy = (state: RoomState, operation: Operation, observation: Observation): boolean => {
-  const { createdAt } = observation
-  if (operation.kind !== 'destroy-room' || operation.status !== 'accepted' || createdAt === undefined) {
-    return false
-  }
-  // `CreateTime` is rounded down to a whole second.
-  return getVendorRequestTime(operation) < addMilliseconds(createdAt, 1000) && isNewerRoom(state, observation)
-}
+/** True for an accepted destroy of the open life, if the vendor's room was created after it. */
+export const isDestroyProvenBy = (state: RoomState, operation: Operation, observation: Observation): boolean =>
+  operation.kind === 'destroy-room' &&
+  operation.status === 'accepted' &&
+  isNewerRoom(state, observation) &&
+  isCreatedAfterRequest(state, operation, observation)
 
 /** `CreateTime` is rounded down, so a check in that second can still have seen the previous life. It counts from just before that life's end. */
 const moveBeforeCreateTime = (check: UnchangedRoomObservation | undefined, createdAt: string): UnchangedRoomObservation | undefined => {
@@ -168,12 +173,8 @@ const decideCheckFacts = (state: RoomState, observation: Observation): readonly 
   const operation = state.operations.find((candidate) => candidate.operationId === operationId)
   const occurredAt = getCheckEventTime(state, observation)
   const concurrentFacts = hasPassedGracePeriod ? [] : state.facts.filter((fact) => !isKnownBeforeRead(observation, fact))
-  if (
-    contradictsOutcome(
-      observation,
-      concurrentFacts.filter(({ metadata }) => metadata.occurredAt <= occurredAt),
-    )
-  ) {
+  const factsBeforeCheck = concurrentFacts.filter(({ metadata }) => metadata.occurredAt <= occurredAt)
+  if (contradictsOutcome(observation, factsBeforeCheck)) {
     return []
   }
   return deriveFacts(state, observation, concurrentFacts).flatMap((fact) => {

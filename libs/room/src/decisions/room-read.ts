@@ -1,10 +1,11 @@
 /** A read of a room from the vendor, and how its time relates to the ledger's events. */
 import type { UnchangedRoomObservation } from './occurred-after.js'
-import { wasRecreated, type CreateTimes } from './recreated-room.js'
+import { findFirstFactOfOpenLife, wasRecreated, type CreateTimes } from './recreated-room.js'
 import type { ObservedRoom } from '../events/compare-values.js'
 import type { RecordedFact } from '../events/events.js'
 import type { RoomState } from '../state/room-state.js'
-import { isPlausibleTime } from '../time/timeline.js'
+import { addMilliseconds, isPlausibleTime } from '../time/timeline.js'
+import { getVendorRequestTime, type RequestTimes } from '../time/vendor-time.js'
 
 /** When the vendor was read. */
 export interface ReadTimes {
@@ -55,4 +56,21 @@ export interface Observation extends ObservedRoom, CreateTimes, ReadTimes {
 export const isNewerRoom = (state: RoomState, observation: Observation): boolean => {
   const { createdAt } = observation
   return createdAt !== undefined && isPlausibleTime(createdAt, getEarliestReadTime(observation)) && wasRecreated(state, observation)
+}
+
+/** True if the vendor's room was created after a request, which therefore went to an earlier one. */
+export const isCreatedAfterRequest = (state: RoomState, request: RequestTimes, observation: Observation): boolean => {
+  const { createdAt } = observation
+  if (createdAt === undefined || !isPlausibleTime(createdAt, getEarliestReadTime(observation))) {
+    return false
+  }
+  // `CreateTime` is rounded down to a whole second.
+  const mayBeLater = getVendorRequestTime(request) < addMilliseconds(createdAt, 1000)
+  return mayBeLater && (!hasOpenLifeFrom(state, request) || wasRecreated(state, observation))
+}
+
+/** True if the ledger has an open life, unless only a check after the request found it. */
+const hasOpenLifeFrom = (state: RoomState, { requestedAt }: RequestTimes): boolean => {
+  const { source, recordedAt = '' } = findFirstFactOfOpenLife(state)?.metadata ?? {}
+  return state.life?.status === 'active' && !(source === 'reconciliation' && recordedAt > requestedAt && !state.snapshot)
 }
