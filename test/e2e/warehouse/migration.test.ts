@@ -56,6 +56,15 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'the migration of the table
     expect(await warehouse.readHostDays(...week)).toEqual(await readPayStatement(world, ...week))
   })
 
+  it("does not take an analyst's table for its own after sync_state was emptied", async () => {
+    await using warehouse = await openReleasedWarehouse('emptied')
+    await warehouse.query(`TRUNCATE sync_state; CREATE TABLE operations AS SELECT 'ours' AS room_id`)
+
+    expect(await warehouse.run(world)).toMatchObject({ code: 1, output: expect.stringContaining('this command does not maintain it') })
+
+    expect(await warehouse.query('TABLE operations')).toEqual([{ room_id: 'ours' }])
+  })
+
   it("comments every table and column, and keeps an analyst's comments", async () => {
     await using warehouse = await openReleasedWarehouse('commented')
     await warehouse.query(`COMMENT ON TABLE rooms IS 'Ours'; COMMENT ON COLUMN rooms.owner IS 'Ours'`)

@@ -72,12 +72,12 @@ const recreateState = async (database: Database): Promise<StoredState> => {
   return readState(database)
 }
 
-/** A migration that adds a table or a column fails if it runs twice. Any other migration can run again. */
+/** A migration that cannot run twice begins by adding a column to one of our tables. An existing table could be someone else's. */
 const isApplied = async (database: Database, migration: string): Promise<boolean> => {
   await database.query('SAVEPOINT trial')
   const errorCode = await database.query(migration).then(() => undefined, getErrorCode)
   await database.query('ROLLBACK TO SAVEPOINT trial')
-  return errorCode === duplicateTable || errorCode === duplicateColumn
+  return errorCode === duplicateColumn
 }
 
 /** After a complete load, these tables are empty only if someone emptied them, or if the ledger has no rooms and costs nothing to load. */
