@@ -1,3 +1,4 @@
+import { yieldIfBusy } from '#async'
 import { getRoomIdOfStream, roomStreamPrefix } from '#room'
 import type { EventLog, EventReplacement, RecordedEvent } from '#store'
 import { accessLogStream } from '../common/streams.js'
@@ -51,6 +52,8 @@ const selectRevisions = (
 
 /** @throws StoreUnavailableError */
 export const openErasableStream = async (log: EventLog, stream: string, options: OpenOptions): Promise<ErasableStream> => {
+  // On SQLite, reading a short stream never waits, and an account can have thousands of them.
+  await yieldIfBusy()
   const { eraser, scan, findsBlockers } = options
   const roomId = getRoomIdOfStream(stream)
   const isForeign = await isForeignStream(log, stream)

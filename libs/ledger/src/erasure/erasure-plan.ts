@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
+import { yieldIfBusy } from '#async'
 import { isAuditedStream } from '#audit'
 import { getRoomIdOfStream, onAirStreamPrefix } from '#room'
 import { StoreUnavailableError, type EventStore, type RecordedEvent } from '#store'
@@ -187,6 +188,7 @@ export class ErasurePlanner {
     const newMatches = await this.scan(subject, createEmptyScan(plan.scan.position))
     isCurrent &&= !newMatches.streams.values().some((stream) => getRoomIdOfStream(stream) !== undefined)
     for (const [stream, revision] of plan.renamedStreams) {
+      await yieldIfBusy()
       isCurrent &&= (await readLastVisibleEvent(this.#store, stream))?.revision === revision
     }
     return isCurrent ? plan : this.plan(subject, { earlierScan: plan.scan, holdMatcher })

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto'
+import { yieldIfBusy } from '#async'
 import { getRoomIdOfStream, roomStreamPrefix } from '#room'
 import { readFirstOwnEvent, type EventStore, type EventReplacement } from '#store'
 import { getIdempotencyStreamName, erasedRequestHash } from '../operations/idempotency.js'
@@ -87,6 +88,7 @@ export const replaceAccountInStreams = async (store: EventStore, pending: Pendin
   const hasAlias = (stream: string): number => Number(stream.includes(pending.alias))
   let streams: string[] = []
   for (const stream of sortStreamsForErasure([...scan.streams].toSorted((a, b) => hasAlias(a) - hasAlias(b)))) {
+    await yieldIfBusy()
     if (!(await isNewRoomStream(store, stream, pending))) {
       streams.push(stream)
     }

@@ -11,7 +11,7 @@ import {
   type RecordedEvent,
 } from '#store'
 import { onAirStreamPrefix, parseOnAirStreamName, roomStreamPrefix, toRoomStreamName } from '#room'
-import { mapWithoutBlocking } from '#async'
+import { mapWithoutBlocking, yieldIfBusy } from '#async'
 import { toMerkleLeaf } from '#audit'
 import { deriveId, createApiClientEventMetadata, type EnvelopeContext } from '../common/envelope.js'
 import { erasuresStream } from '../common/streams.js'
@@ -100,6 +100,8 @@ export class ErasureRecorder {
     const { erasureId, isResumed } = options
     const counts = { streams: new Set<string>(), events: 0 }
     for (const [recordStream, streams] of Map.groupBy(job.streams, getErasureRecordStream)) {
+      // A room that an earlier attempt has recorded needs no append, so nothing else would yield.
+      await yieldIfBusy()
       const isInRoom = recordStream !== erasuresStream
       const target = isInRoom && (await isForeignStream(this.#store, recordStream)) ? getSubstituteStream(erasureId) : recordStream
       const recordedHashes = isResumed ? await this.#readRecordedHashes(target, erasureId) : new Set()

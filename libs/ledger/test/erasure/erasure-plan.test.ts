@@ -1,5 +1,5 @@
 import fc from 'fast-check'
-import { describe, expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { isRoomNotFound } from '#live-engine'
 import { foldRoom, readRoomEvents } from '#room'
 import type { RecordedEvent } from '#store'
@@ -8,6 +8,7 @@ import { foldRoomWithoutBlocking } from '../../src/erasure/fold-without-blocking
 import { assignNewIds } from '../../src/erasure/rules/event-ids.js'
 import { analyzeOwnership } from '../../src/erasure/rules/ownership.js'
 import { arbitraryDisturbedRooms } from '../rooms/disturbed-rooms.js'
+import { createStepCounter } from './step-counter.js'
 
 const at = (second: number): string => new Date(Date.UTC(2026, 2, 26) + second * 1_000).toISOString()
 
@@ -41,21 +42,6 @@ describe('foldRoomWithoutBlocking', () => {
 
 describe('planning an erasure in a room with 3,000 events', () => {
   const eventCount = 3_000
-
-  /** Counts steps of work in each turn of the event loop. Each step takes at least 0.05 ms, so even a fast machine has to yield. */
-  const createStepCounter = () => {
-    const stepsPerTurn = [0]
-    let timer = setImmediate(function startTurn() {
-      stepsPerTurn.unshift(0)
-      timer = setImmediate(startTurn)
-    })
-    onTestFinished(() => clearImmediate(timer))
-    const countStep = (): void => {
-      stepsPerTurn[0]! += 1
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 0.05)
-    }
-    return { countStep, stepsPerTurn }
-  }
 
   it('folds only a few facts in each turn of the event loop', async () => {
     const { countStep, stepsPerTurn } = createStepCounter()
