@@ -173,6 +173,25 @@ it.each([
   expect(stderr).not.toContain('anna')
 })
 
+it.each([
+  ['Erasing', []],
+  ['Checking', ['--dry-run']],
+])('shows the progress of a list as "%s"', async (step, flags) => {
+  const { directory, run } = createLedger()
+  writeFileSync(
+    join(directory, 'callbacks'),
+    [buildOwnerChange('a', 'anna', 1774546156000), buildOwnerChange('b', 'dora', 1774546157000)].join('\n'),
+  )
+  await run('import', 'callbacks')
+  writeFileSync(join(directory, 'list'), 'anna\ndora')
+
+  const { stdout, stderr } = await run('erase', '--file', 'list', '--reason', 'x', ...flags)
+
+  expect(JSON.parse(stdout)).toMatchObject([{ events: 1 }, { events: 1 }])
+  expect(stderr).toContain('Searching: 2 events')
+  expect(stderr).toContain(`${step}: 2 of 2 accounts`)
+})
+
 it('warns about the entries that matched nothing', async () => {
   const { directory, run } = createLedger()
   writeFileSync(join(directory, 'callbacks'), buildOwnerChange('a', 'anna', 1774546156000))

@@ -34,6 +34,7 @@ export { mentionPolicies, type MentionCounts, type MentionPolicy } from './rewri
 export { getParameterKind } from './stored-events/event-fields.js'
 export { containsAccount } from './stored-events/replace-word.js'
 export { withRemainingSteps, type WithRemainingSteps } from './erasure/remaining-steps.js'
+export { CandidateIndex } from './erasure/candidate-index.js'
 export { ErasurePlanner } from './erasure/erasure-plan.js'
 export {
   AccountErasureService,

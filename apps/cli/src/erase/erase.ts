@@ -13,14 +13,15 @@ import {
 import { pauseIfEventsLost } from '#ledger/open'
 import { describeReplacedLedgers } from '#ledger/restore'
 import { removeReadModelFile } from '#index/projectors'
+import type { EventStore } from '#store'
 import { isLogBehindSink } from '../common/behind-sink.js'
 import { describeLocalInboxRemainder, drainLocalInbox } from '../common/local-inbox.js'
 import { openLocalRewrites, type LocalRewrites } from '../common/local-rewrites.js'
-import { createProgressReporter } from '../common/progress.js'
 import { validateAccountId, readAccounts, type AccountFileEntry } from '../lists/read-accounts.js'
 import { print, printError, UserError } from '../common/run-command.js'
 import { loadServeSettings } from '../common/settings.js'
 import { openLocalLedger, checkStoreExists } from '../common/stores.js'
+import { eraseList, eraseOne } from './erase-with-progress.js'
 
 interface EraseOptions {
   readonly reason: string
@@ -78,7 +79,7 @@ export const eraseAccounts = async (account: string | undefined, options: EraseO
         keepsOriginals: settings.eventStore.kind === 'eventstoredb',
       })
     await retention.refresh()
-    const results = await eraseEach(erasures, accounts, options)
+    const results = await eraseEach(store, erasures, accounts, options)
     const steps = [
       ...(await remaining()),
       ...(await describeReplacedLedgers(store, settings.dataDir)),
@@ -127,48 +128,30 @@ const listAccounts = async (
   return accounts
 }
 
-const progressIntervalMs = 500
-
-/** Shows progress only if the erasure takes longer than one interval. */
-const eraseWithProgress = async (erasures: AccountErasureService, request: ErasureRequest): ReturnType<AccountErasureService['erase']> => {
-  const registered = Promise.withResolvers<RecordedErasure>()
-  const result = erasures.erase(request, registered.resolve)
-  const erasure = await Promise.race([registered.promise, result])
-  if (isRefusal(erasure)) {
-    return erasure
-  }
-  return createProgressReporter(process.stderr)('Erasing', erasure.events, async (advance) => {
-    let shown = 0
-    const show = (done: number): void => {
-      advance(done - shown)
-      shown = done
-    }
-    using _timer = setInterval(() => show(erasures.getProgress(erasure).done ?? shown), progressIntervalMs)
-    await result
-    if (shown > 0) {
-      show(erasure.events)
-    }
-    return result
-  })
-}
-
 /** Returns one result per account. An account that cannot be erased does not stop the others. */
 const eraseEach = async (
+  store: EventStore,
   erasures: AccountErasureService,
   accounts: readonly AccountFileEntry[],
-  { reason, mentions, dryRun }: EraseOptions,
+  { file, reason, mentions, dryRun = false }: EraseOptions,
 ): Promise<readonly EraseResult[]> => {
-  const results: EraseResult[] = []
-  for (const { account } of accounts) {
-    const request = { account, reason, mentions, by: { kind: 'apiKey', id: 'room-ledger erase' } } as const
-    const result = dryRun ? await erasures.preview(request) : await eraseWithProgress(erasures, request)
-    results.push(isRefusal(result) ? { error: explainRejection(result) } : result)
-  }
+  const requests = accounts.map(({ account }): ErasureRequest => ({
+    account,
+    reason,
+    mentions,
+    by: { kind: 'apiKey', id: 'room-ledger erase' },
+  }))
+  const results = file === undefined ? [await eraseOne(erasures, requests[0]!, dryRun)] : await eraseList(store, erasures, requests, dryRun)
   // Wait for compaction even if every request was rejected. A rejected request may still have resumed an erasure that was interrupted
   // earlier.
   await erasures.waitForCompaction()
   const currentById = new Map((await erasures.list()).map((erasure) => [erasure.erasureId, erasure]))
-  return results.map((result) => ('erasureId' in result ? currentById.get(result.erasureId)! : result))
+  return results.map((result) => {
+    if (isRefusal(result)) {
+      return { error: explainRejection(result) }
+    }
+    return 'erasureId' in result ? currentById.get(result.erasureId)! : result
+  })
 }
 
 type PrintedResult = { readonly events: number } | { readonly error: string }

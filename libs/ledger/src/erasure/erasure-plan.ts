@@ -56,7 +56,7 @@ export interface ErasurePlan extends ErasureCounts {
 type PlanSubject = ErasureSubject & ScanSubject & { readonly alias?: string }
 
 interface PlanOptions {
-  readonly earlierScan?: AccountScan
+  readonly earlierScan?: AccountScan | undefined
   /** Default: the active holds. */
   readonly holdMatcher?: HoldMatcher
   /** Called with each event that would change. */
@@ -226,6 +226,9 @@ export class ErasurePlanner {
     }
   }
 }
+
+export const toCounts = ({ rooms, events, activeRoomsChanged }: ErasureCounts): ErasureCounts =>
+  activeRoomsChanged ? { rooms, events, activeRoomsChanged } : { rooms, events }
 
 export type HoldRejection = { readonly refused: 'legal-hold'; readonly holdIds: readonly string[]; readonly roomIds: readonly string[] }
 export type PlanRejection = HoldRejection | { readonly refused: 'account-in-use'; readonly roomIds: readonly string[] }

@@ -1,70 +1,41 @@
 import { randomUUID } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
-import { getRoomIdOfStream } from '#room'
-import { isSharedStore, markErrorAsSensitive, readFirstOwnEvent, type RecordedEvent } from '#store'
+import { isSharedStore, markErrorAsSensitive, readFirstOwnEvent } from '#store'
 import type { SilentInstance } from '../common/silent-instance.js'
 import type { LegalHoldSubject } from '../legal-holds/hold-records.js'
-import {
-  getDefaultMentionPolicy,
-  type ErasureCounts,
-  type ErasureRequest,
-  type ErasureSubject,
-  type MentionCounts,
-  type MentionPolicy,
-  type PendingErasure,
-} from '../rewrite/journal-entries.js'
+import type { ErasureCounts, ErasureRequest, ErasureSubject, PendingErasure } from '../rewrite/journal-entries.js'
 import { erasuresStream } from '../common/streams.js'
-import type { ErasureBlocker } from './active-rooms.js'
-import type { Mention } from './eraser.js'
+import type { CandidateIndex } from './candidate-index.js'
 import { describeErasure, ErasureHistory, type RecordedErasure } from './erasure-history.js'
 import { ErasureJournal } from '../rewrite/erasure-journal.js'
 import {
   ErasurePlanner,
   findRejection,
+  toCounts,
   type ErasurePlannerDeps,
   type ErasurePlan,
   type HoldRejection,
   type PlanRejection,
 } from './erasure-plan.js'
-import { ErasureRecorder } from '../rewrite/erasure-recorder.js'
-import { planProgressRewrites, replaceAccountInStreams } from './rewrite-account.js'
+import { describePlan, type ErasurePreview } from './erasure-preview.js'
+import { RunningErasures, type RunningErasuresDeps } from './running-erasures.js'
 import type { RewritePhase } from '../rewrite/rewrite-job.js'
 import type { RewriteRunner, RewriteRunnerDeps, RewriteWork } from '../rewrite/rewrite-runner.js'
 import { readRetentionPause } from '../common/retention-pause.js'
 import { containsAccount } from '../stored-events/replace-word.js'
 
-export type { ErasureCounts, ErasureRequest, RecordedErasure }
+export type { ErasureCounts, ErasurePreview, ErasureRequest, RecordedErasure }
 
 /** How long to remember an erasure request whose client has not received a successful response, in milliseconds. */
 const unconfirmedTtlMs = 3_600_000
 
-export interface AccountErasureServiceDeps extends Pick<RewriteRunnerDeps, 'stamp' | 'logger'>, ErasurePlannerDeps {
+export interface AccountErasureServiceDeps extends Pick<RewriteRunnerDeps, 'logger'>, ErasurePlannerDeps, RunningErasuresDeps {
   /** The account that this service uses to call the vendor. It cannot be erased. */
   readonly adminAccount?: string
-  /** Loads the function that converts an event to its cursor in the event feed. */
-  readonly loadCursorEncoder: () => Promise<(event: RecordedEvent) => string>
-  /** Runs the task with all deliveries paused, so that none of them saves its progress meanwhile. */
-  readonly withDeliveriesPaused?: (task: () => Promise<void>) => Promise<void>
-  /** Pauses the deliveries of some room streams until the result is disposed of. */
-  readonly pauseLanes?: (isAffected: (stream: string) => boolean) => AsyncDisposable
   /** Flushes the events that are queued in memory. Storing them after the erasure could reintroduce the account. */
   readonly flushQueuedEvents?: () => Promise<void>
   /** Waits for the other instances to drain their inboxes, and returns those that do not. */
   readonly confirmOtherInboxes?: () => Promise<readonly SilentInstance[]>
-  /** Removes the account from places outside the ledger. Called before the erasure is complete, possibly more than once. */
-  readonly onErased?: (account: string, mentions: MentionPolicy) => Promise<void>
-}
-
-/** The result of a dry run. */
-export interface ErasurePreview extends ErasureCounts {
-  readonly mentions: MentionCounts & {
-    /** The first 100 mentions. */
-    readonly items: readonly Mention[]
-  }
-  /** Up to 100 other accounts that contain this one as a whole word. They may be other people, and are not erased. Only in a dry run. */
-  readonly similarAccounts?: readonly string[]
-  /** The reasons why the erasure would be rejected with status 409. Omitted if there are none. */
-  readonly blockers?: readonly ErasureBlocker[]
 }
 
 /** How far a running erasure has come. */
@@ -85,9 +56,6 @@ type ErasureResult =
   | { readonly refused: 'reason-names-account' | 'admin-account' | 'decisions-unconfirmed' }
 type RegistrationListener = (erasure: RecordedErasure) => void
 
-const toCounts = ({ rooms, events, activeRoomsChanged }: ErasureCounts): ErasureCounts =>
-  activeRoomsChanged ? { rooms, events, activeRoomsChanged } : { rooms, events }
-
 const describeRunning = (pending: PendingErasure): RecordedErasure => ({ ...describeErasure(pending), status: 'running' })
 
 /**
@@ -99,10 +67,8 @@ export class AccountErasureService {
   readonly #journal: ErasureJournal
   readonly #history: ErasureHistory
   readonly #planner: ErasurePlanner
-  readonly #recorder: ErasureRecorder
+  readonly #running: RunningErasures
   readonly #runner: RewriteRunner
-  /** It outlasts a failed attempt, because the saved delivery progress may still have the old room IDs. */
-  #lanePause: AsyncDisposable | undefined
   /**
    * Erasure requests that have not had a successful response yet, keyed by account. If the client repeats a request, this cache identifies
    * the erasure even after the account has been removed from the journal. Background retries also use it to start erasures that could not
@@ -113,10 +79,6 @@ export class AccountErasureService {
     ttl: unconfirmedTtlMs,
     ttlAutopurge: true,
   })
-  /** The erasures that this process has worked on and that are not `done` yet, with the event IDs that their attempts have assigned. */
-  readonly #running = new Map<string, { readonly pending: PendingErasure; readonly newIds: Map<string, string> }>()
-  /** The accounts that this process is erasing, by erasure ID. An entry is removed once the events are rewritten, before compaction. */
-  readonly #accountsInProgress = new Map<string, string>()
   #isAnyRecorded = false
   #checkForLoss: (() => Promise<void>) | undefined
 
@@ -126,13 +88,13 @@ export class AccountErasureService {
     this.#journal = new ErasureJournal(store, stamp.now)
     this.#history = new ErasureHistory(store, stamp)
     this.#planner = new ErasurePlanner(deps)
-    this.#recorder = new ErasureRecorder(store, stamp, 'SubjectErased', deps.loadCursorEncoder)
+    this.#running = new RunningErasures(deps, this.#journal, this.#history, this.#planner)
     this.#runner = runner
     runner.addPolicy({
       listUnfinishedIds: async () => (await this.list()).filter(({ status }) => status === 'running').map(({ erasureId }) => erasureId),
       loadUnfinished: async () => (await this.#journal.listPending()).map((pending) => this.#toWork(pending)),
       continueAfterFailure: () => this.#runExclusively(() => this.#beginUnconfirmed()),
-      compact: (compactFiles) => this.#compact(compactFiles),
+      compact: (compactFiles) => this.#running.compact(compactFiles),
     })
   }
 
@@ -150,7 +112,7 @@ export class AccountErasureService {
   async loadRunningErasureCheck(): Promise<(text: string) => boolean> {
     const journaled = isSharedStore(this.#deps.store) ? await this.#journal.listRunning() : []
     return (text) =>
-      [...this.#accountsInProgress.values(), ...journaled.map(({ account }) => account)].some(
+      [...this.#running.listAccountsInProgress(), ...journaled.map(({ account }) => account)].some(
         (account) => text === account || containsAccount(text, account),
       )
   }
@@ -184,22 +146,16 @@ export class AccountErasureService {
     return job ? { phase: job.phase, done: Math.min(job.done, total), total } : { phase: 'waiting', done: null, total }
   }
 
-  /** Describes what an erasure would do, without changing anything. */
-  async preview(subject: ErasureSubject): Promise<ErasurePreview | HoldRejection | PlaceholderRejection> {
+  /**
+   * Describes what an erasure would do, without changing anything.
+   * @param candidates An index that lists the account. Without it, the whole log is searched.
+   */
+  async preview(subject: ErasureSubject, candidates?: CandidateIndex): Promise<ErasurePreview | HoldRejection | PlaceholderRejection> {
     if (await this.#isErased(subject.account)) {
       return { refused: 'account-is-placeholder' }
     }
-    const { holdIds, heldRoomIds, scan, ...plan } = await this.#planner.plan(subject)
-    if (holdIds.length > 0) {
-      return { refused: 'legal-hold', holdIds, roomIds: heldRoomIds }
-    }
-    const blockers: ErasureBlocker[] =
-      subject.account === this.#deps.adminAccount ? [{ cause: 'admin-account', roomId: null }] : [...plan.blockers]
-    if (await readRetentionPause(this.#deps.store)) {
-      blockers.unshift({ cause: 'decisions-unconfirmed', roomId: null })
-    }
-    const mentions = { ...plan.mentions, items: plan.mentionItems }
-    return { ...toCounts(plan), mentions, similarAccounts: [...scan.similarAccounts].toSorted(), ...(blockers.length > 0 && { blockers }) }
+    const plan = await this.#planner.plan(subject, { earlierScan: await candidates?.scan(subject.account) })
+    return describePlan(this.#deps.store, plan, subject.account === this.#deps.adminAccount)
   }
 
   /**
@@ -208,38 +164,28 @@ export class AccountErasureService {
    * @param onRegistered Called as soon as the erasure is in the journal and can no longer be rejected.
    */
   async erase(request: ErasureRequest, onRegistered?: RegistrationListener): Promise<ErasureResult> {
-    const { account } = request
-    if (await this.#isErased(account)) {
-      return { refused: 'account-is-placeholder' }
+    const result = await this.#eraseWithoutCompaction(request, onRegistered)
+    this.#runner.compactInBackground()
+    return result
+  }
+
+  /**
+   * Like `erase` for each request in turn, but it does not search the whole log for each account, and compacts only at the end.
+   * @param candidates An index that lists all the accounts.
+   * @param onResult Called after each request.
+   */
+  async eraseAll(
+    requests: readonly ErasureRequest[],
+    candidates: CandidateIndex,
+    onResult?: () => void,
+  ): Promise<readonly ErasureResult[]> {
+    const results: ErasureResult[] = []
+    for (const request of requests) {
+      results.push(await this.#eraseWithoutCompaction(request, undefined, candidates))
+      onResult?.()
     }
-    if (containsAccount(request.reason, account)) {
-      return { refused: 'reason-names-account' }
-    }
-    if (account === this.#deps.adminAccount) {
-      return { refused: 'admin-account' }
-    }
-    try {
-      const pending = (await this.#journal.listPending()).find((candidate) => candidate.account === account)
-      if (pending && pending.mentions === request.mentions && this.#running.has(pending.erasureId)) {
-        onRegistered?.(describeRunning(pending))
-      }
-      const result = await this.#runExclusively(async () => {
-        await this.#deps.flushQueuedEvents?.()
-        const silentInstances = (await this.#deps.confirmOtherInboxes?.()) ?? []
-        const plan = await this.#planner.plan(request)
-        // A repeated request needs a new erasure only if the account has appeared in new events.
-        const earlierId = pending?.erasureId ?? this.#unconfirmed.get(account)?.erasureId
-        const repeated = earlierId !== undefined && plan.events === 0 ? await this.#find(earlierId) : undefined
-        const erasure = repeated ?? (await this.#begin({ ...request, silentInstances, erasureId: randomUUID() }, plan, onRegistered))
-        this.#unconfirmed.delete(account)
-        return erasure
-      })
-      this.#runner.compactInBackground()
-      return result
-    } catch (error) {
-      this.#runner.scheduleRetry(error)
-      throw markErrorAsSensitive(error)
-    }
+    this.#runner.compactInBackground()
+    return results
   }
 
   /** Like `erase`, but resolves as soon as the erasure is in the journal. A later failure is logged and retried. */
@@ -254,7 +200,7 @@ export class AccountErasureService {
    */
   async findRunningErasureOf(subject: LegalHoldSubject, checkedIds: Set<string>): Promise<string | undefined> {
     await this.#deps.store.syncRewrites?.()
-    for (const pending of [...(await this.#journal.listPending()), ...this.#running.values().map((running) => running.pending)]) {
+    for (const pending of [...(await this.#journal.listPending()), ...this.#running.list()]) {
       if (!checkedIds.has(pending.erasureId) && (await this.#planner.affects(pending, subject))) {
         return pending.erasureId
       }
@@ -279,9 +225,41 @@ export class AccountErasureService {
     return this.#runner.waitForCompaction()
   }
 
-  async #resumeLanes(): Promise<void> {
-    await using _pause = this.#lanePause
-    this.#lanePause = undefined
+  async #eraseWithoutCompaction(
+    request: ErasureRequest,
+    onRegistered?: RegistrationListener,
+    candidates?: CandidateIndex,
+  ): Promise<ErasureResult> {
+    const { account } = request
+    if (await this.#isErased(account)) {
+      return { refused: 'account-is-placeholder' }
+    }
+    if (containsAccount(request.reason, account)) {
+      return { refused: 'reason-names-account' }
+    }
+    if (account === this.#deps.adminAccount) {
+      return { refused: 'admin-account' }
+    }
+    try {
+      const pending = (await this.#journal.listPending()).find((candidate) => candidate.account === account)
+      if (pending && pending.mentions === request.mentions && this.#running.has(pending.erasureId)) {
+        onRegistered?.(describeRunning(pending))
+      }
+      return await this.#runExclusively(async () => {
+        await this.#deps.flushQueuedEvents?.()
+        const silentInstances = (await this.#deps.confirmOtherInboxes?.()) ?? []
+        const plan = await this.#planner.plan(request, { earlierScan: await candidates?.scan(account) })
+        // A repeated request needs a new erasure only if the account has appeared in new events.
+        const earlierId = pending?.erasureId ?? this.#unconfirmed.get(account)?.erasureId
+        const repeated = earlierId !== undefined && plan.events === 0 ? await this.#find(earlierId) : undefined
+        const erasure = repeated ?? (await this.#begin({ ...request, silentInstances, erasureId: randomUUID() }, plan, onRegistered))
+        this.#unconfirmed.delete(account)
+        return erasure
+      })
+    } catch (error) {
+      this.#runner.scheduleRetry(error)
+      throw markErrorAsSensitive(error)
+    }
   }
 
   /**
@@ -305,7 +283,7 @@ export class AccountErasureService {
     return this.#runner.withLock(async () => {
       await this.#runner.finishUnfinished()
       // Another instance may have finished the erasure that failed here.
-      await this.#resumeLanes()
+      await this.#running.resumeLanes()
       return task()
     })
   }
@@ -333,8 +311,7 @@ export class AccountErasureService {
     using cleanup = new DisposableStack()
     const locks = new Map(plan.renamedStreams.keys().map((stream) => [stream, cleanup.use(this.#deps.store.lockStream?.(stream))]))
 
-    this.#accountsInProgress.set(erasureId, request.account)
-    cleanup.defer(() => this.#accountsInProgress.delete(erasureId))
+    cleanup.use(this.#running.markInProgress(erasureId, request.account))
     const pending = await this.#journal.begin(erasureId, { ...request, mentionCounts: plan.mentions, plannedCounts: toCounts(plan) })
     const isResumed = pending.erasureId !== erasureId
     const lateRejection = isResumed ? undefined : findRejection(await this.#planner.refresh(request, plan))
@@ -364,57 +341,9 @@ export class AccountErasureService {
     }
   }
 
-  /** @param plan A resumed erasure has none, and searches the log again. */
   #toWork(pending: PendingErasure, plan?: ErasurePlan, onStreamDone?: (stream: string) => void): RewriteWork {
-    const { erasureId, position, account, mentions = getDefaultMentionPolicy(account) } = pending
-    const newIds = this.#running.get(erasureId)?.newIds ?? new Map<string, string>()
-    this.#running.set(erasureId, { pending, newIds })
-    this.#unconfirmed.set(account, pending)
-    this.#accountsInProgress.set(erasureId, account)
+    this.#unconfirmed.set(pending.account, pending)
     this.#isAnyRecorded = true
-    return {
-      erasureId,
-      position,
-      recorder: this.#recorder,
-      requesterId: pending.by.id,
-      rewrite: async (job) => {
-        const isRenamed = (stream: string): boolean =>
-          plan && mentions === 'keep' ? plan.renamedStreams.has(stream) : containsAccount(stream, account)
-        this.#lanePause ??= this.#deps.pauseLanes?.((stream) => isRenamed(stream) || stream.includes(pending.alias))
-        const cutoff = plan ? position : await job.appendMarker()
-        const scan = await this.#planner.scan(pending, plan?.scan)
-        const { store, withDeliveriesPaused = (task) => task() } = this.#deps
-        const eraser = await replaceAccountInStreams(store, pending, { job, scan, cutoff, newIds, onStreamDone })
-        await withDeliveriesPaused(async () => {
-          await job.rewritePage(() => planProgressRewrites(store, eraser, cutoff))
-          await this.#resumeLanes()
-        })
-        newIds.clear()
-      },
-      end: async ({ streams, events }, { holdIds }) => {
-        const rooms = new Set([...streams].flatMap((stream) => getRoomIdOfStream(stream) ?? [])).size
-        await this.#history.add(pending, { rooms, events }, [...holdIds])
-        await this.#deps.onErased?.(account, mentions)
-        await this.#journal.end(erasureId)
-        this.#accountsInProgress.delete(erasureId)
-      },
-    }
-  }
-
-  /** Removes the old events from the disk. Then marks the erasures that are no longer in the journal as done. */
-  async #compact(compactFiles: () => Promise<unknown>): Promise<void> {
-    const recorded = await this.#history.list()
-    const pendingIds = new Set((await this.#journal.listPending()).map(({ erasureId }) => erasureId))
-    const applied = recorded.filter(({ erasureId }) => !pendingIds.has(erasureId))
-    if (applied.some(({ status }) => status === 'running')) {
-      await compactFiles()
-    }
-    for (const { erasureId, status } of applied) {
-      this.#running.delete(erasureId)
-      this.#accountsInProgress.delete(erasureId)
-      if (status === 'running') {
-        await this.#history.markDone(erasureId)
-      }
-    }
+    return this.#running.toWork(pending, plan, onStreamDone)
   }
 }

@@ -5,13 +5,13 @@ import { accessLogStream, keptCallbackStreamPrefix, callbackStreams } from '../c
 import { getErasureId } from '../rewrite/erasure-recorder.js'
 import { hasLegacyCursor } from './legacy-cursors.js'
 import { erasableStreamPrefixes, isOwnEvent } from '../stored-events/own-events.js'
-import { createErasureCandidateFilter, derivedIdPattern } from './rules/candidate-events.js'
+import { createCandidateMatcher, derivedIdPattern } from './rules/candidate-events.js'
 import { listEventFields } from '../stored-events/event-fields.js'
 import { createWordFinder } from '../stored-events/find-word.js'
 import { isAccountOrItsBot, listNamedAccounts } from '../stored-events/named-accounts.js'
 import { findRequesterName } from '../stored-events/requester-name.js'
 
-const eventsPerSlice = 10_000
+export const eventsPerSlice = 10_000
 const eventsPerYield = 100
 const maxSimilarAccounts = 100
 
@@ -96,14 +96,36 @@ const listReferencedIds = (event: RecordedEvent): readonly string[] => {
   return canReferToKeptCallback ? listEventFields(event).flatMap(({ value }) => (derivedIdPattern.test(value) ? value : [])) : []
 }
 
+/** Returns true if the event adds to the scan of any account, whatever the event names. */
+export const isInEveryScan = (event: RecordedEvent): boolean =>
+  isDeliveryProgressStream(event.stream) || listReferencedIds(event).length > 0 || hasLegacyCursor(event)
+
+/**
+ * Creates a function that returns the accounts to whose scans an event adds, because it may name them. Together with `isInEveryScan`, it
+ * must cover every event that `scanEvents` uses.
+ */
+export const createScanMatcher = (accounts: readonly string[]): ((event: RecordedEvent) => readonly string[]) => {
+  const matchAccounts = createCandidateMatcher(accounts)
+  return (event) => [...matchAccounts(event), ...accounts.filter((account) => findRequesterName(event, account) !== undefined)]
+}
+
+type SliceRequest = ScanSubject & { readonly after: bigint }
+
+interface SliceResult {
+  readonly slice: AccountScan
+  readonly isLast: boolean
+}
+
 /** Searches the next part of the log for an account. The parts are short, so that a shutdown does not wait for the whole search. */
-export const scanLogSlice = async (
-  log: EventLog,
-  { account, erasureId = '', after }: ScanSubject & { readonly after: bigint },
-): Promise<{ readonly slice: AccountScan; readonly isLast: boolean }> => {
+export const scanLogSlice = async (log: EventLog, request: SliceRequest): Promise<SliceResult> => {
   // Stored cursors contain encrypted room IDs, and each thread loads the key for itself.
   await loadCursorCipher(log)
-  const isCandidate = createErasureCandidateFilter(account)
+  return scanEvents(log, request, eventsPerSlice)
+}
+
+/** Searches up to `limit` events for an account. The cursor cipher must be loaded. */
+export const scanEvents = async (log: EventLog, { account, erasureId = '', after }: SliceRequest, limit: number): Promise<SliceResult> => {
+  const matchAccounts = createCandidateMatcher([account])
   const findAccount = createWordFinder(account)
   const isSimilar = (name: string): boolean => !isAccountOrItsBot(name, account) && findAccount(name).length > 0
   const slice = createEmptyScan(after)
@@ -117,7 +139,7 @@ export const scanLogSlice = async (
       slice.requesterNames.add(requesterName)
       // Auditors may have searched for the name.
       slice.streams.add(accessLogStream)
-    } else if (!isDeliveryProgressStream(stream) && getErasureId(event) !== erasureId && !isCandidate(event)) {
+    } else if (!isDeliveryProgressStream(stream) && getErasureId(event) !== erasureId && matchAccounts(event).length === 0) {
       return
     }
     slice.streams.add(stream)
@@ -132,7 +154,7 @@ export const scanLogSlice = async (
   }
 
   let count = 0
-  for await (const event of log.raw.readAll({ after, prefixes: erasableStreamPrefixes, limit: eventsPerSlice })) {
+  for await (const event of log.raw.readAll({ after, prefixes: erasableStreamPrefixes, limit })) {
     if (isOwnEvent(event)) {
       inspect(event)
     }
@@ -142,5 +164,5 @@ export const scanLogSlice = async (
       await yieldIfBusy()
     }
   }
-  return { slice, isLast: count < eventsPerSlice }
+  return { slice, isLast: count < limit }
 }

@@ -127,3 +127,19 @@ export const createWordFinder = (word: string): ((text: string) => readonly Span
     return removeOverlaps(spans.filter(isWord))
   }
 }
+
+/** Creates a function that returns the words that one of the texts equals, or contains by the rules of `createWordFinder`. */
+export const createWordListFinder = (words: readonly string[]): ((texts: readonly string[]) => readonly string[]) => {
+  // A space has a second spelling, so only the part before it is certain to appear as it is.
+  const finders = words.map((word) => ({ word, start: word.split(' ')[0]!, find: createWordFinder(word) }))
+  const listLayers = (text: string): readonly string[] =>
+    text.search(escapePattern) < 0 ? [text] : decodeLayers(text).map((layer) => layer.text)
+
+  return (texts) => {
+    // One plain search rules out most words, so that a long list costs little more than a single word.
+    const allLayers = texts.flatMap(listLayers).join('\n')
+    return finders
+      .filter(({ word, start, find }) => allLayers.includes(start) && texts.some((text) => text === word || find(text).length > 0))
+      .map(({ word }) => word)
+  }
+}

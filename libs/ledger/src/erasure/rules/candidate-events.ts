@@ -4,7 +4,7 @@ import type { RecordedEvent } from '#store'
 import { accessEventType } from '../../common/streams.js'
 import { isRoomIdValue, isTextValue } from '../../stored-events/callback-body.js'
 import { listEventFields } from '../../stored-events/event-fields.js'
-import { createWordFinder } from '../../stored-events/find-word.js'
+import { createWordListFinder } from '../../stored-events/find-word.js'
 import { listStringsInForeignEvent } from './foreign-event.js'
 import { renameRoomsInCursor } from './room-references.js'
 import { readCallbackValues } from '../../stored-events/stored-callback.js'
@@ -14,49 +14,56 @@ const escapedAscii = /\\u00[2-7]|%[2-7]/i
 /** Matches a version 5 UUID, which is the kind of event ID that an erasure replaces. */
 export const derivedIdPattern = /^[\da-f]{8}-[\da-f]{4}-5[\da-f]{3}-/
 
-/**
- * Creates a predicate that returns true if an event may refer to the account, so that the erasure must examine its stream. The predicate
- * sees only one event, and also matches similar accounts, so the erasure may still find nothing to change.
- */
-export const createErasureCandidateFilter = (account: string): ((event: RecordedEvent) => boolean) => {
-  const findAccount = createWordFinder(account)
-  const containsAccount = (text: string): boolean => text === account || findAccount(text).length > 0
-  const cursorContainsAccount = (value: string): boolean =>
-    renameRoomsInCursor(value, (name) => (containsAccount(name) ? '-' : name)) !== value
-  /** True if none of the characters in the account ID need escaping. The vendor may escape them in its JSON anyway. */
-  const needsNoEscaping = /^[\w.~-]+$/.test(account)
+/** True if none of the characters in the account ID need escaping. The vendor may escape them in its JSON anyway. */
+const needsNoEscaping = (account: string): boolean => /^[\w.~-]+$/.test(account)
 
-  /** A quick filter that rules out most callbacks that do not contain the account. It is ten times faster than a full search. */
-  const isClearlyUnrelated = ({ stream, data, metadata }: RecordedEvent): boolean => {
-    if (metadata['callback'] === undefined) {
+const listNamesInCursor = (value: string): readonly string[] => {
+  const names: string[] = []
+  renameRoomsInCursor(value, (name) => {
+    names.push(name)
+    return name
+  })
+  return names
+}
+
+/** Lists the strings of an event in which an erasure looks for its account. */
+const listSearchedTexts = (event: RecordedEvent): readonly string[] => {
+  const roomId = getRoomIdOfStream(event.stream) ?? ''
+  if (event.foreign !== undefined) {
+    return [roomId, ...listStringsInForeignEvent(event)]
+  }
+  const fieldTexts = listEventFields(event).flatMap(({ kind, value }) => (kind === 'other' ? listNamesInCursor(value) : value))
+  const bodyValues = readCallbackValues(event).filter((value) => isAccountValue(value) || isRoomIdValue(value) || isTextValue(value))
+  return [roomId, ...fieldTexts, ...bodyValues.map(({ text }) => text)]
+}
+
+/** Returns true for a request in the access log that has an event ID, which the erasure of any account may replace. */
+const isRequestForEvent = (event: RecordedEvent): boolean =>
+  event.foreign === undefined &&
+  event.type === accessEventType &&
+  listEventFields(event).some(({ kind, value }) => kind === 'other' && derivedIdPattern.test(value))
+
+/**
+ * Creates a function that returns the accounts to which an event may refer, so that their erasures must examine its stream. The function
+ * sees only one event, and also matches similar accounts, so an erasure may still find nothing to change.
+ */
+export const createCandidateMatcher = (accounts: readonly string[]): ((event: RecordedEvent) => readonly string[]) => {
+  const findAccounts = createWordListFinder(accounts)
+  const canSearchPlainText = accounts.every(needsNoEscaping)
+
+  /** A quick filter that rules out most callbacks that contain none of the accounts. It is ten times faster than a full search. */
+  const isClearlyUnrelated = ({ stream, data, metadata, foreign }: RecordedEvent): boolean => {
+    if (!canSearchPlainText || foreign !== undefined || metadata['callback'] === undefined) {
       return false
     }
     const text = JSON.stringify([stream, data, metadata])
-    if (text.includes(account)) {
-      return false
-    }
-    return needsNoEscaping && !escapedAscii.test(text)
+    return !accounts.some((account) => text.includes(account)) && !escapedAscii.test(text)
   }
 
   return (event) => {
-    if (event.foreign !== undefined) {
-      return [getRoomIdOfStream(event.stream) ?? '', ...listStringsInForeignEvent(event)].some(containsAccount)
-    }
     if (isClearlyUnrelated(event)) {
-      return false
+      return []
     }
-    const isCandidateField = ({ kind, value }: ReturnType<typeof listEventFields>[number]): boolean => {
-      if (kind === 'other') {
-        return (event.type === accessEventType && derivedIdPattern.test(value)) || cursorContainsAccount(value)
-      }
-      return containsAccount(value)
-    }
-    return (
-      containsAccount(getRoomIdOfStream(event.stream) ?? '') ||
-      listEventFields(event).some(isCandidateField) ||
-      readCallbackValues(event).some(
-        (value) => (isAccountValue(value) || isRoomIdValue(value) || isTextValue(value)) && containsAccount(value.text),
-      )
-    )
+    return isRequestForEvent(event) ? accounts : findAccounts(listSearchedTexts(event))
   }
 }

@@ -1,0 +1,127 @@
+import { loadCursorCipher, type EventStore, type RecordedEvent } from '#store'
+import { erasableStreamPrefixes, isOwnEvent } from '../stored-events/own-events.js'
+import {
+  addScanSlice,
+  createEmptyScan,
+  createScanMatcher,
+  eventsPerSlice,
+  isInEveryScan,
+  scanEvents,
+  type AccountScan,
+} from './find-account.js'
+
+/** Candidates that are at most this many events apart are fetched with one read. */
+const maxSkippedEvents = 10
+
+/** Consecutive events among those that an erasure searches. `start` and `end` count these events, and `end` is exclusive. */
+interface LogRange {
+  /** The position of the event before the range. */
+  readonly after: bigint
+  readonly start: number
+  end: number
+}
+
+/** Adds a range that does not start before the last one. */
+const addRange = (ranges: LogRange[], range: LogRange): void => {
+  const last = ranges.at(-1)
+  // Ranges that overlap must be joined, so that no event is scanned twice.
+  if (last && range.start <= last.end + maxSkippedEvents) {
+    last.end = Math.max(last.end, range.end)
+  } else {
+    ranges.push({ ...range })
+  }
+}
+
+/**
+ * Searches the log once for a list of accounts, so that each of their erasures reads only the events that may concern it.
+ *
+ * The index keeps only log positions, and reads the events again when an account's turn comes. It therefore stays valid while earlier
+ * erasures rename rooms and rewrite events: a rewritten event keeps its position, and gains no account. Every method can throw
+ * StoreUnavailableError.
+ */
+export class CandidateIndex {
+  readonly #store: EventStore
+  readonly #matchAccounts: (event: RecordedEvent) => readonly string[]
+  readonly #rangesByAccount: ReadonlyMap<string, LogRange[]>
+  /** The events that every erasure reads, such as the progress of deliveries. */
+  #commonRanges: LogRange[] = []
+  #position = -1n
+  #eventCount = 0
+  #restoreCount = 0
+
+  constructor(store: EventStore, accounts: readonly string[]) {
+    this.#store = store
+    this.#rangesByAccount = new Map(accounts.map((account) => [account, []]))
+    this.#matchAccounts = createScanMatcher([...this.#rangesByAccount.keys()])
+  }
+
+  /**
+   * Searches the events that are not indexed yet.
+   * @param onProgress Called with the number of events that were searched since the last call.
+   */
+  async catchUp(onProgress?: (count: number) => void): Promise<void> {
+    await this.#clearIfRestored()
+    for (let count = eventsPerSlice; count === eventsPerSlice;) {
+      const countBefore = this.#eventCount
+      await this.#store.syncRewrites?.()
+      await loadCursorCipher(this.#store)
+      for await (const event of this.#store.raw.readAll({
+        after: this.#position,
+        prefixes: erasableStreamPrefixes,
+        limit: eventsPerSlice,
+      })) {
+        this.#add(event)
+      }
+      count = this.#eventCount - countBefore
+      onProgress?.(count)
+    }
+  }
+
+  /** Returns the same result as a search of the whole log. @param account One of the listed accounts. */
+  async scan(account: string): Promise<AccountScan> {
+    await this.catchUp()
+    const ranges: LogRange[] = []
+    for (const range of [...this.#rangesByAccount.get(account)!, ...this.#commonRanges].toSorted((a, b) => a.start - b.start)) {
+      addRange(ranges, range)
+    }
+    const scan = createEmptyScan()
+    for (const { after, start, end } of ranges) {
+      // A scavenge may have removed events from the previous range, whose read then reached into this one.
+      scan.position = after > scan.position ? after : scan.position
+      for (let remaining = end - start; remaining > 0; remaining -= eventsPerSlice) {
+        const limit = Math.min(remaining, eventsPerSlice)
+        addScanSlice(scan, (await scanEvents(this.#store, { account, after: scan.position }, limit)).slice)
+      }
+    }
+    scan.position = this.#position > scan.position ? this.#position : scan.position
+    return scan
+  }
+
+  #add(event: RecordedEvent): void {
+    const range = { after: this.#position, start: this.#eventCount, end: this.#eventCount + 1 }
+    this.#position = event.position
+    this.#eventCount += 1
+    if (!isOwnEvent(event)) {
+      return
+    }
+    if (isInEveryScan(event)) {
+      addRange(this.#commonRanges, range)
+      return
+    }
+    for (const account of this.#matchAccounts(event)) {
+      addRange(this.#rangesByAccount.get(account)!, range)
+    }
+  }
+
+  /** After a restore of the server, the same positions belong to other events. */
+  async #clearIfRestored(): Promise<void> {
+    const { logReplacements } = this.#store
+    await logReplacements?.check()
+    if (logReplacements && logReplacements.count !== this.#restoreCount) {
+      this.#restoreCount = logReplacements.count
+      this.#rangesByAccount.forEach((ranges) => ranges.splice(0))
+      this.#commonRanges = []
+      this.#position = -1n
+    }
+  }
+}
