@@ -39,6 +39,6 @@ describe('the progress indicator', () => {
     const runWithProgress = createProgressReporter(stream)
     await runWithProgress('Counting', undefined, async (advance) => advance())
     await runWithProgress('Copying', 3, async (advance) => advance(2))
-    expect(text()).toMatch(/^Counting: 1 events, \d+\/s\nCopying: 2 of 3 events, \d+\/s\n$/)
+    expect(text()).toMatch(/^Counting: 1 events, [\d.]+\/s\nCopying: 2 of 3 events, [\d.]+\/s\n$/)
   })
 })

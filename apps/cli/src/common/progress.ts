@@ -32,7 +32,8 @@ export const createProgressReporter =
     const getDoneUnits = (): number => Math.ceil((done ?? 0) / unitSize)
     const printLine = (): void => {
       lastPrintedAt = performance.now()
-      const rate = Math.round((getDoneUnits() * 1000) / Math.max(1, lastPrintedAt - startedAt))
+      const exactRate = (getDoneUnits() * 1000) / Math.max(1, lastPrintedAt - startedAt)
+      const rate = exactRate < 1 ? Number(exactRate.toPrecision(1)) : Math.round(exactRate)
       stream.write(`${name}: ${getDoneUnits()}${totalUnits === undefined ? '' : ` of ${totalUnits}`} ${unit}, ${rate}/s\n`)
     }
     try {

@@ -101,18 +101,25 @@ export async function* readOptionalStream(log: EventLog, stream: string): AsyncG
   }
 }
 
+const makesStreamOurs = ({ foreign, type }: RecordedEvent): boolean =>
+  foreign === undefined && type !== 'SubjectErased' && type !== livesEmptiedEventType
+
 /**
  * Returns true if the stream has events and another application wrote all of them. Erasure records do not make a stream ours, because
  * releases up to 98f1241 appended them to such streams.
  */
 export const isForeignStream = async (log: EventLog, stream: string): Promise<boolean> => {
+  // The first event usually decides, which saves reading a whole page.
+  const [first] = await Array.fromAsync(log.raw.readStream(stream, { limit: 1 })).catch(ignoreAccessDenied)
+  if (first && isOwnEvent(first) && makesStreamOurs(first)) {
+    return false
+  }
   let hasForeignEvents = false
-  for await (const { foreign, type } of readOptionalStream(log, stream)) {
-    if (foreign !== undefined) {
-      hasForeignEvents = true
-    } else if (type !== 'SubjectErased' && type !== livesEmptiedEventType) {
+  for await (const event of readOptionalStream(log, stream)) {
+    if (makesStreamOurs(event)) {
       return false
     }
+    hasForeignEvents ||= event.foreign !== undefined
   }
   return hasForeignEvents
 }

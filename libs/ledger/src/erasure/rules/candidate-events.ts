@@ -17,6 +17,15 @@ export const derivedIdPattern = /^[\da-f]{8}-[\da-f]{4}-5[\da-f]{3}-/
 /** True if none of the characters in the account ID need escaping. The vendor may escape them in its JSON anyway. */
 const needsNoEscaping = (account: string): boolean => /^[\w.~-]+$/.test(account)
 
+/** V8 runs out of memory on a pattern with too many alternatives. */
+const accountsPerPattern = 500
+
+/** For many accounts, a pattern is much faster than a search for each. The accounts must not need escaping. */
+const toPatterns = (accounts: readonly string[]): readonly RegExp[] => {
+  const groups = Map.groupBy(accounts, (_, index) => Math.floor(index / accountsPerPattern))
+  return Array.from(groups.values(), (group) => new RegExp(group.join('|').replaceAll('.', '\\.')))
+}
+
 const listNamesInCursor = (value: string): readonly string[] => {
   const names: string[] = []
   renameRoomsInCursor(value, (name) => {
@@ -49,15 +58,15 @@ const isRequestForEvent = (event: RecordedEvent): boolean =>
  */
 export const createCandidateMatcher = (accounts: readonly string[]): ((event: RecordedEvent) => readonly string[]) => {
   const findAccounts = createWordListFinder(accounts)
-  const canSearchPlainText = accounts.every(needsNoEscaping)
+  const plainPatterns = accounts.every(needsNoEscaping) ? toPatterns(accounts) : undefined
 
   /** A quick filter that rules out most callbacks that contain none of the accounts. It is ten times faster than a full search. */
   const isClearlyUnrelated = ({ stream, data, metadata, foreign }: RecordedEvent): boolean => {
-    if (!canSearchPlainText || foreign !== undefined || metadata['callback'] === undefined) {
+    if (!plainPatterns || foreign !== undefined || metadata['callback'] === undefined) {
       return false
     }
     const text = JSON.stringify([stream, data, metadata])
-    return !accounts.some((account) => text.includes(account)) && !escapedAscii.test(text)
+    return !plainPatterns.some((pattern) => pattern.test(text)) && !escapedAscii.test(text)
   }
 
   return (event) => {
