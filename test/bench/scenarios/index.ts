@@ -18,6 +18,7 @@ import { measureFanOut } from './fan-out.js'
 import { measureForwarding } from './forwards.js'
 import { measureIdleWatches } from './idle-watches.js'
 import { measureInboxDrain, measureInboxOverhead } from './inbox.js'
+import { measureListErasure, measureManyRoomsErasure } from './large-erasures.js'
 import { measureGiftErasure, measureLongRoomErasure } from './long-streams.js'
 import { measureOperationLists } from './operations.js'
 import { measureLongHistories } from './past.js'
@@ -88,6 +89,8 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
   erasure: measureErasure,
   'erasure-long-room': measureLongRoomErasure,
   'erasure-gifts': measureGiftErasure,
+  'erasure-list': measureListErasure,
+  'erasure-many-rooms': measureManyRoomsErasure,
   sync: measureSync,
   'catch-up': measureCatchUp,
   'fan-out': measureFanOut,
