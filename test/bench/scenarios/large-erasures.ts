@@ -85,7 +85,7 @@ const findLongestStallMs = async ({ pid, get }: Service, task: Promise<unknown>)
       const afterMs = readCpuTimeMs(pid, pid)
       longestMs = Math.max(longestMs, afterMs - beforeMs)
       beforeMs = afterMs
-      await delay(10)
+      await delay(25)
     }
     return longestMs
   }
@@ -107,7 +107,7 @@ export async function* measureManyRoomsErasure(bench: Bench): AsyncGenerator<Mea
       // An account that is in the access log costs the erasure another pass over its rooms.
       await (await service.get(`/v1/audit/export?roomId=show-0&account=${owner}`)).text()
       await waitUntilIdle(service.pid)
-      const erasure = runUnderTraffic(service, () => erase(service, owner))
+      const erasure = runUnderTraffic(service, () => erase(service, owner, 'respond-async'))
       rounds.push({ stallMs: await findLongestStallMs(service, erasure), ...(await erasure) })
       await service.stop()
     }
