@@ -61,6 +61,28 @@ describe('the event index', () => {
     )
   })
 
+  it('reads large events a few at a time, and misses none', async () => {
+    const store = await openTestStore()
+    for (let n = 0; n < 20; n += 1) {
+      const event = { id: randomUUID(), type: 'RoomUpdated', data: { notice: 'x'.repeat(256 * 1024) }, metadata: {} }
+      await store.append(n % 6 === 5 ? 'erasuresOfOthers' : 'room-1', [event], 'any')
+    }
+    const events = await Array.fromAsync(store.readAll({ prefixes: ['room-'] }))
+    let readCount = 0
+    async function* readAll(options) {
+      for await (const event of store.readAll(options)) {
+        readCount += 1
+        yield event
+      }
+    }
+    const reading = createMemoryEventIndex({ readAll }, streams, events).readEvents({}, { onMissing: expect.unreachable })
+
+    const { value: first } = await reading.next()
+
+    expect(readCount).toBe(8)
+    expect([first.id, ...(await listIds(reading))]).toEqual(await listIds(events))
+  })
+
   it('finishes a read during which its file is rebuilt', async () => {
     const { store, events } = await fillStore(1_200)
     const log = await startAuditLog(store)

@@ -9,6 +9,7 @@ export { assertAppendable, checkAppend, chunkForAppend } from './port/append-rul
 export { createNonRoomEvent } from './port/non-room-event.js'
 export { filterForeignEvents } from './log/filter-foreign-events.js'
 export { readMatchingFromLog } from './log/read-matching.js'
+export { takeBatch, type EventBatch } from './log/take-batch.js'
 export { appendPastForeignEvents, isForeignEvent, readFirstOwnEvent, readLastOwnEvent } from './log/skip-foreign-events.js'
 export { readEventAt, readStreamFromLog, readVisibleEventAt } from './log/hidden-events.js'
 export { assertReleaseCanRead, minimumReleaseStream, raiseMinimumRelease, withMinimumReleaseChecks } from './log/minimum-release.js'

@@ -1,5 +1,5 @@
 import { yieldIfBusy } from '#async'
-import type { EventLog, RecordedEvent } from '#store'
+import { takeBatch, type EventLog, type RecordedEvent } from '#store'
 import type { LeafLocation } from './event-tables.js'
 
 export interface AuditedLog {
@@ -8,7 +8,7 @@ export interface AuditedLog {
   readonly streams: readonly string[]
 }
 
-/** The number of events that are looked up, and in memory, at a time. */
+/** The number of events that are looked up at a time. */
 export const leavesPerPage = 500
 /** The maximum number of unneeded events to read between two needed events. Beyond this, a separate read is cheaper. */
 const maxSkippedLeaves = 4
@@ -20,10 +20,13 @@ const maxSkippedLeaves = 4
  */
 export async function* readLeaves(log: AuditedLog, leaves: readonly LeafLocation[], onMissing?: () => void): AsyncGenerator<RecordedEvent> {
   for (const run of groupNearbyLeaves(leaves)) {
-    await yieldIfBusy()
-    const eventsByPosition = await readRange(log, run[0]!, run.at(-1)!)
-    for (const { position } of run) {
-      const event = eventsByPosition.get(position)
+    let range: EventRange | undefined
+    for (const leaf of run) {
+      if (!range || range.end < leaf.position) {
+        await yieldIfBusy()
+        range = await readRange(log, leaf, run.at(-1)!)
+      }
+      const event = range.eventsByPosition.get(leaf.position)
       if (event) {
         yield event
       } else {
@@ -33,22 +36,23 @@ export async function* readLeaves(log: AuditedLog, leaves: readonly LeafLocation
   }
 }
 
-const readRange = async (
-  { store, streams }: AuditedLog,
-  first: LeafLocation,
-  last: LeafLocation,
-): Promise<ReadonlyMap<number, RecordedEvent>> => {
-  const eventsByPosition = new Map<number, RecordedEvent>()
-  let after = BigInt(first.previousPosition)
+interface EventRange {
+  readonly eventsByPosition: ReadonlyMap<number, RecordedEvent>
+  /** The log has been read up to this position. */
+  readonly end: bigint
+}
+
+/** Reads the leaf `first`, and as many of the leaves up to `last` as fit in one batch. */
+const readRange = async ({ store, streams }: AuditedLog, first: LeafLocation, last: LeafLocation): Promise<EventRange> => {
   // One read is enough, unless the prefixes also match another program's streams.
-  while (after < last.position) {
-    const events = await Array.fromAsync(store.readAll({ after, prefixes: streams, limit: last.index - first.index + 1 }))
-    for (const event of events) {
-      eventsByPosition.set(Number(event.position), event)
+  for (let after = BigInt(first.previousPosition); ;) {
+    const { events } = await takeBatch(store.readAll({ after, prefixes: streams, limit: last.index - first.index + 1 }))
+    const end = events.at(-1)?.position ?? BigInt(last.position)
+    if (end >= first.position) {
+      return { eventsByPosition: new Map(events.map((event) => [Number(event.position), event])), end }
     }
-    after = events.at(-1)?.position ?? BigInt(last.position)
+    after = end
   }
-  return eventsByPosition
 }
 
 const groupNearbyLeaves = (leaves: readonly LeafLocation[]): readonly (readonly LeafLocation[])[] => {

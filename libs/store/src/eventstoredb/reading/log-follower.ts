@@ -4,6 +4,8 @@ import {
   LogReplacedError,
   pauseFor,
   StoreUnavailableError,
+  takeBatch,
+  type EventBatch,
   type FollowOptions,
   type LogBatch,
   type RecordedEvent,
@@ -16,7 +18,7 @@ import { subscribeToLogGrowth } from './filtered-read.js'
 import type { EsdbReader, StreamChange } from './read.js'
 import { toMetadataStream } from './recorded-event.js'
 import { createJitteredBackoff } from '../client/retry.js'
-import { maxEventsPerBatch, createSharedLogReads } from './shared-reads.js'
+import { maxEventsPerBatch, createSharedLogReads, type SharedBatch } from './shared-reads.js'
 
 /** The interval between polls while the log is growing. Events that arrive in between are read as one batch. */
 const pollIntervalMs = 100
@@ -59,33 +61,36 @@ export const createLogFollower = (
   /** True if the log will be read again soon, even without a notification from the server. */
   let isPolling = false
 
-  const dropSignalData = (event: RecordedEvent): RecordedEvent => (event.stream === signalStream ? { ...event, data: {} } : event)
+  async function* dropSignalData(events: AsyncIterable<RecordedEvent>): AsyncGenerator<RecordedEvent> {
+    for await (const event of events) {
+      yield event.stream === signalStream ? { ...event, data: {} } : event
+    }
+  }
 
-  const readBatchAfter = async (after: bigint): Promise<LogBatch> => {
+  const readBatchAfter = async (after: bigint): Promise<SharedBatch> => {
     const changes = { deleted: new Set<string>(), reconfigured: new Set<string>() }
     const onStreamChange = ({ kind, stream }: StreamChange): void => void changes[kind].add(stream)
-    const readUpTo = (endPosition?: bigint): Promise<RecordedEvent[]> =>
-      Array.fromAsync(
-        reader.log({ after, prefixes: [...allPrefixes], limit: maxEventsPerBatch }, endPosition, onStreamChange),
-        dropSignalData,
-      )
-    let events = await readUpTo()
+    const readUpTo = (endPosition?: bigint): Promise<EventBatch> =>
+      takeBatch(dropSignalData(reader.log({ after, prefixes: [...allPrefixes], limit: maxEventsPerBatch }, endPosition, onStreamChange)))
+    let batch = await readUpTo()
     let head = -1n
-    if (events.length === 0) {
+    if (batch.events.length === 0) {
       // No events matched the filter. Fetch the end of the log, so that the position can still advance past the filtered-out events.
       head = await reader.head()
-      events = await readUpTo(head)
+      batch = await readUpTo(head)
     }
+    const { events } = batch
+    const isFull = batch.isCutShort || events.length === maxEventsPerBatch
     eventsSinceLastPoll += events.length
     const position = events.at(-1)?.position ?? (head > after ? head : after)
     // A partial batch counts as caught up only while the log is being polled. Without polling, the next read may not happen for a long
     // time, and the subscriber's position would stay behind any filtered-out events until then.
     const isKeepingUp = isPolling && after === livePosition
-    const caughtUp = events.length === 0 || (isKeepingUp && events.length < maxEventsPerBatch)
+    const caughtUp = events.length === 0 || (isKeepingUp && !isFull)
     if (caughtUp || isKeepingUp) {
       livePosition = position
     }
-    return { events, position, caughtUp, deleted: [...changes.deleted], reconfigured: [...changes.reconfigured] }
+    return { events, position, caughtUp, isFull, deleted: [...changes.deleted], reconfigured: [...changes.reconfigured] }
   }
 
   const sharedReads = createSharedLogReads(readBatchAfter, growth)
@@ -150,7 +155,7 @@ export const createLogFollower = (
           throw new LogReplacedError()
         }
         try {
-          const batch = await sharedReads.read(position)
+          const { isFull: _, ...batch } = await sharedReads.read(position)
           const events = batch.events.filter(({ stream }) => isMatch(stream))
           return {
             ...batch,
@@ -176,7 +181,7 @@ export const createLogFollower = (
   const readFollowedEnd = async (): Promise<bigint> => {
     growth.notify()
     const batch = livePosition === undefined ? undefined : await sharedReads.read(livePosition)
-    return batch && batch.events.length < maxEventsPerBatch ? batch.position : reader.head()
+    return batch && !batch.isFull ? batch.position : reader.head()
   }
   return { follow, wake: growth.notify, readFollowedEnd }
 }

@@ -24,14 +24,19 @@ it("does not treat a subscription's caught-up message as a new event", async () 
 })
 
 /** Starts a follower at the end of an empty log. The fake server has not confirmed the subscription yet. */
-const followLog = async (canWait = false) => {
+const followLog = async (canWait = false, metadata = {}) => {
   const streams: string[] = []
   const closing = new AbortController()
   onTestFinished(() => closing.abort())
   const reader = {
     head: async () => BigInt(streams.length - 1),
     log: async function* ({ after = -1n, limit = Infinity }) {
-      const events = streams.map((stream, index) => ({ stream, position: BigInt(index), data: { index } }) as RecordedEvent)
+      const events = streams.map((stream, index): object => ({
+        stream,
+        position: BigInt(index),
+        data: { index },
+        metadata,
+      })) as RecordedEvent[]
       yield* events.filter(({ stream, position }) => position > after && stream.startsWith('room-')).slice(0, limit)
     },
   }
@@ -132,6 +137,17 @@ it('reports caughtUp after the last batch if one poll finds more events than fit
   endPause()
   expect([await next(), await next()].map(({ events, caughtUp }) => [events.length, caughtUp])).toEqual([
     [maxEventsPerBatch, false],
+    [3, true],
+  ])
+})
+
+it('ends a batch of large events early, and takes it neither for the end of the log nor for having caught up', async () => {
+  const { beginPolling, add, readFollowedEnd, next } = await followLog(true, { body: 'x'.repeat(256 * 1024) })
+  await beginPolling()
+  add(11)
+  expect(await readFollowedEnd()).toBe(11n)
+  expect([await next(), await next()].map(({ events, caughtUp }) => [events.length, caughtUp])).toEqual([
+    [8, false],
     [3, true],
   ])
 })

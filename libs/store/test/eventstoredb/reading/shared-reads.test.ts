@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { LogBatch } from '#store'
-import { maxEventsPerBatch, createSharedLogReads } from '../../../src/eventstoredb/reading/shared-reads.js'
+import { maxEventsPerBatch, createSharedLogReads, type SharedBatch } from '../../../src/eventstoredb/reading/shared-reads.js'
 
 /** Creates a fake log whose reads complete only when the test supplies an event count. */
 const createManualLog = () => {
@@ -8,9 +7,14 @@ const createManualLog = () => {
   const completeReads: ((events: number) => void)[] = []
   const sharedReads = createSharedLogReads(
     (after) =>
-      new Promise<LogBatch>((resolve) => {
+      new Promise<SharedBatch>((resolve) => {
         completeReads.push((events) =>
-          resolve({ events: Array.from({ length: events }), position: after, caughtUp: events === 0 } as never),
+          resolve({
+            events: Array.from({ length: events }),
+            position: after,
+            caughtUp: events === 0,
+            isFull: events === maxEventsPerBatch,
+          } as never),
         )
       }),
     growth,
