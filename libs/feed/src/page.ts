@@ -12,6 +12,8 @@ export interface FeedPageOptions {
   readonly from: FeedLocation
   readonly filter: FeedFilter
   readonly limit: number
+  /** The page ends with the event that reaches this many characters. Default: 4 MiB. */
+  readonly maxChars?: number
   /** How long to wait if there are no matching events yet. */
   readonly waitMs: number
   /** Ends the wait early. The page then contains the events found so far. */
@@ -31,10 +33,10 @@ export interface FeedPage {
 export const readFeedPage = async (
   tail: LogTail,
   createCollector: EventCollectorFactory,
-  { from, filter, limit, waitMs, signal }: FeedPageOptions,
+  { from, filter, limit, maxChars = maxPageChars, waitMs, signal }: FeedPageOptions,
 ): Promise<FeedPage> => {
   const deadline = performance.now() + waitMs
-  const limits = { maxScanned: maxScannedPerRead, maxEvents: limit, maxChars: maxPageChars }
+  const limits = { maxScanned: maxScannedPerRead, maxEvents: limit, maxChars }
   const { serializedEvents: events, isFull, readBuffer, readStore } = createCollector(filter, limits, JSON.stringify)
   let place = from
   // The buffer lags slightly behind the store. Check the store once for newer events, so that clients can read their own writes.

@@ -1,9 +1,14 @@
 import type { LanePosition } from './lanes.js'
 
+/** A source ends a page with the item that reaches this total `size`. A full page of ordinary items is smaller. */
+export const maxBytesPerPage = 1024 * 1024
+
 export interface DeliveryItem<Payload> extends LanePosition {
   /** The cursor from which to read the following items. */
   readonly cursor: string
   readonly payload: Payload
+  /** The approximate size of the payload in bytes. */
+  readonly size: number
 }
 
 interface ReadOptions {

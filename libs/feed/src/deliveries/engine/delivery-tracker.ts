@@ -59,6 +59,8 @@ export const createDeliveryTracker = <Payload>(initialState: DeliveryState, onCh
       onChange(state)
     },
     pending: pending as Pick<typeof pending, 'keys' | 'size'>,
+    /** Returns the total size of the pending items. */
+    pendingBytes: (): number => pending.keys().reduce((sum, { size }) => sum + size, 0),
     readCursor: (): string => readCursor,
     /** @param cursor Where the next read starts. */
     add: (items: readonly DeliveryItem<Payload>[], cursor: string): void => {

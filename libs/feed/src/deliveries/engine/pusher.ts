@@ -1,5 +1,5 @@
 import { pauseFor } from '#store'
-import type { DeliveryItem, DeliveryOutcome, DeliverySource } from './delivery-source.js'
+import { maxBytesPerPage, type DeliveryItem, type DeliveryOutcome, type DeliverySource } from './delivery-source.js'
 import {
   recordDeliveryFailure,
   isTargetThrottled,
@@ -236,7 +236,8 @@ export const runPusher = async <Payload>(
       }
       occupyLanes(new Set(items.map(({ lane }) => lane)), deliver(items))
     }
-    if (tracker.pending.size < pageSize && !hasTooManyDelayedStreams(tracker.state())) {
+    const hasFullPage = tracker.pending.size >= pageSize || tracker.pendingBytes() >= maxBytesPerPage
+    if (!hasFullPage && !hasTooManyDelayedStreams(tracker.state())) {
       readCapacity.resolve()
     }
   }

@@ -1,7 +1,7 @@
 import { maxInstanceSkewMs, readEventAt, type EventStore, type RecordedEvent } from '#store'
 import { getForwardingKey, isBeforeHook, type CallbackEvidence, type CallbackRequest } from '#room'
 import { readStreamsAfter, type StreamReadStart } from '../../read-streams.js'
-import type { DeliveryItem, DeliverySource } from '../engine/delivery-source.js'
+import { maxBytesPerPage, type DeliveryItem, type DeliverySource } from '../engine/delivery-source.js'
 import { listTargetNames, type TargetIdentity } from './forward-target.js'
 import { getStreamsOfLane, toLanePosition } from '../engine/lanes.js'
 
@@ -118,10 +118,8 @@ export const createCallbackSource = (deps: CallbackSourceDeps, target?: TargetId
   const readLane = async (lane: string, after: string, limit: number) => {
     let start: StreamReadStart = { position: await locate(after), event: parseCursor(after) }
     for (;;) {
-      const events = await Array.fromAsync(readStreamsAfter(store, getStreamsOfLane(lane), start, limit))
-      const items = events.flatMap((event) => toItems(event, target))
-      const lastEvent = events.at(-1)
-      if (!lastEvent || items.length > 0 || events.length < limit) {
+      const { items, lastEvent, eventCount } = await collectPage(readStreamsAfter(store, getStreamsOfLane(lane), start, limit), target)
+      if (!lastEvent || items.length > 0 || eventCount < limit) {
         return { items, cursor: lastEvent ? toCallbackCursor(lastEvent) : after }
       }
       start = { position: lastEvent.position, event: lastEvent }
@@ -143,20 +141,40 @@ export const createCallbackSource = (deps: CallbackSourceDeps, target?: TargetId
         return readLane(lane, after, limit)
       }
       const position = await locate(after)
-      const readPage = () => Array.fromAsync(store.readAll({ after: position, prefixes, limit }))
-      let events = await readPage()
-      if (events.length === 0 && waitMs > 0 && (await waitForEvent(position, waitMs, signal))) {
-        events = await readPage()
+      const readPage = () => collectPage(store.readAll({ after: position, prefixes, limit }), target)
+      let page = await readPage()
+      if (!page.lastEvent && waitMs > 0 && (await waitForEvent(position, waitMs, signal))) {
+        page = await readPage()
       }
-      const lastEvent = events.at(-1)
+      const { items, lastEvent } = page
       if (lastEvent) {
         lastRead = { cursor: toCallbackCursor(lastEvent), position: lastEvent.position }
       } else {
         lastRead = { cursor: after, position }
       }
-      return { items: events.flatMap((event) => toItems(event, target)), cursor: lastEvent ? lastRead.cursor : after }
+      return { items, cursor: lastEvent ? lastRead.cursor : after }
     },
   }
+}
+
+/** Converts events to delivery items, and ends the read once the items fill a page. */
+const collectPage = async (events: AsyncIterable<RecordedEvent>, target: TargetIdentity | undefined) => {
+  const items: DeliveryItem<StoredCallback>[] = []
+  let lastEvent: RecordedEvent | undefined
+  let eventCount = 0
+  let bytes = 0
+  for await (const event of events) {
+    lastEvent = event
+    eventCount += 1
+    for (const item of toItems(event, target)) {
+      items.push(item)
+      bytes += item.size
+    }
+    if (bytes >= maxBytesPerPage) {
+      break
+    }
+  }
+  return { items, lastEvent, eventCount }
 }
 
 /** Returns the event's delivery item in an array. The array is empty if the event has no callback to forward. */
@@ -175,5 +193,5 @@ const toItems = (event: RecordedEvent, target: TargetIdentity | undefined): read
     return []
   }
   const payload = { ...toForwardedCallback(request, body), key: getForwardingKey(evidence as CallbackEvidence) }
-  return [{ ...toLanePosition(event), cursor: toCallbackCursor(event), payload }]
+  return [{ ...toLanePosition(event), cursor: toCallbackCursor(event), payload, size: payload.body.length }]
 }

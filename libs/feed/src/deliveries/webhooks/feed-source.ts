@@ -1,6 +1,6 @@
 import type { CloudEvent, Feed, FeedFilter, FeedLocation } from '#feed'
 import { isOnAirEventType, parseRoomStreamName, toRoomStreamName } from '#room'
-import type { DeliveryItem, DeliverySource } from '../engine/delivery-source.js'
+import { maxBytesPerPage, type DeliveryItem, type DeliverySource } from '../engine/delivery-source.js'
 
 /** A serialized feed event. The ID is a separate field so that the JSON does not have to be parsed again. */
 export interface SerializedFeedEvent {
@@ -34,6 +34,7 @@ export const createFeedSource = (feed: Feed, filter: FeedFilter): DeliverySource
       const { events, place } = await feed.readPage({
         from,
         filter: { ...filter, roomId: lane === undefined ? filter.roomId : parseRoomStreamName(lane) },
+        maxChars: maxBytesPerPage,
         ...pageOptions,
       })
       if (lane === undefined) {
@@ -47,5 +48,5 @@ export const createFeedSource = (feed: Feed, filter: FeedFilter): DeliverySource
 const toItem = (text: string): DeliveryItem<SerializedFeedEvent> => {
   const { id, type, subject, revision, cursor } = JSON.parse(text) as CloudEvent
   const isOnAir = isOnAirEventType(type.slice(type.indexOf('.') + 1))
-  return { lane: toRoomStreamName(subject), revision, isOnAir, cursor, payload: { id, text } }
+  return { lane: toRoomStreamName(subject), revision, isOnAir, cursor, payload: { id, text }, size: text.length }
 }

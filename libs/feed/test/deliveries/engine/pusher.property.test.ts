@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises'
+import { setImmediate as yieldToEventLoop, setTimeout as sleep } from 'node:timers/promises'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { runPusher } from '../../../src/deliveries/engine/pusher.js'
@@ -6,12 +6,12 @@ import type { DeliveryItem, DeliverySource } from '../../../src/deliveries/engin
 import { createDeliveryState, type DeliveryState } from '../../../src/deliveries/engine/delivery-state.js'
 
 /** Creates a source with one event for each entry in `lanes`. An event's cursor is its number, counting from 1. */
-const createLog = (lanes: readonly string[]): DeliverySource<number> => {
+const createLog = (lanes: readonly string[], size = 1): DeliverySource<number> => {
   const revisions = new Map<string, number>()
   const items = lanes.map((lane, number): DeliveryItem<number> => {
     const revision = revisions.get(lane) ?? 0
     revisions.set(lane, revision + 1)
-    return { lane, revision, cursor: String(number + 1), payload: number }
+    return { lane, revision, cursor: String(number + 1), payload: number, size }
   })
   return {
     read: async ({ after, lane, limit, waitMs, signal }) => {
@@ -255,6 +255,33 @@ describe('push delivery', () => {
     const now = new Date().toISOString()
     const waitingLane = { after: '2', upTo: 0, waiting: 1, failures: 0, since: now, retryAt: now, why: '' }
     expect(await runUntilFirstDelivery(source, { ...createDeliveryState('2'), lanes: { a: waitingLane } })).toEqual([2])
+  })
+
+  it('reads only a few large events ahead of their delivery', async () => {
+    const log = createLog(
+      Array.from({ length: 20 }, () => 'a'),
+      256 * 1024,
+    )
+    const abortController = new AbortController()
+    let deliveredCount = 0
+    const readAheadCounts: number[] = []
+    const source: DeliverySource<number> = {
+      read: (query) => {
+        readAheadCounts.push(Number(query.after) - deliveredCount)
+        return log.read({ ...query, limit: 1 })
+      },
+    }
+    const send = async () => {
+      await yieldToEventLoop()
+      deliveredCount += 1
+      if (deliveredCount === 20) {
+        abortController.abort()
+      }
+      return { ok: true } as const
+    }
+    const options = { source, send, saveState: async () => true, retryDelays: { first: 1, max: 4 } }
+    await runPusher(createDeliveryState('0'), options, abortController.signal)
+    expect(Math.max(...readAheadCounts)).toBe(3)
   })
 
   it('resumes after a crash when the saved state lists many failed rooms', async () => {

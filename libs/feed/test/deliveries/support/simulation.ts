@@ -19,7 +19,7 @@ export interface LogOptions {
 export const createGrowingLog = ({ rooms, intervalMs, scanLimit }: LogOptions) => {
   const startedAt = Date.now()
   const events = rooms.flatMap((lane, index): readonly SimulatedEvent[] =>
-    lane === null ? [] : [{ lane, revision: index, cursor: String(index + 1), payload: index + 1 }],
+    lane === null ? [] : [{ lane, revision: index, cursor: String(index + 1), payload: index + 1, size: 1 }],
   )
   const length = () => Math.min(rooms.length, intervalMs === 0 ? Infinity : Math.floor((Date.now() - startedAt) / intervalMs))
   const source: DeliverySource<number> = {
