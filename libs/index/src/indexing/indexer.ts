@@ -1,7 +1,15 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { StreamAccessDeniedError, type RecordedEvent } from '#store'
 import { createLogCheckpointWriter, readLogCheckpoint, type ReadModelWriter, type ProjectorOptions } from '#index/projectors'
-import { accessLogStream, getRoomIdOfStream, maxTimestamp, parseRoomStreamName, perRoomStreamPrefixes, roomStreamPrefix } from '#room'
+import {
+  accessLogStream,
+  estimateRoomBytes,
+  getRoomIdOfStream,
+  maxTimestamp,
+  parseRoomStreamName,
+  perRoomStreamPrefixes,
+  roomStreamPrefix,
+} from '#room'
 import { inTransaction } from '#store/sqlite-file'
 import { createBroadcastsWriter } from '../broadcasts/broadcasts-writer.js'
 import { createLoggedWritesWriter } from '../activity/logged-writes-writer.js'
@@ -13,13 +21,17 @@ import { RoomIndexingError } from '../common/room-change.js'
 import { createRowWriter } from './row-writer.js'
 import { createStreamWatcher } from './stream-watcher.js'
 
-/** The approximate number of room events per transaction during the initial build. All of them are in memory at the same time. */
-const factsPerTransaction = 5_000
+/** Rooms that are read in full, as in the initial build, are written once their states have reached this size. */
+const maxBuiltRoomBytes = 4_000_000
+/** The same limit for the rooms of a batch of new events. An ordinary batch stays below it, because one write is cheaper than several. */
+const maxUpdatedRoomBytes = 16_000_000
 
 export const indexedStreamPrefixes = [...perRoomStreamPrefixes, accessLogStream]
 
 const isRoomStream = (stream: string): boolean => stream.startsWith(roomStreamPrefix)
 const selectRoomEvents = (events: readonly RecordedEvent[]): readonly RecordedEvent[] => events.filter(({ stream }) => isRoomStream(stream))
+
+type FoldedRooms = readonly VersionedRoomChange[]
 
 interface SkewCorrection {
   /** The earliest out-of-order `recordedAt` in a stream. */
@@ -74,7 +86,7 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
   }
 
   /** Writes the rows and snapshots of rooms, and returns their compacted states. Call it inside a transaction. */
-  const writeRooms = (folded: readonly VersionedRoomChange[]): readonly VersionedRoomChange[] => {
+  const writeRooms = (folded: FoldedRooms): FoldedRooms => {
     writer.write(folded)
     const compacted = folded.map((room) => ({ ...room, state: builder.compact(room.state) }))
     for (const room of compacted) {
@@ -99,20 +111,20 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
     }
   }
 
-  const write = (folded: readonly VersionedRoomChange[], corrections: SkewCorrections, checkpoint?: RecordedEvent): void => {
+  /** Returns the compacted states of the rooms that could be written. */
+  const write = (folded: FoldedRooms, corrections: SkewCorrections, checkpoint?: RecordedEvent): FoldedRooms => {
     try {
-      commit(folded, corrections, checkpoint)
+      return commit(folded, corrections, checkpoint)
     } catch (error) {
       isolateRoom(error)
       const otherRooms = folded.filter(({ stream }) => stream !== (error as RoomIndexingError).stream)
-      write(otherRooms, corrections, checkpoint)
+      return write(otherRooms, corrections, checkpoint)
     }
   }
 
-  const commit = (folded: readonly VersionedRoomChange[], corrections: SkewCorrections, checkpoint?: RecordedEvent): void => {
-    let compacted: readonly VersionedRoomChange[] = []
+  const commit = (folded: FoldedRooms, corrections: SkewCorrections, checkpoint?: RecordedEvent): FoldedRooms =>
     inTransaction(db, () => {
-      compacted = writeRooms(folded)
+      const compacted = writeRooms(folded)
       for (const [stream, { recordedAt, correctedAt }] of corrections) {
         const roomId = getRoomIdOfStream(stream)!
         broadcasts.raiseRecordedAt(roomId, recordedAt, correctedAt)
@@ -123,13 +135,9 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
       if (checkpoint) {
         writeCheckpoint(checkpoint)
       }
+      return compacted
     })
-    // Cache only the rooms that are updated incrementally. Most of the rooms that a rebuild writes are inactive, so caching them would
-    // waste memory.
-    if (checkpoint) {
-      builder.cache(compacted)
-    }
-  }
+
   /**
    * Builds the index. When a room's first event appears, the room's whole history is read and written at once. Applying events in log order
    * instead would require reading and rewriting the room for almost every event. The checkpoint is written last, so an unfinished build is
@@ -163,29 +171,46 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
       builder.evict(stream)
     }
   }
-  /** Reads each room from its stream, up to the log position `end`, and writes its rows. */
+  /** Reads each room from its stream, up to the log position `end`, and writes its rows. Most such rooms are inactive, so none is cached. */
   const writeFullRooms = async (streams: readonly string[], end: bigint): Promise<void> => {
     let folded: VersionedRoomChange[] = []
-    let factCount = 0
+    let bytes = 0
     for (const stream of streams) {
       const room = await builder.foldUpTo(stream, end).catch(isolateRoom)
       if (room) {
         folded.push(room)
+        bytes += estimateRoomBytes(room.state)
       }
-      factCount += room?.state.facts.length ?? 0
-      if (factCount < factsPerTransaction) {
+      if (bytes < maxBuiltRoomBytes) {
         continue
       }
       write(folded, new Map())
       folded = []
-      factCount = 0
+      bytes = 0
     }
     write(folded, new Map())
   }
 
-  /** Applies the events that are newer than the initial build. */
+  /**
+   * Applies the events that are newer than the initial build. A late event loads its room's whole history, so the rooms of one batch may
+   * not fit in memory together. They are then written in parts, within one transaction that also saves the checkpoint.
+   */
   const update = async (events: readonly RecordedEvent[]): Promise<void> => {
-    const folded: VersionedRoomChange[] = []
+    try {
+      await writeChangedRooms(events)
+      if (db.isTransaction) {
+        db.exec('COMMIT')
+      }
+    } finally {
+      if (db.isTransaction) {
+        db.exec('ROLLBACK')
+      }
+    }
+  }
+  /** Leaves a transaction open if it has written the rooms in several parts. */
+  const writeChangedRooms = async (events: readonly RecordedEvent[]): Promise<void> => {
+    let folded: VersionedRoomChange[] = []
+    let bytes = 0
     for (const [stream, streamEvents] of Map.groupBy(events, (event) => event.stream)) {
       if (stream !== accessLogStream && watcher.isWatched(stream)) {
         watcher.noteNewEvents(stream)
@@ -194,9 +219,19 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
       const room = isRoomStream(stream) ? await builder.fold(stream, streamEvents).catch(isolateRoom) : undefined
       if (room) {
         folded.push(room)
+        bytes += estimateRoomBytes(room.state)
       }
+      if (bytes < maxUpdatedRoomBytes) {
+        continue
+      }
+      if (!db.isTransaction) {
+        db.exec('BEGIN IMMEDIATE')
+      }
+      builder.cache(write(folded, new Map()))
+      folded = []
+      bytes = 0
     }
-    write(folded, correctClockSkew(events), events.at(-1))
+    builder.cache(write(folded, correctClockSkew(events), events.at(-1)))
   }
 
   const reindex = async (stream: string): Promise<void> => {

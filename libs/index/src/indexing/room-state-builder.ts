@@ -138,7 +138,7 @@ export const createRoomStateBuilder = (
       foldWhile(stream, ({ position }) => position <= end),
     evict: (stream: string): void => void cachedRooms.delete(stream),
     compact: (state: RoomState): RoomState => compactRoom(state, compactionLimits),
-    /** Caches the states of rooms. Call this after their rows are committed. */
+    /** Caches the states of rooms. Call this after their rows are written. If those are rolled back, `fold` loads the rooms again. */
     cache: (folded: readonly Pick<VersionedRoomChange, 'stream' | 'state' | 'revision'>[]): void => {
       for (const { stream, state, revision } of folded) {
         // A room ID that was used once may never return, and a room without a snapshot is cheap to load if it does.
