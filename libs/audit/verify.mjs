@@ -2684,9 +2684,11 @@ var evolveOperation = (previous, event, operations) => {
 // libs/room/src/state/memory-use.ts
 var ordinaryValueBytes = 500;
 var bytesPerValue = 16;
+/** One character outside Latin-1 makes V8 store the whole string with two bytes for each character. */
+var estimateStringBytes = (text) => text.length * (/[\u0100-\uffff]/.test(text) ? 2 : 1);
 /** Estimates the size of a JSON value. */
 var estimateValueBytes = (value) => {
-	if (typeof value !== "object" || value === null) return bytesPerValue + (typeof value === "string" ? value.length : 0);
+	if (typeof value !== "object" || value === null) return bytesPerValue + (typeof value === "string" ? estimateStringBytes(value) : 0);
 	return Object.entries(value).reduce((sum, [key, item]) => sum + key.length + estimateValueBytes(item), bytesPerValue);
 };
 /** Returns the size of a fact's data, or undefined if it is ordinary. */

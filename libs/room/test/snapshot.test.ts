@@ -16,6 +16,11 @@ it('requires the full history to apply a late event to a room with few events', 
   expect(() => evolveRoom(buildCompactedRoom(200), [scoreEvent(200, 15_550)])).toThrow(FullHistoryRequiredError)
 })
 
+it('counts two bytes for each character of a value that is not Latin-1', () => {
+  const estimate = (value: string) => estimateRoomBytes(foldRoom([metadataSet({ value }).at(0, {}, { revision: 0 })]))
+  expect(estimate('€'.padEnd(2_000, '.')) - estimate('é'.padEnd(2_000, '.'))).toBe(2_000)
+})
+
 it('keeps few updates of large metadata in memory, and counts their bytes', () => {
   const updates = Array.from({ length: 60 }, (_, revision) => largeEvent(revision, revision * 5_000))
   const fullRoom = foldRoom(updates)

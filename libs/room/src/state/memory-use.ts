@@ -7,10 +7,13 @@ const bytesPerItem = 800
 const ordinaryValueBytes = 500
 const bytesPerValue = 16
 
+/** One character outside Latin-1 makes V8 store the whole string with two bytes for each character. */
+const estimateStringBytes = (text: string): number => text.length * (/[\u0100-\uffff]/.test(text) ? 2 : 1)
+
 /** Estimates the size of a JSON value. */
 export const estimateValueBytes = (value: unknown): number => {
   if (typeof value !== 'object' || value === null) {
-    return bytesPerValue + (typeof value === 'string' ? value.length : 0)
+    return bytesPerValue + (typeof value === 'string' ? estimateStringBytes(value) : 0)
   }
   return Object.entries(value).reduce((sum, [key, item]) => sum + key.length + estimateValueBytes(item), bytesPerValue)
 }

@@ -2,9 +2,9 @@ import { KeyedMutex, yieldIfBusy } from '#async'
 import {
   createFirstSnapshot,
   createSegment,
+  estimateEventsBytes,
   estimateRoomBytes,
   initialLifecycle,
-  sumLargeDataBytes,
   toRoomStreamName,
   type RoomEvent,
   type RoomState,
@@ -28,7 +28,7 @@ export interface TimelineCacheOptions {
 }
 
 /** Limits the approximate size of all cached timelines, in bytes. It is enough for about half a million facts. */
-const maxCachedBytes = 48 * 1024 * 1024
+const maxCachedBytes = 52 * 1024 * 1024
 const bytesPerOperation = 400
 
 /** The maximum number of times to run a query. A query is retried if events are rewritten while it runs. */
@@ -136,6 +136,6 @@ const estimateTimelineBytes = ({ segments, operations, room }: RoomTimeline): nu
 const estimateSegmentBytes = ({ snapshot, revisions, ownerRevisions, uncertainPeriods, ownerCaveats }: TimelineSegment): number => {
   const jsonBytes = JSON.stringify([snapshot.life, uncertainPeriods, ownerCaveats]).length
   const ownerBytes = (8 + bytesPerOwnership) * ownerRevisions.length
-  const earlierBytes = 500 * snapshot.earlierFacts.length + sumLargeDataBytes(snapshot.earlierFacts.map(({ fact }) => fact))
+  const earlierBytes = estimateEventsBytes(snapshot.earlierFacts.map(({ fact }) => fact))
   return 1_000 + jsonBytes + ownerBytes + earlierBytes + 80 * snapshot.values.size + 8 * revisions.length
 }
