@@ -40,6 +40,7 @@ import { measureGifts } from './gifts.js'
 import { measureGrowth } from './growth.js'
 import { measureLargeMetadata } from './large-metadata.js'
 import { measureManyGaps } from './many-gaps.js'
+import { runLargeMetadataSoak } from './large-metadata-soak.js'
 import { measureManyRooms } from './many-rooms.js'
 import { measurePayStatement } from './pay-statement.js'
 
@@ -98,7 +99,8 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
   forwards: measureForwarding,
   deliveries: measureDeliveries,
   'soak-of-rooms': runRoomSoak,
+  'soak-of-large-metadata': runLargeMetadataSoak,
   soak: runFullSoak,
 }
 
-export const optInBenchmarks: readonly string[] = ['soak-of-rooms', 'soak']
+export const optInBenchmarks: readonly string[] = ['soak-of-rooms', 'soak-of-large-metadata', 'soak']

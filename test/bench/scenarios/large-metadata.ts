@@ -12,7 +12,7 @@ const connections = 20
 const settings = { RECONCILE_RATE: '0' }
 
 /** The vendor allows 2 KB for a value, and 16 KB for a room. */
-const buildMetadata = (RoomId: string, EventTime: number, valueBytes: number) => ({
+export const buildMetadata = (RoomId: string, EventTime: number, valueBytes: number) => ({
   CallbackCommand: 'Live.CallbackAfterSetMetadata',
   RoomId,
   Operator_Account: 'anna',
