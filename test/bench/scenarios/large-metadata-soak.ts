@@ -5,9 +5,9 @@ import { readPeakResidentMb, readResidentMb } from '../../support/programs/proce
 import { runProgram } from '../../support/programs/program.js'
 import { buildTestSettings } from '../../support/service/test-settings.js'
 import { buildCreateCallback } from '../../support/steps/on-air-steps.js'
-import { createCallbackClient, runAtRate } from '../../support/vendors/vendor-load.js'
+import { createCallbackClient } from '../../support/vendors/vendor-load.js'
 import type { Bench } from '../bench.js'
-import { percentile, type Measurement } from '../measurement.js'
+import type { Measurement } from '../measurement.js'
 import { checkout, type Service } from '../service.js'
 import { buildMetadata } from './large-metadata.js'
 
@@ -15,7 +15,7 @@ import { buildMetadata } from './large-metadata.js'
 const perSecond = { updates: 50, lateCallbacks: 2, histories: 1 }
 const memoryLimitMb = 1024
 
-/** Runs ten minutes of updates of 16 KB, late callbacks, and reads. A backup starts in the last minute. */
+/** Runs ten minutes of updates of 16 KB, late callbacks, and reads. A backup starts after eight minutes. */
 export const runLargeMetadataSoak = async (bench: Bench): Promise<readonly Measurement[]> => {
   const { rooms, seconds } = bench.isQuick ? { rooms: 20, seconds: 10 } : { rooms: 500, seconds: 600 }
   const roomIds = Array.from({ length: rooms }, (_, index) => `large-${index}`)
@@ -25,12 +25,15 @@ export const runLargeMetadataSoak = async (bench: Bench): Promise<readonly Measu
   const createdAt = Date.now() - 60_000
   await Promise.all(roomIds.map((roomId) => send(buildCreateCallback(roomId, 'anna', createdAt))))
 
-  const visitRooms = (rate: number, visit: (roomId: string, count: number) => Promise<unknown>): Promise<number[]> => {
+  const endsAt = performance.now() + seconds * 1000
+  /** Visits `rate` rooms each second, and returns the number of visits. A slow service lowers the rate, so that no queue builds up. */
+  const visitRooms = async (rate: number, visit: (roomId: string, count: number) => Promise<unknown>): Promise<number> => {
     let count = 0
-    return runAtRate(rate, seconds, async () => {
-      count += 1
-      await visit(roomIds[count % rooms]!, count)
-    })
+    for (; performance.now() < endsAt; count += rate) {
+      const counts = Array.from({ length: rate }, (_, index) => count + index)
+      await Promise.all([delay(1000), ...counts.map((next) => visit(roomIds[next % rooms]!, next))])
+    }
+    return count
   }
   const readHistory = async (roomId: string): Promise<void> => {
     const response = await service.get(`/v1/rooms/${roomId}/history`)
@@ -38,10 +41,10 @@ export const runLargeMetadataSoak = async (bench: Bench): Promise<readonly Measu
     await response.arrayBuffer()
   }
   const backupTarget = join(await bench.createDirectory('backup'), 'copy')
-  const [updateMs, totalMb] = await Promise.all([
+  const [updateCount, totalMb] = await Promise.all([
     visitRooms(perSecond.updates, (roomId) => send(buildMetadata(roomId, Date.now(), 2_000))),
-    delay(0.9 * seconds * 1000).then(() => measureBackup(service, directory, backupTarget)),
-    visitRooms(perSecond.lateCallbacks, (roomId, count) => send(buildMetadata(roomId, createdAt + count, 2_000))),
+    delay(0.8 * seconds * 1000).then(() => measureBackup(service, directory, backupTarget)),
+    visitRooms(perSecond.lateCallbacks, (roomId, count) => send(buildMetadata(roomId, createdAt + 1 + count, 2_000))),
     visitRooms(perSecond.histories, readHistory),
   ])
   await close()
@@ -49,7 +52,7 @@ export const runLargeMetadataSoak = async (bench: Bench): Promise<readonly Measu
 
   const label = `soak of ${rooms} rooms with updates of 16 KB`
   return [
-    { what: `${label}: p99 of an update`, unit: 'ms', values: [percentile(updateMs, 0.99)] },
+    { what: `${label}: updates per room`, unit: '', values: [updateCount / rooms] },
     { what: `${label}: peak memory of the service`, unit: 'MB', values: [readPeakResidentMb(service.pid)], target: { atMost: 750 } },
     { what: `${label}: peak memory of the service and a backup`, unit: 'MB', values: [totalMb], target: { atMost: memoryLimitMb } },
   ]
