@@ -1,12 +1,14 @@
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from '@prometheus-io/client'
 import { withTimeout } from '#async'
 import { getDroppedLines } from '../logging/non-blocking-output.js'
+import { replaceEventLoopLagSampler } from './event-loop-lag.js'
 
 export const metricsRegistry = new Registry()
-// `promtool check metrics` rejects two default metrics, because their names contain their types. Their sampler cannot be turned off, so it
-// gets the longest interval that a timer supports.
-const samplerOptions = { eventLoopUtilizationTimeout: 2 ** 31 - 1 }
+// The library's two samplers cannot be turned off, so they get the longest interval that a timer supports.
+const samplerOptions = { eventLoopUtilizationTimeout: 2 ** 31 - 1, eventLoopMonitoringPrecision: 2 ** 31 - 1 }
 collectDefaultMetrics({ register: metricsRegistry, ...samplerOptions })
+replaceEventLoopLagSampler(metricsRegistry)
+// `promtool check metrics` rejects two default metrics, because their names contain their types.
 metricsRegistry.removeSingleMetric('nodejs_eventloop_utilization_histogram')
 metricsRegistry.removeSingleMetric('nodejs_eventloop_utilization_summary')
 metricsRegistry.registerMetric(
