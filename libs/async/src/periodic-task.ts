@@ -7,10 +7,13 @@ export interface PeriodicTaskOptions {
   readonly onError: (error: Error) => void
   /** Whether the first run begins in `start()` rather than after one interval. Default: false. */
   readonly runOnStart?: boolean
+  /** Called before each interval. If it returns true, the interval begins only when `wake()` is called, or after 10 s. */
+  readonly isIdle?: () => boolean
 }
 
 /** The longest delay that `setTimeout` supports. With a longer delay, it fires immediately. */
 const maxTimerMs = 2 ** 31 - 1
+const maxSleepMs = 10_000
 
 /** Runs a background job repeatedly. Runs never overlap or queue up, and the timer does not keep the process alive. */
 export class PeriodicTask {
@@ -19,6 +22,7 @@ export class PeriodicTask {
   #controller: AbortController | undefined
   #timer: ReturnType<typeof setTimeout> | undefined
   #currentRun: Promise<void> | undefined
+  #endSleep: (() => void) | undefined
 
   constructor(options: PeriodicTaskOptions) {
     this.#options = options
@@ -48,7 +52,28 @@ export class PeriodicTask {
     await this.#currentRun
   }
 
+  /** Call this whenever `isIdle` may have become false. An idle task then runs after one interval. Otherwise, nothing changes. */
+  wake(): void {
+    this.#endSleep?.()
+    this.#endSleep = undefined
+  }
+
   #schedule(signal: AbortSignal): void {
+    if (signal.aborted || !this.#options.isIdle?.()) {
+      return this.#beginInterval(signal)
+    }
+    // With a promise, the task keeps its own asynchronous context. Otherwise, it would join the trace of the request that wakes it.
+    const { promise: sleep, resolve } = Promise.withResolvers<void>()
+    const timer = setTimeout(resolve, maxSleepMs).unref()
+    this.#timer = timer
+    this.#endSleep = resolve
+    void sleep.then(() => {
+      clearTimeout(timer)
+      return this.#beginInterval(signal)
+    })
+  }
+
+  #beginInterval(signal: AbortSignal): void {
     if (signal.aborted) {
       return
     }

@@ -1,5 +1,6 @@
+import { AsyncLocalStorage } from 'node:async_hooks'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import { PeriodicTask, type PeriodicTaskOptions } from '../src/index.js'
+import { msUntilNextSecond, PeriodicTask, type PeriodicTaskOptions } from '../src/index.js'
 
 beforeEach(() => {
   vi.useFakeTimers({ now: 0 })
@@ -92,4 +93,61 @@ it('does not keep the process alive while waiting for the next run', () => {
   const setTimer = vi.spyOn(globalThis, 'setTimeout')
   startTask()
   expect((setTimer.mock.results[0]!.value as NodeJS.Timeout).hasRef()).toBe(false)
+})
+
+it('sleeps while it is idle, and runs one interval after it is woken', async () => {
+  let hasWork = false
+  const { task, startTimes } = startTask({ isIdle: () => !hasWork })
+  await vi.advanceTimersByTimeAsync(1_000)
+  hasWork = true
+  task.wake()
+  await vi.advanceTimersByTimeAsync(50)
+  task.wake()
+  await vi.advanceTimersByTimeAsync(100)
+  hasWork = false
+  await vi.advanceTimersByTimeAsync(5_000)
+  expect(startTimes).toEqual([1_100, 1_200])
+})
+
+it('does not sleep through work that arrives during a run', async () => {
+  let hasWork = false
+  const { task, startTimes } = startTask({ isIdle: () => !hasWork, run: () => sleep(50), runOnStart: true })
+  hasWork = true
+  task.wake()
+  await vi.advanceTimersByTimeAsync(200)
+  expect(startTimes).toEqual([0, 150])
+})
+
+it('sleeps for at most 10 s, and cannot be woken once it is stopped', async () => {
+  const { task, startTimes } = startTask({ isIdle: () => true })
+  await vi.advanceTimersByTimeAsync(11_000)
+  await task.stop()
+  task.wake()
+  await vi.advanceTimersByTimeAsync(0)
+  expect(vi.getTimerCount()).toBe(0)
+  expect(startTimes).toEqual([10_100])
+})
+
+it('does not run in the asynchronous context of the caller that wakes it', async () => {
+  vi.useRealTimers()
+  const request = new AsyncLocalStorage<string>()
+  const context = Promise.withResolvers<string | undefined>()
+  const { task } = startTask({ intervalMs: 1, isIdle: () => true, run: () => context.resolve(request.getStore()) })
+  request.run('request', () => task.wake())
+  expect(await context.promise).toBeUndefined()
+  await task.stop()
+})
+
+it('runs all tasks with msUntilNextSecond at the same moments, however long their runs take', async () => {
+  const slow = startTask({ intervalMs: msUntilNextSecond, run: () => sleep(350) })
+  await vi.advanceTimersByTimeAsync(400)
+  const late = startTask({ intervalMs: msUntilNextSecond })
+  await vi.advanceTimersByTimeAsync(2_600)
+  expect(slow.startTimes).toEqual([1_000, 2_000, 3_000])
+  expect(late.startTimes).toEqual(slow.startTimes)
+})
+
+it('skips a second that is about to begin, so that a timer that fires early does not cause two runs', () => {
+  vi.advanceTimersByTime(999)
+  expect(msUntilNextSecond()).toBe(1_001)
 })

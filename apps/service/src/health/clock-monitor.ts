@@ -1,10 +1,9 @@
 import { Inject, Injectable } from '@nestjs/common'
-import { PeriodicTask } from '#async'
+import { msUntilNextSecond, PeriodicTask } from '#async'
 import { describeClockLead } from '#live-engine'
 import { LOGGER, registerGauge, type HealthCheck, type HealthResult, type Logger } from '#platform'
 import { Clock } from '../infrastructure/clock.js'
 
-const checkIntervalMs = 1_000
 /** The estimate varies by up to a second, so an offset near the limit would otherwise be logged again and again. */
 const recoveredLeadMs = 4_000
 
@@ -13,7 +12,7 @@ const recoveredLeadMs = 4_000
 export class ClockMonitor implements HealthCheck {
   readonly name = 'clock'
   readonly informational = true
-  private readonly task = new PeriodicTask({ intervalMs: checkIntervalMs, run: () => this.logChange(), onError: () => undefined })
+  private readonly task = new PeriodicTask({ intervalMs: msUntilNextSecond, run: () => this.logChange(), onError: () => undefined })
   private hasWarned = false
 
   constructor(

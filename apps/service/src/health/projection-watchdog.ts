@@ -1,11 +1,10 @@
 import { missingProjectionReason } from '#store'
 import { Inject, Injectable } from '@nestjs/common'
-import { Backoff, backoffDelay, PeriodicTask, withTimeout } from '#async'
+import { Backoff, backoffDelay, msUntilNextSecond, PeriodicTask, withTimeout } from '#async'
 import { LOGGER, type Logger } from '#platform'
 import { isProjectionSetupError, type Projections, type ProjectionStatus } from '#store/projections'
 import { PROJECTIONS } from '../infrastructure/tokens.js'
 
-const checkIntervalMs = 1_000
 /** Each check takes several calls to the server, and no query depends on the projections. */
 const healthyCheckIntervalMs = 5_000
 const restartBackoff = { initialMs: 1_000, maxMs: 300_000 }
@@ -33,7 +32,7 @@ export class ProjectionWatchdog {
   private nextDeploymentAt: number | undefined
   private nextCheckAt = 0
   private readonly task = new PeriodicTask({
-    intervalMs: checkIntervalMs,
+    intervalMs: msUntilNextSecond,
     run: () => this.checkProjections(),
     onError: (err) => this.logger.warn({ context: 'projections', err }, 'Could not check the projections'),
   })

@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common'
-import { PeriodicTask } from '#async'
+import { msUntilNextSecond, PeriodicTask } from '#async'
 import type { AuditLog } from '#audit'
 import type { RoomIndex } from '#index'
 import { merkleTreeStreams } from '#ledger'
@@ -28,14 +28,12 @@ interface MonitoredReadModel {
   stuckAt?: StuckEventLocation | undefined
 }
 
-const checkIntervalMs = 1_000
-
 /** Detects when the room index or the Merkle tree has stopped processing new events. */
 @Injectable()
 export class ReadModelMonitor {
   private readonly models: Readonly<Record<ReadModelName, MonitoredReadModel>>
   private readonly task = new PeriodicTask({
-    intervalMs: checkIntervalMs,
+    intervalMs: msUntilNextSecond,
     run: () => this.checkAll(),
     // Log at debug level only, because `StoreHealthCheck` already reports when the store is unavailable.
     onError: (err) => this.logger.debug({ context: 'health', err }, 'Could not check the read models'),

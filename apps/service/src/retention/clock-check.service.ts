@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common'
-import { PeriodicTask, withTimeout } from '#async'
+import { msUntilNextSecond, PeriodicTask, withTimeout } from '#async'
 import { maxClockLeadMs } from '#ledger'
 import type { LiveEngineClient } from '#live-engine'
 import { LOGGER, type Logger } from '#platform'
@@ -9,14 +9,13 @@ import { Clock } from '../infrastructure/clock.js'
 import { LIVE_ENGINE } from '../infrastructure/tokens.js'
 
 const vendorTimeoutMs = 3_000
-const watchIntervalMs = 1_000
 
 /** Compares the local clock with the `Date` of the vendor's responses. */
 @Injectable()
 export class ClockCheck {
   /** Notices when a system clock that was ahead at startup has been corrected. */
   readonly correctionWatch = new PeriodicTask({
-    intervalMs: watchIntervalMs,
+    intervalMs: msUntilNextSecond,
     run: () => this.followCorrection(),
     onError: (err) => this.logger.warn({ err }, 'Could not check the clock'),
   })

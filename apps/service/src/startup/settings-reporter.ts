@@ -1,6 +1,6 @@
 import { rm } from 'node:fs/promises'
 import { hostname } from 'node:os'
-import { PeriodicTask } from '#async'
+import { msUntilNextSecond, PeriodicTask } from '#async'
 import { replaceFileAtomically } from '#files'
 import type { Logger } from '#platform/logging'
 import {
@@ -11,8 +11,6 @@ import {
   type SettingsReport,
   type StartupSettings,
 } from '#platform/settings'
-
-const pollIntervalMs = 1000
 
 /**
  * Maintains the file from which `doctor` learns whether this service needs a restart, and logs when it does. Start it only while this
@@ -45,7 +43,7 @@ export const startSettingsReporter = async (
   const ignoreError = (): void => undefined
   await removeFile()
   await update().catch(ignoreError)
-  const task = new PeriodicTask({ intervalMs: pollIntervalMs, run: update, onError: ignoreError })
+  const task = new PeriodicTask({ intervalMs: msUntilNextSecond, run: update, onError: ignoreError })
   task.start()
   return { [Symbol.asyncDispose]: () => task.stop().then(removeFile) }
 }

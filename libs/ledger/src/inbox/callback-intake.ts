@@ -64,7 +64,8 @@ export class CallbackIntake {
   private receiver: CallbackReceiver | undefined
   /** In arrival order. */
   private readonly pending = new Set<PendingCallback>()
-  private readonly ticker: NodeJS.Timeout
+  /** Runs only while callbacks are pending. */
+  private ticker: NodeJS.Timeout | undefined
   private readonly drainTask: PeriodicTask
   /** Emits `progress` after each drained page, and with the error after a failed drain. */
   private readonly drainEvents = new EventEmitter().setMaxListeners(0)
@@ -76,16 +77,17 @@ export class CallbackIntake {
   private isDrainEnding = false
 
   constructor(private readonly deps: CallbackIntakeDeps) {
-    this.ticker = setInterval(() => this.checkTimeout(), tickMs).unref()
     this.drainTask = new PeriodicTask({
       intervalMs: drainRetryMs,
       runOnStart: true,
+      isIdle: () => !deps.inbox.hasBacklog,
       run: (signal) => this.drain(signal),
       onError: (error) => {
         this.divertPending(error)
         this.drainEvents.emit('progress', error)
       },
     })
+    deps.inbox.onAdd(() => this.drainTask.wake())
   }
 
   /** Starts to record callbacks in the store, beginning with the backlog. */
@@ -97,7 +99,7 @@ export class CallbackIntake {
   /** Moves the pending callbacks to the inbox, and resolves when the page that is being drained has finished. */
   stop(): Promise<void> {
     this.receiver = undefined
-    clearInterval(this.ticker)
+    this.stopTicker()
     this.divertPending()
     this.drainEvents.emit('progress', new Error('The service is stopping'))
     return this.drainTask.stop()
@@ -120,6 +122,7 @@ export class CallbackIntake {
     return new Promise((resolve) => {
       const callback = { incoming, parsed, receivedAt, arrivalTick: this.tick, arrivalTime: performance.now(), resolve }
       this.pending.add(callback)
+      this.ticker ??= setInterval(() => this.checkTimeout(), tickMs).unref()
       if (this.receiver && !inbox.hasBacklog) {
         this.tryStore(this.receiver, callback)
       } else if (!this.isDrainEnding) {
@@ -166,10 +169,18 @@ export class CallbackIntake {
   private checkTimeout(): void {
     this.tick += 1
     const [oldest] = this.pending
+    if (!oldest) {
+      return this.stopTicker()
+    }
     const timeout = this.receiver?.isInMaintenance() ? maintenanceTimeout : storeTimeout
-    if (oldest && this.tick - oldest.arrivalTick >= timeout.ticks && performance.now() - oldest.arrivalTime >= timeout.ms) {
+    if (this.tick - oldest.arrivalTick >= timeout.ticks && performance.now() - oldest.arrivalTime >= timeout.ms) {
       this.divertPending(new StoreUnavailableError(`The store has not taken a callback within ${timeout.ms} ms`))
     }
+  }
+
+  private stopTicker(): void {
+    clearInterval(this.ticker)
+    this.ticker = undefined
   }
 
   /** Moves all pending callbacks to the inbox at once, so that a later callback cannot overtake them. */

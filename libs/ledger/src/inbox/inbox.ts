@@ -56,6 +56,7 @@ export class Inbox {
   readonly lastIdAtOpen: number
   private readonly path: string
   private readonly lock: Disposable
+  private readonly addListeners: (() => void)[] = []
   private db: DatabaseSync | undefined
   private batch: Batch | undefined
   private committedBacklog: InboxBacklog = { waiting: 0, oldestReceivedAt: null }
@@ -135,7 +136,15 @@ export class Inbox {
     this.newestId += 1
     batch.entries.push({ ...entry, id: this.newestId })
     batch.bytes += bytes
+    for (const listener of this.addListeners) {
+      listener()
+    }
     await batch.committed
+  }
+
+  /** Calls `listener` for each added callback, as soon as `hasBacklog` includes it. */
+  onAdd(listener: () => void): void {
+    this.addListeners.push(listener)
   }
 
   /** Returns the oldest entries, up to 4 MiB. Each request lists the targets that have accepted it. */

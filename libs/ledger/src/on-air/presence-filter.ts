@@ -49,7 +49,13 @@ export class PresenceFilter {
     this.deps = deps
     this.buffer = new PresenceBuffer(undefined, deps.getProcessedUntil)
     this.participants = new ParticipantTracker(deps.ledger, deps.streams, deps.roomIndex)
-    this.sweepTask = new PeriodicTask({ intervalMs: sweepIntervalMs, runOnStart: true, run: () => this.sweep(), onError: deps.onError })
+    this.sweepTask = new PeriodicTask({
+      intervalMs: sweepIntervalMs,
+      runOnStart: true,
+      isIdle: () => this.buffer.isEmpty,
+      run: () => this.sweep(),
+      onError: deps.onError,
+    })
   }
 
   /** Makes the knowledge of dropped reports outlast a restart. Call it before the first callback. */
@@ -145,6 +151,7 @@ export class PresenceFilter {
         accounts.push(account)
       } else {
         this.buffer.add(callback, account)
+        this.sweepTask.wake()
       }
     }
     return withAccounts(callback, accounts)

@@ -12,7 +12,7 @@ const maxFindings = 20_000
 /** A finding can call the vendor, and hundreds at once would overflow the queue of the rate limit. */
 const maxConcurrentRooms = 16
 const busyTickMs = 50
-const idleTickMs = 1_000
+const outageTickMs = 1_000
 
 /**
  * Decides what becomes of a finding whose grace period has passed. Resolves to `wait` if it must be called again.
@@ -51,7 +51,8 @@ export class GracePeriod {
   constructor(private readonly deps: GracePeriodDeps) {
     this.ms = deps.graceMs
     this.task = new PeriodicTask({
-      intervalMs: () => (this.findings.size > 0 && !this.isStoreDown ? busyTickMs : Math.max(busyTickMs, Math.min(idleTickMs, this.ms))),
+      intervalMs: () => (this.isStoreDown ? Math.max(busyTickMs, Math.min(outageTickMs, this.ms)) : busyTickMs),
+      isIdle: () => this.findings.size === 0,
       run: (signal) => this.handleDueFindings(signal),
       onError: deps.onError,
     })
@@ -84,6 +85,7 @@ export class GracePeriod {
       return false
     }
     this.findings.set(toFindingId(roomId, key), { roomId, dueAt: performance.now() + this.ms, cacheVersion, erasureRevision, handle })
+    this.task.wake()
     return true
   }
 

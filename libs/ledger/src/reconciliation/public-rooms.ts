@@ -1,4 +1,4 @@
-import { PeriodicTask } from '#async'
+import { msUntilNextSecond, PeriodicTask } from '#async'
 import type { RoomIndex } from '#index'
 import { toDriftKey } from '#room'
 import { getClockOffsetMs } from '../common/vendor-time.js'
@@ -18,7 +18,6 @@ export interface PublicRoomScanDeps extends DriftCheckDeps, Pick<RoomIndex, 'cou
   readonly onError: (error: Error) => void
 }
 
-const tickMs = 1_000
 const defaultMinListIntervalMs = 5_000
 /** On average, reading the list adds at most this share to the drift scan's calls. */
 const shareOfRate = 0.1
@@ -31,7 +30,7 @@ export class PublicRoomScan {
   private nextListAt = 0
 
   constructor(private readonly deps: PublicRoomScanDeps) {
-    this.task = new PeriodicTask({ intervalMs: tickMs, run: (signal) => this.step(signal), onError: deps.onError })
+    this.task = new PeriodicTask({ intervalMs: msUntilNextSecond, run: (signal) => this.step(signal), onError: deps.onError })
   }
 
   start(): void {

@@ -15,7 +15,7 @@ export const mirrorConfig = { ...correctConfig, url: 'https://backend.test/hook'
 
 /** Runs instances on a simulated clock, without a network. All times are in seconds, starting at 0. */
 export const simulate = ({ config = correctConfig, isShared = false } = {}) => {
-  vi.useFakeTimers({ toFake: ['Date', 'setTimeout', 'clearTimeout'] })
+  vi.useFakeTimers({ toFake: ['Date', 'performance', 'setTimeout', 'clearTimeout'] })
   // Writing the instance file takes real time, so a restarted instance relies on the store alone.
   vi.spyOn(RunTracker.prototype, 'save').mockResolvedValue()
   const dataDir = mkdtempSync(join(tmpdir(), 'arrival-'))

@@ -37,6 +37,33 @@ describe('the callback intake', () => {
     expect(existsSync(getInboxPath(dataDir))).toBe(false)
   })
 
+  it('has no timer that fires while no callback is pending', async () => {
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'setTimeout', 'clearTimeout', 'performance'] })
+    onTestFinished(() => void vi.useRealTimers())
+    const { send, start } = openIntake(createDataDir())
+    start(createMemoryStore())
+    await send(create('a'))
+    await vi.advanceTimersByTimeAsync(1_000)
+
+    await vi.advanceTimersToNextTimerAsync()
+
+    expect(performance.now()).toBeGreaterThan(5_000)
+  })
+
+  it('begins to drain 200 ms after a callback has entered an empty inbox', async () => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
+    onTestFinished(() => void vi.useRealTimers())
+    const { send, start, inbox } = openIntake(createDataDir())
+    const readOldest = vi.spyOn(inbox, 'readOldest')
+    start(createStore({}, () => Promise.reject(new StoreUnavailableError('down'))))
+    await vi.advanceTimersByTimeAsync(1_000)
+
+    expect(await send(create('a'))).toMatchObject({ kind: 'inbox' })
+    await vi.advanceTimersByTimeAsync(200)
+
+    expect(readOldest).toHaveBeenCalled()
+  })
+
   it('moves callbacks to the inbox after 200 ms while an erasure locks a stream', async () => {
     const store = withRawView(await openSqliteEventStore(join(createDataDir(), 'store.db')))
     onTestFinished(() => store.close())

@@ -4,6 +4,7 @@ import { CacheInvalidation, StoreUnavailableError, type EventStore } from '#stor
 import { createCallbackReceiver } from '../../src/index.js'
 import type { ParticipantIndex } from '../../src/on-air/participants.js'
 import { PresenceBuffer } from '../../src/on-air/presence-buffer.js'
+import { PresenceFilter } from '../../src/on-air/presence-filter.js'
 import { createRoomLedger } from '../../src/rooms/room-ledger.js'
 import { withRawView } from '../../../../test/support/fixtures/raw-view.js'
 
@@ -46,6 +47,30 @@ describe('the handling of member callbacks about viewers', () => {
 
     expect(await receiveReport(withRawView({ readStream }), false)).toEqual({ kind: 'ignored' })
     expect(readStream).toHaveBeenCalled()
+  })
+
+  it('records a buffered report within 250 ms of its account becoming a participant, and does not poll the index before', async () => {
+    vi.useFakeTimers()
+    const participants: object[] = []
+    const fileId = vi.fn<() => string>(() => 'file')
+    const roomIndex = {
+      status: () => ({ caughtUp: true }),
+      fileId,
+      isParticipant: () => false,
+      lastParticipantId: () => 0,
+      listParticipants: () => participants.splice(0),
+    }
+    const record = vi.fn<() => Promise<void>>()
+    const filter = new PresenceFilter({ roomIndex, record, onError: () => undefined })
+    filter.start()
+    await vi.advanceTimersByTimeAsync(1_000)
+    expect(fileId).toHaveBeenCalledOnce()
+
+    await filter.removeViewers('show', [report], false)
+    participants.push({ id: 1, roomId: 'show', account: 'viewer' })
+    await vi.advanceTimersByTimeAsync(250)
+
+    expect(record).toHaveBeenCalledExactlyOnceWith([report])
   })
 
   it('drops a buffered callback after 60 seconds', () => {

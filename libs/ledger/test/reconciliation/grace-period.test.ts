@@ -1,4 +1,4 @@
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { createNonRoomEvent } from '#store'
 import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { GracePeriod } from '../../src/reconciliation/grace-period.js'
@@ -23,6 +23,21 @@ it.each([
   gracePeriod.start()
 
   expect(await promise).toBe(expected)
+})
+
+it('handles a finding on time after it has had none', async () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] })
+  onTestFinished(() => void vi.useRealTimers())
+  const gracePeriod = new GracePeriod({ store: createMemoryStore(), graceMs: 100, onError: () => undefined })
+  onTestFinished(() => gracePeriod.stop())
+  const handle = vi.fn<() => Promise<undefined>>(async () => undefined)
+  gracePeriod.start()
+  await vi.advanceTimersByTimeAsync(1_000)
+
+  await gracePeriod.add('hall', 'key', handle)
+  await vi.advanceTimersByTimeAsync(200)
+
+  expect(handle).toHaveBeenCalledOnce()
 })
 
 it('handles only a few findings at once, because each can call the vendor', async () => {

@@ -1,11 +1,10 @@
 import { Inject, Injectable } from '@nestjs/common'
-import { Mutex, PeriodicTask } from '#async'
+import { msUntilNextSecond, Mutex, PeriodicTask } from '#async'
 import type { AccessLog } from '#ledger'
 import { LOGGER, type ApiKeys, type Logger } from '#platform'
 import { API_KEYS } from '../../infrastructure/tokens.js'
 import { ACCESS_LOG } from '../tokens.js'
 
-const pollIntervalMs = 1_000
 const retryIntervalMs = 5_000
 
 /** Records the versions of `API_KEYS_FILE` in the access log. Revoking a key must not wait for the store, so they queue up during an outage. */
@@ -15,7 +14,7 @@ export class KeyChangeRecorder {
   private readonly mutex = new Mutex()
   private stopListening: (() => void) | undefined
   private readonly task = new PeriodicTask({
-    intervalMs: () => (this.backlog.length > 0 ? retryIntervalMs : pollIntervalMs),
+    intervalMs: () => (this.backlog.length > 0 ? retryIntervalMs : msUntilNextSecond()),
     run: () => this.flush(),
     onError: (error) => this.reportError(error),
   })

@@ -21,6 +21,7 @@ interface InboxEntry {
 /** The part of the inbox that forwarding uses. */
 interface ForwardingInbox {
   readonly hasBacklog: boolean
+  onAdd(listener: () => void): void
   findUnforwarded(target: string, afterId: number, lane?: string): InboxEntry | undefined
   markForwarded(id: number, target: string): void
   isForwarded(key: string, target: string): boolean
@@ -73,7 +74,13 @@ export class InboxForwarder {
     this.client = createDeliveryClient(undefined, { proxy: options.proxy })
     this.post = createCallbackSender(this.client, options.url, options.renewSignature)
     this.bestEffort = createBestEffortForwarder(this.post, (result) => options.onAttempt?.(this.name, result), this.shutdown.signal)
-    this.pollTask = new PeriodicTask({ intervalMs: pollIntervalMs, run: (signal) => this.startLanes(signal), onError: this.logError })
+    this.pollTask = new PeriodicTask({
+      intervalMs: pollIntervalMs,
+      isIdle: () => !options.inbox.hasBacklog && this.drainedLanes.size === 0,
+      run: (signal) => this.startLanes(signal),
+      onError: this.logError,
+    })
+    options.inbox.onAdd(() => this.pollTask.wake())
   }
 
   start(): void {
@@ -100,6 +107,7 @@ export class InboxForwarder {
       this.sentFromInbox.set(forwarding.key, true)
     } else if (isStored) {
       this.drainedLanes.add(forwarding.lane)
+      this.pollTask.wake()
     } else {
       this.forwardUnrecorded(toForwardedCallback(request, body))
     }

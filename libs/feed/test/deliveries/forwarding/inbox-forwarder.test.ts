@@ -12,7 +12,7 @@ const setUp = async (respond?: Parameters<typeof startReceiver>[0]) => {
   onTestFinished(() => forwarder.stop().then(target.close))
   const add = (roomId: string, name: string) =>
     send(buildSeatsCallback(roomId, { 0: name }, Date.now()), { request: { query: name, headers: {} } })
-  return { forwarder, add, listAttempts: () => target.deliveries.map(({ url }) => url.split('?')[1]) }
+  return { forwarder, inbox, add, listAttempts: () => target.deliveries.map(({ url }) => url.split('?')[1]) }
 }
 
 it('retries a failing room in order, without blocking other rooms', async () => {
@@ -25,6 +25,20 @@ it('retries a failing room in order, without blocking other rooms', async () => 
   isFailing = false
 
   await expect.poll(() => listAttempts().slice(-2)).toEqual(['a1', 'a2'])
+})
+
+it('sleeps while the inbox is empty, and searches it 100 ms after a callback has arrived', async () => {
+  const { forwarder, inbox, add } = await setUp()
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
+  onTestFinished(() => void vi.useRealTimers())
+  const findUnforwarded = vi.spyOn(inbox, 'findUnforwarded').mockReturnValue(undefined)
+  forwarder.start()
+  await vi.advanceTimersByTimeAsync(1_000)
+
+  await add('a', 'a1')
+  await vi.advanceTimersByTimeAsync(100)
+
+  expect(findUnforwarded).toHaveBeenCalledOnce()
 })
 
 it('does not repeat a delivery from the store whose progress was not saved', async () => {

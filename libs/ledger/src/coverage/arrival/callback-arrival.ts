@@ -13,7 +13,7 @@
 // - An outage is *withdrawn*, and leaves no gap, if its fault is harmless, its part had not worked before, and reconciliation found no loss.
 //   If reconciliation finds one later, that period is recorded again as a new outage.
 import type { Logger } from 'pino'
-import { Mutex, PeriodicTask } from '#async'
+import { Mutex, msUntilNextSecond, PeriodicTask } from '#async'
 import { reportIntervalMs, type TimeSpan } from '#room'
 import { maxInstanceSkewMs } from '#store'
 import { findLastEvidence, toOutageGaps, toOutageKey, type ArrivalProblem, type Outage, type OutageFinding } from '../outage.js'
@@ -44,7 +44,6 @@ export interface ArrivalVerdict extends Pick<ConfigSummary, 'missingCommands'> {
   readonly outage: CurrentOutage | undefined
 }
 
-const checkIntervalMs = 1_000
 /** An open outage is recorded again when it has grown by this share, so that the stored record says how long it has lasted at least. */
 const recordAgainRatio = 0.05
 /** Refusals are judged at most this often on a shared store, because each judgment makes every instance write a report. */
@@ -70,7 +69,7 @@ export class CallbackArrival {
     this.probe = deps.probe && new Probe({ ...deps, ...deps.probe, notes })
     // Each source has its own task, so that one that hangs does not delay the others.
     const jobs = [() => this.readConfigIfDue(), (signal: AbortSignal) => this.probe?.sendIfDue(signal), () => this.check()]
-    this.tasks = jobs.map((run) => new PeriodicTask({ intervalMs: checkIntervalMs, run, onError: this.logFailure, runOnStart: true }))
+    this.tasks = jobs.map((run) => new PeriodicTask({ intervalMs: msUntilNextSecond, run, onError: this.logFailure, runOnStart: true }))
   }
 
   start(): void {
