@@ -49,4 +49,5 @@ export {
 } from './log/cursor-codec.js'
 export { markErrorAsSensitive } from './port/personal-data.js'
 export { missingProjectionReason } from './port/missing-projection.js'
+export { StreamPoller } from './log/stream-poller.js'
 export { recheckOnLeader } from './log/recheck-on-leader.js'

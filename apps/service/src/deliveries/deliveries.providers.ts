@@ -41,6 +41,7 @@ export const deliveriesProviders: Provider[] = [
     ({ settings, store, apiKeys, httpClient, logger, ...dependencies }) =>
       createWebhookDispatcher({
         ...dependencies,
+        store,
         post: httpClient.post,
         readKeyStatus: () => readKeyStatus(store, apiKeys),
         sdkAppId: settings.live.sdkAppId,

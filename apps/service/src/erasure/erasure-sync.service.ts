@@ -1,18 +1,17 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { Inject, Injectable } from '@nestjs/common'
-import { PeriodicTask, singleFlight, withTimeout, type Deadline } from '#async'
+import { msUntilNextSecond, PeriodicTask, singleFlight, withTimeout, type Deadline } from '#async'
 import type { AuditLog } from '#audit'
 import type { RoomIndex } from '#index'
 import type { Projector } from '#index/projectors'
-import { pauseAfterLoss } from '#ledger'
+import { erasureJournalStream, pauseAfterLoss } from '#ledger'
 import { Coverage } from '#ledger/coverage'
 import { LOGGER, type Logger } from '#platform'
-import { isSharedStore, markErrorAsSensitive, StoreUnavailableError, type EventStore } from '#store'
+import { isSharedStore, markErrorAsSensitive, StoreUnavailableError, StreamPoller, type EventStore } from '#store'
 import { ReceivedCallbackLog } from '../callbacks/monitoring/received-callback-log.js'
 import { Clock } from '../infrastructure/clock.js'
 import { AUDIT_LOG, EVENT_STORE, ROOM_INDEX } from '../infrastructure/tokens.js'
 
-const pollIntervalMs = 1_000
 /** If the last poll for erasures is older than this, an incoming request triggers a new poll. */
 const pollValidForMs = 2_000
 /** How long a request waits for the erasure poll. After that, only a query that can contain personal data keeps waiting. */
@@ -38,6 +37,7 @@ export class ErasureSync {
   private readonly readModels: readonly (RoomIndex | AuditLog)[]
   /** True if the read models were empty at startup, in which case they cannot contain previously erased data. */
   private readonly startedEmpty: boolean
+  private readonly poller: StreamPoller
   private readonly pollTask: PeriodicTask
   private onPoll: () => Promise<void> = async () => undefined
   private onErasureApplied: () => void = () => undefined
@@ -66,8 +66,9 @@ export class ErasureSync {
     store.invalidation.subscribe(() => receivedCallbacks.forgetRooms())
     this.readModels = [roomIndex, auditLog]
     this.startedEmpty = roomIndex.status().position < 0n
+    this.poller = new StreamPoller(store, [erasureJournalStream])
     this.pollTask = new PeriodicTask({
-      intervalMs: pollIntervalMs,
+      intervalMs: msUntilNextSecond,
       run: (signal) => this.pollAndCompact(signal),
       onError: (err) =>
         logger.error(
@@ -96,7 +97,7 @@ export class ErasureSync {
   /**
    * Polls once, and then in the background. Call it before the service accepts requests.
    * @param onErasureApplied Called after the caches have been cleared for a newly found erasure.
-   * @param onPoll Reads other state that instances share, as part of each poll.
+   * @param onPoll Reads what other instances have written to the erasure journal, as part of each poll.
    * @throws StoreUnavailableError
    */
   async start(onErasureApplied: () => void, onPoll = this.onPoll): Promise<void> {
@@ -193,9 +194,13 @@ export class ErasureSync {
   }
 
   private async pollAndCompact(signal: AbortSignal): Promise<void> {
+    const startedAt = performance.now()
     try {
-      await this.checkForRestore()
-      await this.poll()
+      await this.poller.readIfChanged(async () => {
+        await this.checkForRestore()
+        await this.poll()
+      })
+      this.recordPoll(startedAt)
     } catch {
       this.isStoreUnavailable = true
     }
@@ -215,6 +220,10 @@ export class ErasureSync {
       this.caughtUp = this.catchUpTo(position)
     }
     await this.onPoll()
+    this.recordPoll(startedAt)
+  }
+
+  private recordPoll(startedAt: number): void {
     this.lastPolledAt = Math.max(this.lastPolledAt, startedAt)
     this.isStoreUnavailable = false
   }

@@ -1,7 +1,7 @@
 import { Mutex } from '#async'
 import { signatureToleranceMs } from '#live-engine/wire'
 import { findStartOfLoss, type CoverageCause, type GapSpan, type InstanceRun, type TimeSpan } from '#room'
-import { createNonRoomEvent, type EventLog, type EventStore, type JsonObject, type RecordedEvent } from '#store'
+import { createNonRoomEvent, type EventLog, type EventStore, type JsonObject, type RecordedEvent, type StreamPoller } from '#store'
 import { coverageStream, heartbeatStream } from '../common/streams.js'
 import { mergeOutageRecords, type ArrivalEvidence, type Outage } from './outage.js'
 import type { GapStatement } from './statements.js'
@@ -105,20 +105,27 @@ export class CoverageReader<Store extends EventLog = EventLog> {
     return this.reports.values().some((report) => report.position > position)
   }
 
-  /** Reads the new records, or all of them if the store was restored. */
-  refresh(): Promise<void> {
+  /**
+   * Reads the new records, or all of them if the store was restored.
+   * @param poller Skips the reads if neither stream has changed.
+   */
+  refresh(poller?: StreamPoller): Promise<void> {
     return this.mutex.runExclusive(async () => {
       const startedAt = this.now()
-      // Heartbeats are read first, so that the run of each is known.
-      const heartbeats = this.lastEvents.has(coverageStream) ? await this.readNewEvents(heartbeatStream) : undefined
-      const records = heartbeats && (await this.readNewEvents(coverageStream))
-      if (heartbeats && records) {
-        this.apply([...records, ...heartbeats], this.lastRefreshAt)
-      } else {
-        await this.load()
-      }
+      await (poller ? poller.readIfChanged(() => this.readNewRecords()) : this.readNewRecords())
       this.lastRefreshAt = startedAt
     })
+  }
+
+  private async readNewRecords(): Promise<void> {
+    // Heartbeats are read first, so that the run of each is known.
+    const heartbeats = this.lastEvents.has(coverageStream) ? await this.readNewEvents(heartbeatStream) : undefined
+    const records = heartbeats && (await this.readNewEvents(coverageStream))
+    if (heartbeats && records) {
+      this.apply([...records, ...heartbeats], this.lastRefreshAt)
+    } else {
+      await this.load()
+    }
   }
 
   /** Returns undefined if the stream has lost the event that was read last. */

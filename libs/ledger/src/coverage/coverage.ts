@@ -1,5 +1,5 @@
 import type { Logger } from 'pino'
-import { Mutex, PeriodicTask, withTimeout } from '#async'
+import { Mutex, msUntilNextSecond, PeriodicTask, withTimeout } from '#async'
 import {
   deriveCoverageGaps,
   findRecentGap,
@@ -13,9 +13,10 @@ import {
   type InstanceRun,
   type TimeSpan,
 } from '#room'
-import { isSharedStore, maxInstanceSkewMs, StoreUnavailableError, type EventStore } from '#store'
+import { isSharedStore, maxInstanceSkewMs, StoreUnavailableError, StreamPoller, type EventStore } from '#store'
 import { CoverageLog } from './coverage-log.js'
 import type { SilentInstance } from '../common/silent-instance.js'
+import { coverageStream, heartbeatStream } from '../common/streams.js'
 import {
   findUndrainedInstances,
   listOtherInstances,
@@ -62,7 +63,6 @@ interface DerivedCoverage {
 /** The outages, and the records that they were merged from. */
 type MergedOutages = Readonly<Record<'stored' | 'unreported' | 'all' | 'open', readonly Outage[]>>
 
-const syncIntervalMs = 1_000
 /** Retention checks for silent instances before each batch, and asks them at most this often. */
 const freshReportMs = 10_000
 const rejectionReportIntervalMs = 10_000
@@ -83,7 +83,7 @@ export class Coverage {
   private readonly authors: StatementAuthors
   private readonly restoreDetector: RestoreDetector
   private readonly mutex = new Mutex()
-  private readonly syncTask = new PeriodicTask({ intervalMs: syncIntervalMs, run: () => this.sync(), onError: () => undefined })
+  private readonly syncTask: PeriodicTask
   /** Other instances are judged as of this time, so that an outage of the store does not make them look silent. */
   private refreshedAt: number | undefined
   private cache: DerivedCoverage | undefined
@@ -95,6 +95,8 @@ export class Coverage {
     this.authors = new StatementAuthors(deps.store)
     this.restoreDetector = new RestoreDetector(deps.store, this.log, deps.tracker)
     this.isShared = isSharedStore(deps.store)
+    const poller = new StreamPoller(deps.store, [coverageStream, heartbeatStream])
+    this.syncTask = new PeriodicTask({ intervalMs: msUntilNextSecond, run: () => this.sync(poller), onError: () => undefined })
   }
 
   start(): Promise<void> {
@@ -109,11 +111,11 @@ export class Coverage {
   }
 
   /** Reads the other instances' reports, and makes this instance's report if one is due. A failure is logged, and the next call retries. */
-  sync(): Promise<void> {
+  sync(poller?: StreamPoller): Promise<void> {
     return this.mutex.runExclusive(async () => {
       try {
         if (this.isShared || this.refreshedAt === undefined || this.hasSyncFailed) {
-          await this.refresh()
+          await this.refresh(poller)
           await this.restoreDetector.check({ isReportDue: this.isReportDue() })
         }
         if (this.isReportDue()) {
@@ -270,9 +272,9 @@ export class Coverage {
     return this.isShared ? findUndrainedInstances(this.log, this.deps.tracker.instance) : []
   }
 
-  private async refresh(): Promise<void> {
+  private async refresh(poller?: StreamPoller): Promise<void> {
     const startedAt = this.deps.now()
-    await this.log.refresh()
+    await this.log.refresh(poller)
     this.refreshedAt = startedAt
     this.cache = undefined
   }

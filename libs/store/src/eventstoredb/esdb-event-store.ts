@@ -20,6 +20,7 @@ import { createStoreClosedError } from './client/retry.js'
 import { readLastScavenge } from './reading/scavenges.js'
 import { createLogFollower, type LogFollowerOptions } from './reading/log-follower.js'
 import { LogReplacementDetector } from './reading/log-replacement.js'
+import { StreamChangeDetector } from './reading/stream-changes.js'
 
 /** The server cannot rewrite events. `createRewritableStore` adds that method. */
 export type ServerStore = Omit<RawEventStore, 'rewrite'>
@@ -62,6 +63,7 @@ export const createEsdbEventStore = (deps: EsdbEventStoreDeps): ServerStore => {
   const invalidation = new CacheInvalidation()
   const logReplacements = new LogReplacementDetector(reader, inspector.inspectStream, invalidation, connection.guard)
   const { follow, wake, readFollowedEnd } = createLogFollower(connection, reader, logReplacements, { signalStream })
+  const streamChanges = new StreamChangeDetector(reader, logReplacements)
   const appendsInFlight = new Set<Promise<unknown>>()
   const writeCheckStream = `${namePrefix}writeCheck`
   let lastWriteAt = -Infinity
@@ -111,6 +113,7 @@ export const createEsdbEventStore = (deps: EsdbEventStoreDeps): ServerStore => {
       skipPlaceholdersInBatches(follow(options, options.signal ? AbortSignal.any([options.signal, closing]) : closing)),
     wakeFollowers: wake,
     readFollowedEnd,
+    readStreamsVersion: (streams) => streamChanges.readVersion(streams),
     head: () => reader.head(),
     last: (prefixes) => reader.last(prefixes),
     isDeleted: (stream) => reader.isDeleted(stream),

@@ -59,6 +59,7 @@ export const withStreamPrefix = (store: ServerStore, namePrefix: string): Server
       const event = await store.last(toServerFilter(prefixes))
       return event && toLedgerEvent(event)
     },
+    readStreamsVersion: (streams) => store.readStreamsVersion!(streams.map(addPrefix)),
     isDeleted: (stream) => store.isDeleted!(addPrefix(stream)),
     inspectStream: (stream) => store.inspectStream!(addPrefix(stream)),
     listConfiguredStreams: async (prefixes, options) =>

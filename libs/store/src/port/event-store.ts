@@ -173,6 +173,15 @@ export interface SharedAccess {
   readonly logReplacements: LogReplacements
 
   /**
+   * Returns a version that changes when one of the streams receives an event, when any event is rewritten, and when the server is restored.
+   * It can also change for other reasons. Returns undefined if the streams must be read in any case. Concurrent calls share their reads.
+   * See `StreamPoller`.
+   *
+   * @throws StoreUnavailableError
+   */
+  readonly readStreamsVersion: (streams: readonly string[]) => Promise<number | undefined>
+
+  /**
    * Appends a small event, which only the cluster's current leader can commit. Later reads then include every acknowledged event. It
    * appends at most once a second, so a call can wait that long.
    *

@@ -1,9 +1,10 @@
 import { createHash, randomUUID } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
 import type { Logger } from 'pino'
-import { Mutex, PeriodicTask } from '#async'
+import { Mutex, msUntilNextSecond, PeriodicTask } from '#async'
 import type { ConsumerStore, Feed, ConsumerRegistration } from '#feed'
 import { toRoomStreamName } from '#room'
+import { StreamPoller, type LogReader } from '#store'
 import type { HttpPostResult, DeliveryClient } from '../engine/delivery-client.js'
 import { toDeliveryAttempt, runDeliveryLoop, type DeliveryAttempt } from '../engine/delivery-loop.js'
 import type { RetryDelays } from '../engine/delivery-state.js'
@@ -44,6 +45,7 @@ export const getActiveSecrets = ({ secrets }: WebhookSettings, now: number) =>
   secrets.filter(({ until }) => until === null || Date.parse(until) > now)
 
 interface WebhookDispatcherOptions {
+  readonly store: Pick<LogReader, 'readStreamsVersion'>
   /** A consumer store that uses `webhookStreamNames`. */
   readonly consumers: ConsumerStore
   readonly feed: Feed
@@ -60,8 +62,6 @@ interface WebhookDispatcherOptions {
 }
 
 const hourMs = 3_600_000
-/** How often to reload the list of webhooks. */
-const syncIntervalMs = 1_000
 
 const deactivations = {
   gone: { state: 'paused', why: 'the target responded with 410 Gone' },
@@ -71,6 +71,7 @@ const deactivations = {
 /** Runs one delivery loop for each active webhook. */
 export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
   const {
+    store,
     consumers,
     feed,
     post,
@@ -149,10 +150,14 @@ export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
     loops.set(registration.id, { settings: JSON.stringify(settings), controller, done })
   }
 
+  /** False only if the last sync has found that no webhook is active. */
+  let mayHaveActiveWebhooks = true
+
   /** Lists the active webhooks, after pausing those that depend on a removed key. The pause is stored, so every instance obeys it. */
   const listDeliverable = async (): Promise<readonly ConsumerRegistration[]> => {
     const active = (await consumers.list()).filter((registration) => getWebhookSettings(registration).state === 'active')
     if (active.length === 0) {
+      mayHaveActiveWebhooks = false
       return []
     }
     // The keys are read second, so that they include the key of every webhook in the list.
@@ -181,6 +186,7 @@ export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
 
   /** Starts and stops delivery loops so that they match the registered webhooks. */
   const syncLoops = async (): Promise<void> => {
+    mayHaveActiveWebhooks = true
     if (state !== 'started' || pause.isActive) {
       return
     }
@@ -224,7 +230,13 @@ export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
     }
   }
   const sync = (): Promise<void> => syncMutex.runExclusive(syncLoops).catch(reportSyncError)
-  const periodicSync = new PeriodicTask({ intervalMs: syncIntervalMs, run: sync, onError: reportSyncError })
+  const poller = new StreamPoller(store, [webhookStreamNames.registry])
+  const periodicSync = new PeriodicTask({
+    intervalMs: msUntilNextSecond,
+    // An active webhook also depends on the API keys, and its loop may have ended.
+    run: () => (mayHaveActiveWebhooks ? sync() : poller.readIfChanged(() => syncMutex.runExclusive(syncLoops))),
+    onError: reportSyncError,
+  })
   const activate = (): void => {
     if (state === 'idle') {
       state = 'started'

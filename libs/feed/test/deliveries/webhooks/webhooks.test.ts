@@ -26,6 +26,7 @@ const createFixture = async (
   const consumers = createConsumerStore({ store, locate: feed.locate, now, streams: webhookStreamNames })
   const delivered: string[] = []
   const webhooks = createWebhookDispatcher({
+    store,
     consumers,
     feed,
     post: async (_, headers, body) => {
@@ -191,7 +192,7 @@ describe('webhook delivery loops', () => {
 
   it('shut down promptly and avoid overlapping reloads when reloading the webhook list hangs', async () => {
     const { webhooks, consumers } = await setUp()
-    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] })
     onTestFinished(() => void vi.useRealTimers())
     const outage = Promise.withResolvers<never[]>()
     const list = vi.spyOn(consumers, 'list').mockReturnValue(outage.promise)

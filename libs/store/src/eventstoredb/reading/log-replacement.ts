@@ -9,6 +9,9 @@ export class LogReplacementDetector implements LogReplacements {
   lastDetectedAt: number | undefined
   /** The end of the log at the last check. The newest event that was read is not enough, because it may be from after the restore. */
   private checkedHead: RecordedEvent | undefined
+  private startedChecks = 0
+  /** The number of the check that read `checkedHead`, counted from 1. */
+  private lastSuccessfulCheck = 0
   readonly check = singleFlight(() => this.compareWithServer())
 
   constructor(
@@ -18,7 +21,18 @@ export class LogReplacementDetector implements LogReplacements {
     private readonly guard: ServerGuard,
   ) {}
 
+  /** Like `check`, but returns the end of the log, which includes every append that was acknowledged before this call. */
+  async checkAndReadHead(): Promise<bigint> {
+    // A check that is already in flight may have read an earlier end.
+    const earlierChecks = this.startedChecks
+    while (this.lastSuccessfulCheck <= earlierChecks) {
+      await this.check()
+    }
+    return this.checkedHead?.position ?? -1n
+  }
+
   private async compareWithServer(): Promise<void> {
+    this.startedChecks += 1
     const knownEvents = [this.checkedHead, this.reader.getNewestRead()]
     const head = await this.reader.headEvent()
     for (const event of new Set(knownEvents)) {
@@ -35,6 +49,7 @@ export class LogReplacementDetector implements LogReplacements {
       }
     }
     this.checkedHead = head
+    this.lastSuccessfulCheck = this.startedChecks
   }
 
   private async isLost(event: RecordedEvent, head: RecordedEvent | undefined): Promise<boolean> {

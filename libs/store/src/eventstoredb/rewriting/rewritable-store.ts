@@ -201,6 +201,10 @@ export const createRewritableStore = async (store: ServerStore, logger?: Logger,
     },
     rewrite,
     syncRewrites,
+    readStreamsVersion: async (streams) => {
+      const version = await store.readStreamsVersion!([...streams, overlayStream])
+      return loader.needsReload ? undefined : version
+    },
     getNewestSeenRewrite: () => loader.newestSeenPosition,
     close: () => store.close().finally(() => loader.close()),
   }
