@@ -16,6 +16,7 @@ import { measureErasure } from './erasure.js'
 import { measureCallbacksOnBothStores, measureEventStore } from './eventstore.js'
 import { measureFanOut } from './fan-out.js'
 import { measureForwarding } from './forwards.js'
+import { measureIdleService } from './idle-service.js'
 import { measureIdleWatches } from './idle-watches.js'
 import { measureInboxDrain, measureInboxOverhead } from './inbox.js'
 import { measureListErasure, measureManyRoomsErasure } from './large-erasures.js'
@@ -51,6 +52,7 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
   callbacks: measureCallbacks,
   'steady-rate': measureSteadyRate,
   'steady-rate-eventstore': measureSteadyRateOnEventStore,
+  'idle-service': measureIdleService,
   inbox: measureInboxOverhead,
   'inbox-drain': measureInboxDrain,
   shapes: measureWorkloadShapes,

@@ -18,6 +18,10 @@ export const readCpuTimeMs = (pid: number, threadId?: number): number => {
   return (Number(fields[11]) + Number(fields[12])) * 10
 }
 
+/** Counts how often the main thread of a process has gone to sleep, and so how often it has been woken. */
+export const countWakes = (pid: number): number =>
+  Number(/^voluntary_ctxt_switches:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/task/${pid}/status`, 'utf8'))?.[1])
+
 /** Counts the open sockets of a process. */
 export const countOpenSockets = (pid: number): number =>
   readdirSync(`/proc/${pid}/fd`).filter((fd) => {
