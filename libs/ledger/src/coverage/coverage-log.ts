@@ -105,27 +105,27 @@ export class CoverageReader<Store extends EventLog = EventLog> {
     return this.reports.values().some((report) => report.position > position)
   }
 
-  /**
-   * Reads the new records, or all of them if the store was restored.
-   * @param poller Skips the reads if neither stream has changed.
-   */
-  refresh(poller?: StreamPoller): Promise<void> {
+  /** Reads the new records, or all of them if the store was restored. */
+  refresh(): Promise<void> {
     return this.mutex.runExclusive(async () => {
       const startedAt = this.now()
-      await (poller ? poller.readIfChanged(() => this.readNewRecords()) : this.readNewRecords())
+      // Heartbeats are read first, so that the run of each is known.
+      const heartbeats = this.lastEvents.has(coverageStream) ? await this.readNewEvents(heartbeatStream) : undefined
+      const records = heartbeats && (await this.readNewEvents(coverageStream))
+      if (heartbeats && records) {
+        this.apply([...records, ...heartbeats], this.lastRefreshAt)
+      } else {
+        await this.load()
+      }
       this.lastRefreshAt = startedAt
     })
   }
 
-  private async readNewRecords(): Promise<void> {
-    // Heartbeats are read first, so that the run of each is known.
-    const heartbeats = this.lastEvents.has(coverageStream) ? await this.readNewEvents(heartbeatStream) : undefined
-    const records = heartbeats && (await this.readNewEvents(coverageStream))
-    if (heartbeats && records) {
-      this.apply([...records, ...heartbeats], this.lastRefreshAt)
-    } else {
-      await this.load()
-    }
+  /** Like `refresh`, but skips the reads if neither stream has changed. Other refreshes do not wait for the poller's check. */
+  async refreshIfChanged(poller: StreamPoller): Promise<void> {
+    const startedAt = this.now()
+    await poller.readIfChanged(() => this.refresh())
+    this.lastRefreshAt = startedAt
   }
 
   /** Returns undefined if the stream has lost the event that was read last. */

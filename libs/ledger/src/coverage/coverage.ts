@@ -274,7 +274,7 @@ export class Coverage {
 
   private async refresh(poller?: StreamPoller): Promise<void> {
     const startedAt = this.deps.now()
-    await this.log.refresh(poller)
+    await (poller ? this.log.refreshIfChanged(poller) : this.log.refresh())
     this.refreshedAt = startedAt
     this.cache = undefined
   }
