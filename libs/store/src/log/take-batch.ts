@@ -9,13 +9,22 @@ export interface EventBatch {
   readonly isCutShort: boolean
 }
 
+/** Another program can write an event that is nested too deeply for `JSON.stringify`. Its size is unknown, so it ends the batch. */
+const countCharacters = ({ data, metadata }: RecordedEvent): number => {
+  try {
+    return JSON.stringify([data, metadata]).length
+  } catch {
+    return maxCharactersPerBatch
+  }
+}
+
 /** Collects the events of a read, and ends the read after the event that reaches the size limit. */
 export const takeBatch = async (read: AsyncIterable<RecordedEvent>): Promise<EventBatch> => {
   const events: RecordedEvent[] = []
   let characters = 0
   for await (const event of read) {
     events.push(event)
-    characters += JSON.stringify([event.data, event.metadata]).length
+    characters += countCharacters(event)
     if (characters >= maxCharactersPerBatch) {
       return { events, isCutShort: true }
     }

@@ -152,6 +152,13 @@ it('ends a batch of large events early, and takes it neither for the end of the 
   ])
 })
 
+it('delivers events that another program has nested too deeply for JSON.stringify', async () => {
+  const { add, wake, next } = await followLog(false, { nested: JSON.parse('['.repeat(100_000) + ']'.repeat(100_000)) })
+  add(2)
+  wake()
+  expect([await next(), await next()].map(({ events }) => events.map(({ position }) => position))).toEqual([[0n], [1n]])
+})
+
 it('drops the data of the signal stream, and of no other stream', async () => {
   const { streams, wake, next } = await followLog()
   streams.push('room-signal', 'room-signals', 'room-a.room-signal')
