@@ -1,5 +1,5 @@
 import { pauseFor } from '#store'
-import { maxBytesPerPage, type DeliveryItem, type DeliveryOutcome, type DeliverySource } from './delivery-source.js'
+import type { DeliveryItem, DeliveryOutcome, DeliverySource } from './delivery-source.js'
 import {
   recordDeliveryFailure,
   isTargetThrottled,
@@ -36,6 +36,11 @@ export interface PusherOptions<Payload> {
 const pageSize = 500
 /** The maximum number of streams that can have a delivery in flight at the same time. */
 const maxConcurrentLanes = 32
+/**
+ * Reading pauses once the undelivered items reach this size. It leaves room for a callback of 256 KiB in every concurrent lane. With a
+ * lower limit, a few large items of a slow stream would hold up the other streams.
+ */
+const maxPendingBytes = 8 * 1024 * 1024
 /**
  * If this many streams have fallen behind, no new items are sent until some streams catch up. This limits the size of the stored
  * state.
@@ -236,8 +241,8 @@ export const runPusher = async <Payload>(
       }
       occupyLanes(new Set(items.map(({ lane }) => lane)), deliver(items))
     }
-    const hasFullPage = tracker.pending.size >= pageSize || tracker.pendingBytes() >= maxBytesPerPage
-    if (!hasFullPage && !hasTooManyDelayedStreams(tracker.state())) {
+    const hasReadEnough = tracker.pending.size >= pageSize || tracker.pendingBytes() >= maxPendingBytes
+    if (!hasReadEnough && !hasTooManyDelayedStreams(tracker.state())) {
       readCapacity.resolve()
     }
   }

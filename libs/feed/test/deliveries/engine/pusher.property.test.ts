@@ -2,7 +2,7 @@ import { setImmediate as yieldToEventLoop, setTimeout as sleep } from 'node:time
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { runPusher } from '../../../src/deliveries/engine/pusher.js'
-import type { DeliveryItem, DeliverySource } from '../../../src/deliveries/engine/delivery-source.js'
+import { maxBytesPerPage, type DeliveryItem, type DeliverySource } from '../../../src/deliveries/engine/delivery-source.js'
 import { createDeliveryState, type DeliveryState } from '../../../src/deliveries/engine/delivery-state.js'
 
 /** Creates a source with one event for each entry in `lanes`. An event's cursor is its number, counting from 1. */
@@ -257,9 +257,9 @@ describe('push delivery', () => {
     expect(await runUntilFirstDelivery(source, { ...createDeliveryState('2'), lanes: { a: waitingLane } })).toEqual([2])
   })
 
-  it('reads only a few large events ahead of their delivery', async () => {
+  it('reads at most 8 MiB of large events ahead of their delivery', async () => {
     const log = createLog(
-      Array.from({ length: 20 }, () => 'a'),
+      Array.from({ length: 50 }, () => 'a'),
       256 * 1024,
     )
     const abortController = new AbortController()
@@ -274,14 +274,38 @@ describe('push delivery', () => {
     const send = async () => {
       await yieldToEventLoop()
       deliveredCount += 1
-      if (deliveredCount === 20) {
+      if (deliveredCount === 50) {
         abortController.abort()
       }
       return { ok: true } as const
     }
     const options = { source, send, saveState: async () => true, retryDelays: { first: 1, max: 4 } }
     await runPusher(createDeliveryState('0'), options, abortController.signal)
-    expect(Math.max(...readAheadCounts)).toBe(3)
+    expect(Math.max(...readAheadCounts)).toBe(31)
+  })
+
+  it.each([
+    ['a slow room has 400 events of 16 KiB', [...Array.from({ length: 400 }, () => 'slow'), 'well'], 16 * 1024],
+    ['each of 32 rooms has an event of 256 KiB', Array.from({ length: 32 }, (_, number) => `room ${number}`), 256 * 1024],
+  ])('sends to every room before any response arrives, if %s', async (_name, lanes, size) => {
+    const log = createLog(lanes, size)
+    const source: DeliverySource<number> = { read: (query) => log.read({ ...query, limit: maxBytesPerPage / size }) }
+    const abortController = new AbortController()
+    const response = Promise.withResolvers<{ ok: true }>()
+    const sentLanes: string[] = []
+    const send = ([item]: readonly DeliveryItem<number>[]) => {
+      sentLanes.push(item!.lane)
+      return response.promise
+    }
+    const options = { source, send, saveState: async () => true, retryDelays: { first: 1, max: 4 } }
+
+    const running = runPusher(createDeliveryState('0'), options, abortController.signal)
+    await yieldToEventLoop()
+    abortController.abort()
+    response.resolve({ ok: true })
+    await running
+
+    expect(sentLanes).toEqual([...new Set(lanes)])
   })
 
   it('resumes after a crash when the saved state lists many failed rooms', async () => {
