@@ -5,7 +5,7 @@ import type { ObservedRoom } from '../events/compare-values.js'
 import type { RecordedFact } from '../events/events.js'
 import type { RoomState } from '../state/room-state.js'
 import { addMilliseconds, isPlausibleTime } from '../time/timeline.js'
-import { getVendorRequestTime, type RequestTimes } from '../time/vendor-time.js'
+import { estimateErrorMs, getVendorRequestTime, type RequestTimes } from '../time/vendor-time.js'
 
 /** When the vendor was read. */
 export interface ReadTimes {
@@ -64,9 +64,13 @@ export const isCreatedAfterRequest = (state: RoomState, request: RequestTimes, o
   if (createdAt === undefined || !isPlausibleTime(createdAt, getEarliestReadTime(observation))) {
     return false
   }
-  // `CreateTime` is rounded down to a whole second.
-  const mayBeLater = getVendorRequestTime(request) < addMilliseconds(createdAt, 1000)
-  return mayBeLater && (!hasOpenLifeFrom(state, request) || wasRecreated(state, observation))
+  const requestedAt = getVendorRequestTime(request)
+  if (wasRecreated(state, observation)) {
+    // `CreateTime` is rounded down to a whole second.
+    return requestedAt < addMilliseconds(createdAt, 1000)
+  }
+  // Only the times show that there was an earlier room, so they must leave no doubt. A command often directly follows a create.
+  return !hasOpenLifeFrom(state, request) && addMilliseconds(requestedAt, estimateErrorMs) < createdAt
 }
 
 /** True if the ledger has an open life, unless only a check after the request found it. */
