@@ -26,6 +26,12 @@ const isTimedDestroy = ({ type, source, timeSource }: FactSummary): boolean =>
 const isLifeStart = ({ type, data }: RecordedFact): boolean =>
   type === 'RoomObserved' && data.exists && !data.info && data.owner === undefined
 
+/** Keeps the `callback` metadata, which tells whether the fact is imported. */
+const toFactWithCallback = (event: UncommittedRoomEvent): RecordedFact => {
+  const fact = toProvisionalFact(event)
+  return { ...fact, metadata: { ...fact.metadata, ...event.metadata } }
+}
+
 /**
  * Decides to begin each such life just before its first fact.
  * @param events The callbacks that are about to be appended. Append the result before them.
@@ -40,7 +46,7 @@ export const decideLivesBetweenDestroys = (
   if (!mayRevealLife(state, events)) {
     return []
   }
-  const newFacts = new Set(events.filter(({ event }) => isFact(event)).map(toProvisionalFact))
+  const newFacts = new Set(events.filter(({ event }) => isFact(event)).map(toFactWithCallback))
   const firstFacts = findFirstFacts(buildRoomTimeline([...state.facts, ...newFacts], summarizeFact, getInitialLifecycle(state)), newFacts)
   if (firstFacts.length > 0 && state.snapshot) {
     throw new FullHistoryRequiredError()

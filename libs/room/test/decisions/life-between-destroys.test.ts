@@ -4,7 +4,7 @@ import { append, at, created, destroyed, updated } from '../support/fixtures.js'
 
 let idCount = 0
 const receive = (state, ...callbacks) => {
-  const batch = callbacks.map(([{ type, data }, ms]) => ({
+  const batch = callbacks.map(([{ type, data }, ms, details]) => ({
     id: `callback ${ms}`,
     fact: { type, data },
     occurredAt: at(ms),
@@ -12,6 +12,7 @@ const receive = (state, ...callbacks) => {
     source: 'callback',
     actor: { kind: 'account', id: 'anna' },
     ours: false,
+    ...details,
   }))
   const events = decideVendorEvents(state, batch).flat()
   return append(state, [...decideLivesBetweenDestroys(state, events, () => `start ${(idCount += 1)}`), ...events], 200_000)
@@ -57,5 +58,18 @@ describe('two destroy callbacks without a create between them', () => {
   it('keep their numbers if both were stored without a life', () => {
     const stored = foldRoom([created('anna').at(0), destroyed().at(10_000), destroyed().at(18_000)])
     expect(listLives(receive(stored, edit, [created('ben'), 100_000]))).toEqual([1, 1, 0, 0, 2])
+  })
+})
+
+describe('a destroy callback after a check has ended the life', () => {
+  const check = destroyed(null).at(10_000, { source: 'reconciliation', timeSource: 'observed', recordedAt: at(12_000) })
+
+  it.each([
+    ['ends another life if it follows the check by over 5 s', 17_001, {}, [1, 2]],
+    ['reports the same end within 5 s', 17_000, {}, [1, 0]],
+    ["reports the same end if the vendor's clock explains its time", 20_000, { clockOffsetMs: 3_000 }, [1, 0]],
+    ['reports the same end if it is imported', 20_000, { callback: { receivedFrom: 'import' } }, [1, 0]],
+  ])('%s', (_, ms, details, lives) => {
+    expect(listLives(receive(foldRoom([created('anna').at(0), check]), [destroyed(), ms, details]))).toEqual(lives)
   })
 })
