@@ -189,9 +189,12 @@ const decideCheckFacts = (state: RoomState, observation: Observation): readonly 
   })
 }
 
-/** True if the read contradicts one of the facts in a value that no later one has replaced. */
+/** True if the read contradicts one of the facts in a value that no later one has replaced. Simultaneous facts are in no certain order. */
 const contradictsOutcome = (observation: Observation, facts: readonly RecordedFact[]): boolean =>
-  facts.some((fact, index) => contradicts(withoutFields(observation, facts.slice(index + 1).flatMap(listChangedFields)), fact))
+  facts.some((fact) => {
+    const laterFacts = facts.filter(({ metadata }) => metadata.occurredAt > fact.metadata.occurredAt)
+    return contradicts(withoutFields(observation, laterFacts.flatMap(listChangedFields)), fact)
+  })
 
 const listChangedFields = (fact: Fact): readonly RoomField[] => {
   if (fact.type === 'OwnerChanged') {

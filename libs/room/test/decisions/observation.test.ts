@@ -144,6 +144,12 @@ describe('a reconciliation check that resolves an operation', () => {
     expect(decided.map(({ event }) => event.type)).toEqual(['OwnerChanged', 'RoomObserved'])
   })
 
+  it('is not stored if it shows the first of two simultaneous owner changes during its read', () => {
+    const changed = room.and(ownerChanged('ben', 'carla').at(900_100), ownerChanged('anna', 'ben').at(900_100))
+
+    changed.when(decideCheck({ owner: 'ben', isRequired: true, knownRevision: room.state.factRevision })).records()
+  })
+
   it('links its RoomUpdated and RoomObserved events to an update command for which no callback arrived', () => {
     const earlierCheck = observed(true, 'anna', { notice: 'before' }).at(500)
     const { decided, operation } = resolveOperation([earlierCheck, buildRequest('RoomUpdateRequested', { notice: 'n' }), accepted('op')], {
