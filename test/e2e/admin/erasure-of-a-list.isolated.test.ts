@@ -10,6 +10,7 @@ import {
   type ErasureFixture,
 } from '../../support/fixtures/erasure-fixture.js'
 import { createErasuresAlone, createInstance, request } from '../../support/fixtures/rewrite-fixture.js'
+import { engineUnderTest } from '../../support/service/test-store.js'
 
 const accounts = ['annabelle', 'helga', 'benjamin', 'olga', 'carla smith', 'dora@example.com', 'nobody', 'annabelle']
 const toRequests = (list: readonly string[]): readonly ErasureRequest[] => list.map((account) => ({ account, ...request }))
@@ -151,6 +152,21 @@ it('reads the events of other people once, and compacts once', async () => {
   expect(readStreams.filter((stream) => stream.startsWith('room-other'))).toHaveLength(12)
   expect(compact).toHaveBeenCalledOnce()
   expect(await erasures.list()).toMatchObject(hosts.map(() => ({ status: 'done', events: 2 })))
+})
+
+it.runIf(engineUnderTest === 'eventstoredb')('does not call the server for each save of a webhook', async () => {
+  const fixture = await openErasureFixture()
+  for (const name of ['a', 'b', 'c', 'd']) {
+    await fixture.append('webhook-billing', 'Progress', { attempts: [] })
+    await recordOthers(fixture, name)
+  }
+  const readAll = vi.fn<EventStore['raw']['readAll']>((options) => fixture.store.raw.readAll(options))
+  const candidates = new CandidateIndex({ ...fixture.store, raw: { ...fixture.store.raw, readAll } }, ['annabelle'])
+
+  await candidates.scan('annabelle')
+
+  // The first read is the search that all accounts share.
+  expect(readAll).toHaveBeenCalledTimes(2)
 })
 
 it('searches the log again after the server was restored', async () => {

@@ -1,4 +1,4 @@
-import { loadCursorCipher, type EventStore, type RecordedEvent } from '#store'
+import { isSharedStore, loadCursorCipher, type EventStore, type RecordedEvent } from '#store'
 import { erasableStreamPrefixes, isOwnEvent } from '../stored-events/own-events.js'
 import {
   addScanSlice,
@@ -10,8 +10,11 @@ import {
   type AccountScan,
 } from './find-account.js'
 
-/** Candidates that are at most this many events apart are fetched with one read. */
-const maxSkippedEvents = 10
+/**
+ * Candidates that are at most this many events apart are fetched with one read. A read from a server costs as much as about 100 events, and
+ * a webhook saves its progress more often than that.
+ */
+const getMaxSkippedEvents = (store: EventStore): number => (isSharedStore(store) ? 200 : 10)
 
 /** Consecutive events among those that an erasure searches. `start` and `end` count these events, and `end` is exclusive. */
 interface LogRange {
@@ -22,7 +25,7 @@ interface LogRange {
 }
 
 /** Adds a range that does not start before the last one. */
-const addRange = (ranges: LogRange[], range: LogRange): void => {
+const addRange = (ranges: LogRange[], range: LogRange, maxSkippedEvents: number): void => {
   const last = ranges.at(-1)
   // Ranges that overlap must be joined, so that no event is scanned twice.
   if (last && range.start <= last.end + maxSkippedEvents) {
@@ -41,6 +44,7 @@ const addRange = (ranges: LogRange[], range: LogRange): void => {
  */
 export class CandidateIndex {
   readonly #store: EventStore
+  readonly #maxSkippedEvents: number
   readonly #matchAccounts: (event: RecordedEvent) => readonly string[]
   readonly #rangesByAccount: ReadonlyMap<string, LogRange[]>
   /** The events that every erasure reads, such as the progress of deliveries. */
@@ -51,6 +55,7 @@ export class CandidateIndex {
 
   constructor(store: EventStore, accounts: readonly string[]) {
     this.#store = store
+    this.#maxSkippedEvents = getMaxSkippedEvents(store)
     this.#rangesByAccount = new Map(accounts.map((account) => [account, []]))
     this.#matchAccounts = createScanMatcher([...this.#rangesByAccount.keys()])
   }
@@ -82,7 +87,7 @@ export class CandidateIndex {
     await this.catchUp()
     const ranges: LogRange[] = []
     for (const range of [...this.#rangesByAccount.get(account)!, ...this.#commonRanges].toSorted((a, b) => a.start - b.start)) {
-      addRange(ranges, range)
+      addRange(ranges, range, this.#maxSkippedEvents)
     }
     const scan = createEmptyScan()
     for (const { after, start, end } of ranges) {
@@ -105,11 +110,11 @@ export class CandidateIndex {
       return
     }
     if (isInEveryScan(event)) {
-      addRange(this.#commonRanges, range)
+      addRange(this.#commonRanges, range, this.#maxSkippedEvents)
       return
     }
     for (const account of this.#matchAccounts(event)) {
-      addRange(this.#rangesByAccount.get(account)!, range)
+      addRange(this.#rangesByAccount.get(account)!, range, this.#maxSkippedEvents)
     }
   }
 
