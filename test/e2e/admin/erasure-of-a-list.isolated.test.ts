@@ -10,7 +10,6 @@ import {
   type ErasureFixture,
 } from '../../support/fixtures/erasure-fixture.js'
 import { createErasuresAlone, createInstance, request } from '../../support/fixtures/rewrite-fixture.js'
-import { engineUnderTest } from '../../support/service/test-store.js'
 
 const accounts = ['annabelle', 'helga', 'benjamin', 'olga', 'carla smith', 'dora@example.com', 'nobody', 'annabelle']
 const toRequests = (list: readonly string[]): readonly ErasureRequest[] => list.map((account) => ({ account, ...request }))
@@ -154,7 +153,7 @@ it('reads the events of other people once, and compacts once', async () => {
   expect(await erasures.list()).toMatchObject(hosts.map(() => ({ status: 'done', events: 2 })))
 })
 
-it.runIf(engineUnderTest === 'eventstoredb')('does not call the server for each save of a webhook', async () => {
+it("finds a webhook's stream without reading its saves again", async () => {
   const fixture = await openErasureFixture()
   for (const name of ['a', 'b', 'c', 'd']) {
     await fixture.append('webhook-billing', 'Progress', { attempts: [] })
@@ -163,10 +162,10 @@ it.runIf(engineUnderTest === 'eventstoredb')('does not call the server for each 
   const readAll = vi.fn<EventStore['raw']['readAll']>((options) => fixture.store.raw.readAll(options))
   const candidates = new CandidateIndex({ ...fixture.store, raw: { ...fixture.store.raw, readAll } }, ['annabelle'])
 
-  await candidates.scan('annabelle')
+  expect((await candidates.scan('annabelle')).streams).toEqual(new Set(['webhook-billing']))
 
-  // The first read is the search that all accounts share.
-  expect(readAll).toHaveBeenCalledTimes(2)
+  // That read is the search that all accounts share.
+  expect(readAll).toHaveBeenCalledTimes(1)
 })
 
 it('searches the log again after the server was restored', async () => {

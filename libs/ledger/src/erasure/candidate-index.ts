@@ -5,14 +5,14 @@ import {
   createEmptyScan,
   createScanMatcher,
   eventsPerSlice,
+  isDeliveryProgressStream,
   isInEveryScan,
   scanEvents,
   type AccountScan,
 } from './find-account.js'
 
 /**
- * Candidates that are at most this many events apart are fetched with one read. A read from a server costs as much as about 100 events, and
- * a webhook saves its progress more often than that.
+ * Candidates that are at most this many events apart are fetched with one read. A read from a server costs as much as about 100 events.
  */
 const getMaxSkippedEvents = (store: EventStore): number => (isSharedStore(store) ? 200 : 10)
 
@@ -47,8 +47,9 @@ export class CandidateIndex {
   readonly #maxSkippedEvents: number
   readonly #matchAccounts: (event: RecordedEvent) => readonly string[]
   readonly #rangesByAccount: ReadonlyMap<string, LogRange[]>
-  /** The events that every erasure reads, such as the progress of deliveries. */
+  /** The events that every erasure reads, because they can refer to a kept callback. */
   #commonRanges: LogRange[] = []
+  readonly #progressStreams = new Set<string>()
   #position = -1n
   #eventCount = 0
   #restoreCount = 0
@@ -98,6 +99,7 @@ export class CandidateIndex {
         addScanSlice(scan, (await scanEvents(this.#store, { account, after: scan.position }, limit)).slice)
       }
     }
+    this.#progressStreams.forEach((stream) => scan.streams.add(stream))
     scan.position = this.#position > scan.position ? this.#position : scan.position
     return scan
   }
@@ -108,6 +110,9 @@ export class CandidateIndex {
     this.#eventCount += 1
     if (!isOwnEvent(event)) {
       return
+    }
+    if (isDeliveryProgressStream(event.stream)) {
+      this.#progressStreams.add(event.stream)
     }
     if (isInEveryScan(event)) {
       addRange(this.#commonRanges, range, this.#maxSkippedEvents)
@@ -126,6 +131,7 @@ export class CandidateIndex {
       this.#restoreCount = logReplacements.count
       this.#rangesByAccount.forEach((ranges) => ranges.splice(0))
       this.#commonRanges = []
+      this.#progressStreams.clear()
       this.#position = -1n
     }
   }

@@ -96,13 +96,12 @@ const listReferencedIds = (event: RecordedEvent): readonly string[] => {
   return canReferToKeptCallback ? listEventFields(event).flatMap(({ value }) => (derivedIdPattern.test(value) ? value : [])) : []
 }
 
-/** Returns true if the event adds to the scan of any account, whatever the event names. */
-export const isInEveryScan = (event: RecordedEvent): boolean =>
-  isDeliveryProgressStream(event.stream) || listReferencedIds(event).length > 0 || hasLegacyCursor(event)
+/** Returns true if the event's content adds to the scan of any account, whatever the event names. */
+export const isInEveryScan = (event: RecordedEvent): boolean => listReferencedIds(event).length > 0 || hasLegacyCursor(event)
 
 /**
- * Creates a function that returns the accounts to whose scans an event adds, because it may name them. Together with `isInEveryScan`, it
- * must cover every event that `scanEvents` uses.
+ * Creates a function that returns the accounts to whose scans an event adds, because it may name them. Together with `isInEveryScan` and
+ * `isDeliveryProgressStream`, it must cover every event that `scanEvents` uses.
  */
 export const createScanMatcher = (accounts: readonly string[]): ((event: RecordedEvent) => readonly string[]) => {
   const matchAccounts = createCandidateMatcher(accounts)
