@@ -224,17 +224,24 @@ export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
   }
 
   const syncMutex = new Mutex()
+  /** Only the first of consecutive failures is logged, because an ACL makes every attempt fail at once. */
+  let hasSyncFailed = false
   const reportSyncError = (error: Error): void => {
-    if (state !== 'stopped') {
+    if (state !== 'stopped' && !hasSyncFailed) {
       logger.warn({ err: error }, 'Could not reload the list of webhooks')
     }
+    hasSyncFailed = true
   }
-  const sync = (): Promise<void> => syncMutex.runExclusive(syncLoops).catch(reportSyncError)
+  const syncOrThrow = async (): Promise<void> => {
+    await syncMutex.runExclusive(syncLoops)
+    hasSyncFailed = false
+  }
+  const sync = (): Promise<void> => syncOrThrow().catch(reportSyncError)
   const poller = new StreamPoller(store, [webhookStreamNames.registry])
   const periodicSync = new PeriodicTask({
     intervalMs: msUntilNextSecond,
     // An active webhook also depends on the API keys, and its loop may have ended.
-    run: () => (mayHaveActiveWebhooks ? sync() : poller.readIfChanged(() => syncMutex.runExclusive(syncLoops))),
+    run: () => (mayHaveActiveWebhooks ? sync() : poller.readIfChanged(syncOrThrow)),
     onError: reportSyncError,
   })
   const activate = (): void => {

@@ -12,7 +12,7 @@ import {
   getWebhookSettings,
   webhookStreamNames,
 } from '../../../src/deliveries/index.js'
-import { silentLogger } from '../../../../../test/support/service/test-logger.js'
+import { collectMessages } from '../../../../../test/support/service/test-logger.js'
 
 /** Registers a webhook for all events in the store, with short retry delays. */
 const createFixture = async (
@@ -25,6 +25,7 @@ const createFixture = async (
   const feed = createFeed({ store })
   const consumers = createConsumerStore({ store, locate: feed.locate, now, streams: webhookStreamNames })
   const delivered: string[] = []
+  const messages: string[] = []
   const webhooks = createWebhookDispatcher({
     store,
     consumers,
@@ -40,7 +41,7 @@ const createFixture = async (
     readKeyStatus: async () => ({ keys: [], removals: new Map() }),
     sdkAppId: 1400000000,
     instanceId: undefined,
-    logger: silentLogger,
+    logger: collectMessages(messages),
     retryDelays: { first: 5, max: 20 },
     giveUpMs: 200,
   })
@@ -51,7 +52,8 @@ const createFixture = async (
     await webhooks.stop()
     feed.stop()
   }
-  return { consumers, webhooks, delivered, stop, state: async () => getWebhookSettings((await consumers.find('one'))!.registration) }
+  const state = async () => getWebhookSettings((await consumers.find('one'))!.registration)
+  return { consumers, webhooks, delivered, messages, stop, state }
 }
 
 describe('a failing webhook', () => {
@@ -220,4 +222,22 @@ it('delivers nothing to a webhook that the check for lost events pauses', async 
 
   expect(await state()).toMatchObject({ state: 'paused' })
   expect(delivered).toEqual([])
+})
+
+it('warns once while the log cannot be checked for new webhooks, and again after the next failure', async () => {
+  const denial = new StoreUnavailableError('The user must be able to read $all')
+  const readStreamsVersion = vi.fn<() => Promise<number>>().mockRejectedValue(denial)
+  const { consumers, webhooks, messages, stop } = await createFixture({ ...createMemoryStore(), readStreamsVersion }, () => 204)
+  onTestFinished(stop)
+  vi.spyOn(consumers, 'list').mockResolvedValue([])
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] })
+  onTestFinished(() => void vi.useRealTimers())
+
+  webhooks.start()
+  await vi.advanceTimersByTimeAsync(10_000)
+  expect(messages).toHaveLength(1)
+
+  readStreamsVersion.mockResolvedValueOnce(1)
+  await vi.advanceTimersByTimeAsync(10_000)
+  expect(messages).toHaveLength(2)
 })
