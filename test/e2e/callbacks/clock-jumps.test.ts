@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { Clock } from '../../../apps/service/src/infrastructure/clock.js'
 import type { StoredEvent } from '../../support/service/test-store.js'
 import { createWorld, eventually, type World } from '../../support/service/world.js'
 
@@ -6,11 +7,14 @@ const hour = 3_600_000
 let world: World
 beforeEach(async () => {
   vi.useFakeTimers({ toFake: ['Date'], now: Date.now() })
+  // The sandbox shares the faked clock, so the service would take a jump back for a correction, after which recordedAt may decrease.
+  vi.spyOn(Clock.prototype, 'startupLeadMs', 'get').mockReturnValue(0)
   world = await createWorld({ CONFIRMATION_TIMEOUT_MS: '300' })
 })
 afterEach(async () => {
   vi.useRealTimers()
   await world.close()
+  vi.restoreAllMocks()
 })
 
 const shiftClock = (hours: number) => vi.setSystemTime(Date.now() + hours * hour)
