@@ -19,15 +19,11 @@ const reportHeapLimit = `
   import { getHeapStatistics } from 'node:v8'
   const write = process.stdout.write.bind(process.stdout)
   process.stdout.write = (text, ...rest) => {
-    if (String(text).includes('Room Ledger is ready')) {
-      globalThis.gc?.()
-      write('heap limit ' + getHeapStatistics().heap_size_limit + ' bytes')
-    }
+    if (String(text).includes('Room Ledger is ready')) write('heap limit ' + getHeapStatistics().heap_size_limit + ' bytes')
     return write(text, ...rest)
   }`
 
-/** Starts the service, and returns its output once it is ready. */
-const readStartupOutput = async ([command, ...args]: readonly string[], env: Record<string, string> = {}): Promise<string> => {
+const readServiceHeapLimit = async ([command, ...args]: readonly string[], env: Record<string, string> = {}): Promise<number> => {
   const dataDir = mkdtempSync(join(tmpdir(), 'room-ledger-flags-'))
   const nodeOptions = `${env['NODE_OPTIONS'] ?? ''} --import="data:text/javascript,${encodeURIComponent(reportHeapLimit)}"`
   const service = startExternalProgram(command!, args, {
@@ -39,11 +35,8 @@ const readStartupOutput = async ([command, ...args]: readonly string[], env: Rec
     rmSync(dataDir, { recursive: true, force: true })
   })
   await vi.waitFor(() => expect(service.output()).toMatch(/heap limit \d+ bytes/), { timeout: 120_000 })
-  return service.output()
+  return Number(/heap limit (\d+)/.exec(service.output())![1])
 }
-
-const readServiceHeapLimit = async (...args: Parameters<typeof readStartupOutput>): Promise<number> =>
-  Number(/heap limit (\d+)/.exec(await readStartupOutput(...args))![1])
 
 const readHeapLimitWithFlags = (flags: readonly string[]): number =>
   Number(execFileSync(process.execPath, [...flags, '--print', 'String(v8.getHeapStatistics().heap_size_limit)'], { encoding: 'utf8' }))
@@ -57,17 +50,6 @@ describe("the service's Node flags", () => {
     ['the installed command on the system Node', ['node', 'bin/room-ledger.js', 'serve'], { PATH: pathWithoutProjectNode }],
   ])('apply to %s', async (_name, command, env) => {
     expect(await readServiceHeapLimit(command, env)).toBe(readHeapLimitWithFlags(serviceNodeFlags))
-  })
-
-  it.each([
-    ['by 30%', [], '1.3'],
-    ['as the command line says', ['--heap-growing-percent=70'], '1.7'],
-  ])('let the heap grow %s between collections', async (_name, flags, factor) => {
-    const [node, ...entryPoint] = imageEntryPoint
-
-    const output = await readStartupOutput([node!, '--expose-gc', '--trace-gc-verbose', ...flags, ...entryPoint, 'serve'])
-
-    expect([...output.matchAll(/\[HeapController\] factor (\d\.\d)/g)].at(-1)?.[1]).toBe(factor)
   })
 
   it('can be overridden with NODE_OPTIONS', async () => {

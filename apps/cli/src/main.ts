@@ -1,12 +1,11 @@
 #!/usr/bin/env node
 import module from 'node:module'
 import { dirname } from 'node:path'
-import { limitHeapGrowth, restartWithServiceFlags } from './node-flags.js'
+import { restartWithServiceFlags } from './node-flags.js'
 
 // Restart with the service's Node flags before importing the rest of the program, so that the modules are not loaded twice.
 if (process.argv[2] === 'serve') {
   restartWithServiceFlags()
-  limitHeapGrowth()
 }
 
 // Make every new file accessible only to its owner, including the files that SQLite creates.

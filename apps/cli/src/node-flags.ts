@@ -1,5 +1,3 @@
-import { setFlagsFromString } from 'node:v8'
-
 /**
  * The Node flags that the service always runs with. See docs/adr/001-node-24-from-npm.md for the reason.
  * `bin/room-ledger.js` also loads this file on Node 20.
@@ -10,16 +8,6 @@ const userOptions = (): string => [...process.execArgv, process.env['NODE_OPTION
 
 /** Returns the service's Node flags that the user has not already set on the command line or in `NODE_OPTIONS`. */
 export const findMissingFlags = (): string[] => serviceNodeFlags.filter((flag) => !userOptions().includes(flag.split('=')[0]!))
-
-/**
- * Makes V8 collect garbage once a heap has grown by 30%. Otherwise, a heap reaches more than twice its live data while large rooms pass
- * through the caches. Node rejects this flag in `NODE_OPTIONS`, which is how the systemd unit passes the others, but it works at runtime.
- */
-export const limitHeapGrowth = (): void => {
-  if (!userOptions().includes('--heap-growing-percent')) {
-    setFlagsFromString('--heap-growing-percent=30')
-  }
-}
 
 /**
  * Restarts this process in place with the service's Node flags, because V8's heap size cannot be changed after startup. The process keeps
