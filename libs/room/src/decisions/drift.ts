@@ -6,9 +6,9 @@ import type { UncommittedRoomEvent } from './decide-vendor-event.js'
 import { decideObservation, findMissedChanges, withoutFalseDifferences } from './observation.js'
 import { needsReconciliation } from './reconciliation-needs.js'
 import { findFirstFactOfOpenLife } from './recreated-room.js'
-import { getEarliestReadTime, isNewerRoom, isRecordedSinceRead, type Observation, type ReadTimes } from './room-read.js'
+import { getEarliestReadTime, isNewerRoom, isRecordedSinceRead, selectValues, type Observation, type ReadTimes } from './room-read.js'
 import { contradicts, isEmptyValue } from '../events/compare-values.js'
-import type { Fact, RecordedFact, RoomEventMetadata, RoomInfo } from '../events/events.js'
+import type { Fact, RecordedFact, RoomEventMetadata } from '../events/events.js'
 import { getOpenOperations } from '../state/fold.js'
 import type { Life, RoomState } from '../state/room-state.js'
 import { addMilliseconds, getReportedInfo, getReportedOwners } from '../time/timeline.js'
@@ -139,13 +139,3 @@ const withoutRecentValues = (state: RoomState, read: Observation, graceMs: numbe
 
 const selectNewValues = (life: Life, read: Observation): Observation =>
   selectValues(read, life.owner === null, (field) => life.info[field] === undefined)
-
-export const selectValues = (
-  { owner, info, ...read }: Observation,
-  keepsOwner: boolean,
-  keepsField: (field: keyof RoomInfo) => boolean,
-): Observation => ({
-  ...read,
-  ...(keepsOwner && owner !== undefined && { owner }),
-  ...(info && { info: Object.fromEntries(Object.entries(info).filter(([field]) => keepsField(field as keyof RoomInfo))) }),
-})

@@ -4,7 +4,6 @@ import { getFieldsConfirmedBy, isOperationOpen, type Operation } from '../attrib
 import { decideOkFindings, selectOperationsWithOk } from './decide-ok-findings.js'
 import { decideVendorEvent, ledgerActor, toProvisionalFact, type UncommittedRoomEvent } from './decide-vendor-event.js'
 import { computeOccurredAfter, type UnchangedRoomObservation } from './occurred-after.js'
-import { withoutFields, type RoomField } from './recent-callbacks.js'
 import { needsReconciliation } from './reconciliation-needs.js'
 import { decideEarlierLifeStart } from './reopened-room.js'
 import {
@@ -14,7 +13,9 @@ import {
   isKnownBeforeRead,
   isNewerRoom,
   isReadOvertaken,
+  withoutFields,
   type Observation,
+  type RoomField,
 } from './room-read.js'
 import { contradicts, getSharedFields, isSameValue, withoutUnknownSeatMode } from '../events/compare-values.js'
 import { matchesErasedValue } from '../events/erased-values.js'

@@ -1,12 +1,10 @@
 /** Finds the values of a read that would reverse a callback of the last grace period. A read that lags looks just the same. */
-import { isNearRead, selectValues } from './drift.js'
-import type { Observation } from './room-read.js'
+import { isNearRead } from './drift.js'
+import type { Observation, RoomField } from './room-read.js'
 import { isSameValue } from '../events/compare-values.js'
-import type { Fact, RecordedFact, RoomInfo } from '../events/events.js'
+import type { Fact, RecordedFact } from '../events/events.js'
 import type { RoomState } from '../state/room-state.js'
 import { getReportedInfo, getReportedOwners } from '../time/timeline.js'
-
-export type RoomField = 'owner' | keyof RoomInfo
 
 const getReportedValue = (fact: Fact, field: RoomField): unknown =>
   field === 'owner' ? getReportedOwners(fact).to : getReportedInfo(fact)[field]
@@ -35,7 +33,3 @@ export const findReversedFields = (state: RoomState, read: Observation, graceMs:
     (field) => shown[field] !== undefined && !isSameValue(shown[field], known[field]) && isReversed(field),
   )
 }
-
-/** Returns the read without some of its values. */
-export const withoutFields = (read: Observation, fields: readonly RoomField[]): Observation =>
-  fields.length === 0 ? read : selectValues(read, !fields.includes('owner'), (field) => !fields.includes(field))

@@ -2,7 +2,7 @@
 import type { UnchangedRoomObservation } from './occurred-after.js'
 import { findFirstFactOfOpenLife, wasRecreated, type CreateTimes } from './recreated-room.js'
 import type { ObservedRoom } from '../events/compare-values.js'
-import type { RecordedFact } from '../events/events.js'
+import type { RecordedFact, RoomInfo } from '../events/events.js'
 import type { RoomState } from '../state/room-state.js'
 import { addMilliseconds, isPlausibleTime } from '../time/timeline.js'
 import { estimateErrorMs, getVendorRequestTime, type RequestTimes } from '../time/vendor-time.js'
@@ -51,6 +51,22 @@ export interface Observation extends ObservedRoom, CreateTimes, ReadTimes {
   /** Returns a deterministic event ID for `name`. Each event from the same reconciliation check must use a different name. */
   readonly eventId: (name: string) => string
 }
+
+export type RoomField = 'owner' | keyof RoomInfo
+
+export const selectValues = (
+  { owner, info, ...read }: Observation,
+  keepsOwner: boolean,
+  keepsField: (field: keyof RoomInfo) => boolean,
+): Observation => ({
+  ...read,
+  ...(keepsOwner && owner !== undefined && { owner }),
+  ...(info && { info: Object.fromEntries(Object.entries(info).filter(([field]) => keepsField(field as keyof RoomInfo))) }),
+})
+
+/** Returns the read without some of its values. */
+export const withoutFields = (read: Observation, fields: readonly RoomField[]): Observation =>
+  fields.length === 0 ? read : selectValues(read, !fields.includes('owner'), (field) => !fields.includes(field))
 
 /** True if the vendor's room has a plausible `CreateTime`, and is not the open life. */
 export const isNewerRoom = (state: RoomState, observation: Observation): boolean => {
