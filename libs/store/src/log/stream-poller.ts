@@ -8,13 +8,15 @@ const maxSkippingMs = 10_000
  * the same moment share one check of the log, so give the task `msUntilNextSecond` as its interval.
  */
 export class StreamPoller {
+  private readonly store: Pick<LogReader, 'readStreamsVersion'>
+  private readonly streams: readonly string[]
   /** The last read that succeeded. `startedAt` is on the clock of `performance.now()`. */
   private lastRead: { readonly version: number | undefined; readonly startedAt: number } | undefined
 
-  constructor(
-    private readonly store: Pick<LogReader, 'readStreamsVersion'>,
-    private readonly streams: readonly string[],
-  ) {}
+  constructor(store: Pick<LogReader, 'readStreamsVersion'>, streams: readonly string[]) {
+    this.store = store
+    this.streams = streams
+  }
 
   /**
    * Calls `read`, unless its last call succeeded and the streams have not changed since.
