@@ -96,11 +96,11 @@ const listReferencedIds = (event: RecordedEvent): readonly string[] => {
   return canReferToKeptCallback ? listEventFields(event).flatMap(({ value }) => (derivedIdPattern.test(value) ? value : [])) : []
 }
 
-/** Returns true if the event's content adds to the scan of any account, whatever the event names. */
+/** Returns true if every erasure must read the event, whichever account it erases: it may refer to a kept callback, or has an old cursor. */
 export const isInEveryScan = (event: RecordedEvent): boolean => listReferencedIds(event).length > 0 || hasLegacyCursor(event)
 
 /**
- * Creates a function that returns the accounts to whose scans an event adds, because it may name them. Together with `isInEveryScan` and
+ * Creates a function that returns those of the accounts that an event may name. Together with `isInEveryScan` and
  * `isDeliveryProgressStream`, it must cover every event that `scanEvents` uses.
  */
 export const createScanMatcher = (accounts: readonly string[]): ((event: RecordedEvent) => readonly string[]) => {

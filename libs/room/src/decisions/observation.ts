@@ -109,7 +109,7 @@ const decideLostLifeChange = (state: RoomState, observation: Observation): reado
   ]
 }
 
-/** True for an accepted destroy of the open life, if the vendor's room was created after it. */
+/** True if an accepted destroy must have worked: the vendor's room is newer than both the request and the room that the ledger has open. */
 export const isDestroyProvenBy = (state: RoomState, operation: Operation, observation: Observation): boolean =>
   operation.kind === 'destroy-room' &&
   operation.status === 'accepted' &&

@@ -20,7 +20,7 @@ const needsNoEscaping = (account: string): boolean => /^[\w.~-]+$/.test(account)
 /** V8 runs out of memory on a pattern with too many alternatives. */
 const accountsPerPattern = 500
 
-/** For many accounts, a pattern is much faster than a search for each. The accounts must not need escaping. */
+/** Joins accounts into regular expressions, which is much faster than a search for each. It escapes only dots, so pass no other symbols. */
 const toPatterns = (accounts: readonly string[]): readonly RegExp[] => {
   const groups = Map.groupBy(accounts, (_, index) => Math.floor(index / accountsPerPattern))
   return Array.from(groups.values(), (group) => new RegExp(group.join('|').replaceAll('.', '\\.')))

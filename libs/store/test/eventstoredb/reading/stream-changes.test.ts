@@ -6,7 +6,7 @@ import { useEsdbDoubles } from '../support.js'
 const { start, openStore } = useEsdbDoubles()
 
 describe.each([undefined, 'prod'])('a stream poller on EventStoreDB with the prefix %s', (prefix) => {
-  /** Returns once the poller has settled. `poll` resolves to true if it has read the stream. */
+  /** Creates a poller that has already made its initial reads. `poll` resolves to true if it read the stream, and false if it skipped it. */
   const setUp = async () => {
     vi.useFakeTimers({ toFake: ['performance'] })
     onTestFinished(() => void vi.useRealTimers())
