@@ -1,6 +1,6 @@
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { serve, type Program } from '../../support/programs/program.js'
+import { runProgram, type Program } from '../../support/programs/program.js'
 import type { ChaosEnvironment } from './environment.js'
 
 /** A service instance that runs the built program in its own process, with its own data directory. */
@@ -10,19 +10,23 @@ export interface ServiceInstance {
   readonly program: Program
   /** Sends SIGKILL. The instance leaves the load balancer's list only after it has exited. */
   kill(): Promise<void>
+  /** Takes the instance off the load balancer's list, and sends SIGTERM. */
+  stop(): Program['ended']
   /** Reports the problems of an instance that should be running: it has exited or written to standard error. */
   listProblems(): string[]
 }
 
+/** @param release A built checkout of another release. */
 export const spawnInstance = async (
   environment: ChaosEnvironment,
   name: string,
   eventStoreUrl: string,
   overrides: Readonly<Record<string, string>> = {},
+  release?: string,
 ): Promise<ServiceInstance> => {
   const directory = join(environment.directory, name)
   await mkdir(directory, { recursive: true })
-  const program = serve(directory, environment.env(name, eventStoreUrl, overrides))
+  const program = runProgram(['serve'], environment.env(name, eventStoreUrl, overrides), directory, release)
   let hasExited = false
   void program.ended.then(() => (hasExited = true))
   const [, url] = await program.waitForOutput(/listening on (http[^\s",]+)/).catch((error: unknown) => {
@@ -38,6 +42,11 @@ export const spawnInstance = async (
       program.kill('SIGKILL')
       await program.ended
       environment.instances.splice(environment.instances.indexOf(url!), 1)
+    },
+    stop: () => {
+      environment.instances.splice(environment.instances.indexOf(url!), 1)
+      program.kill('SIGTERM')
+      return program.ended
     },
     listProblems: () => [
       ...(hasExited ? [`instance ${name} exited unexpectedly: ${program.output().slice(-2000)}`] : []),
