@@ -227,7 +227,7 @@ export async function* readExpiredCallbacks(
   log: EventLog,
   cutoff: string,
   readOldEvents = createOldEventScanner(log),
-): AsyncGenerator<RecordedEvent> {
+): AsyncGenerator<Pick<RecordedEvent, 'stream' | 'revision'>> {
   const holdMatcher = await HoldMatcher.load(log)
   const isKnownByStream = new Map<string, boolean>()
   const types = ['CallbackKept', 'CallbackQuarantined', 'CallbackReplayed', ...onAirEventTypes]
@@ -238,7 +238,8 @@ export async function* readExpiredCallbacks(
     }
     const expiresByAge = isStoredCallbackStream(stream) || isKnownByStream.get(stream) === false
     if (expiresByAge && foreign === undefined && (await holdMatcher.findForEvent(event)).length === 0) {
-      yield event
+      // A batch collects thousands of callbacks, so their bodies must not stay in memory.
+      yield { stream, revision: event.revision }
     }
   }
 }
