@@ -27,19 +27,8 @@ export const getTotalCoveredMs = (intervals: readonly Interval[]): number =>
  * @param merged A result of `mergeIntervals`.
  */
 export const overlapsAnyInterval = (merged: readonly Interval[], from: number, to: number): boolean => {
-  let low = 0
-  let high = merged.length
-  while (low < high) {
-    const middle = (low + high) >> 1
-    if (merged[middle]!.to <= from) {
-      low = middle + 1
-    } else if (merged[middle]!.from >= to) {
-      high = middle
-    } else {
-      return true
-    }
-  }
-  return false
+  const next = merged[countLeadingItems(merged, (interval) => interval.to <= from)]
+  return next !== undefined && (next.from < to || Number.isNaN(to))
 }
 
 /**
