@@ -64,3 +64,17 @@ it('continues retention once the scope is set', async () => {
   await restart({ RETENTION_SCOPE: 'all' })
   await expect.poll(countBroadcasts).toBe(1)
 })
+
+it('stores an old callback until the wider default scope is accepted', async () => {
+  // Retention has already emptied a room of the release's data, so a callback from before that run counts as old.
+  const { connect } = await upgrade('imported')
+  const importUnknownCallback = async (RoomId: string) => {
+    const body = { CallbackCommand: 'Live.CallbackOfTheFuture', RoomId, EventTime: Date.now() - 400 * dayMs }
+    return (await connect().importCallbacks({ lines: [JSON.stringify(body)], erased: [] })).results
+  }
+
+  expect(await importUnknownCallback('first')).toMatchObject([{ result: 'quarantined' }])
+
+  await connect().resumeRetention({ reason: 'Old callbacks may go' })
+  expect(await importUnknownCallback('second')).toMatchObject([{ result: 'ignored', expired: true }])
+})

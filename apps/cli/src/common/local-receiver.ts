@@ -7,8 +7,11 @@ import type { openLocalLedger } from './stores.js'
 export type LocalLedger = Pick<Awaited<ReturnType<typeof openLocalLedger>>, 'store' | 'now' | 'ledger'>
 
 /** Creates the callback pipeline for a command. The service schedules the reconciliation checks when it reads the new events. */
-export const createLocalReceiver = ({ live, retentionDays, retentionScope }: Settings, localLedger: LocalLedger): CallbackReceiver => {
+export const createLocalReceiver = (
+  { live, retentionDays, retentionScope, isRetentionScopeSet }: Settings,
+  localLedger: LocalLedger,
+): CallbackReceiver => {
   const read = createCallbackReader({ ...live, keep: live.callbackKeep, isPlausible: isPlausibleTime })
-  const retention = { days: retentionDays, scope: retentionScope }
+  const retention = { days: retentionDays, scope: retentionScope, usesDefaultScope: !isRetentionScopeSet }
   return createCallbackReceiver({ ...localLedger, read, retention, sdkAppId: live.sdkAppId, recordOnAir: live.recordOnAir })
 }

@@ -22,7 +22,8 @@ export const callbackProviders: Provider[] = [
       logger: LOGGER,
       inbox: Inbox,
     },
-    ({ settings: { live, dataDir, retentionDays, retentionScope }, store, ledger, read, clock, roomIndex, auditLog, logger, inbox }) => {
+    ({ settings, store, ledger, read, clock, roomIndex, auditLog, logger, inbox }) => {
+      const { live, dataDir, retentionDays, retentionScope, isRetentionScopeSet } = settings
       const warn = createThrottledReporter((reason, _sender, count) =>
         logger.warn({ context: 'on-air', reason, count }, 'Could not process presence reports. They are retried for up to 60 s'),
       )
@@ -41,7 +42,7 @@ export const callbackProviders: Provider[] = [
         recordOnAir: live.recordOnAir,
         roomIndex,
         eventIndex: auditLog,
-        retention: { days: retentionDays, scope: retentionScope },
+        retention: { days: retentionDays, scope: retentionScope, usesDefaultScope: !isRetentionScopeSet },
         getProcessedUntil: () => (inbox.backlog.oldestReceivedAt === null ? Date.now() : Date.parse(inbox.backlog.oldestReceivedAt)),
         // Only the error's name is logged, because its message can contain a room ID.
         onPresenceError: (error) => warn(error instanceof Error ? error.name : 'Error', ''),

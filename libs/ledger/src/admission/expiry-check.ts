@@ -9,6 +9,7 @@ import type { RoomLedger } from '../rooms/room-ledger.js'
 import { readRoomAndTime } from '../stored-events/callback-body.js'
 import { isAccountOrItsBot, listNamedAccounts } from '../stored-events/named-accounts.js'
 import { getCallbackEvidence } from '../stored-events/stored-callback.js'
+import { isDefaultScopeConfirmed } from '../common/retention-pause.js'
 import { isStoredCallbackStream } from '../common/streams.js'
 import { summarizeCandidate, type Candidate } from './candidate.js'
 
@@ -16,6 +17,8 @@ export interface RetentionPolicy {
   /** 0 if data is kept forever. */
   readonly days: number
   readonly scope: 'rooms' | 'all'
+  /** True if `RETENTION_SCOPE` is not set. */
+  readonly usesDefaultScope?: boolean
 }
 
 interface ExpiryCheckDeps {
@@ -58,15 +61,19 @@ export class ExpiryCheck {
   }
 
   async #selectOld(candidates: readonly Candidate[]): Promise<readonly Candidate[]> {
-    const { days, scope } = this.#policy
-    const cutoff = getRetentionCutoff(this.#deps.now(), days)
-    const old = candidates.filter(
-      (candidate) => (scope === 'all' || !isStoredCallbackStream(candidate.stream)) && getTime(candidate) < cutoff,
-    )
-    if (old.length > 0) {
-      await this.#emptiedBefore.refresh()
+    const cutoff = getRetentionCutoff(this.#deps.now(), this.#policy.days)
+    const old = candidates.filter((candidate) => getTime(candidate) < cutoff)
+    if (old.length === 0 || (isStoredCallbackStream(old[0]!.stream) && !(await this.#coversStoredCallbacks()))) {
+      return []
     }
+    await this.#emptiedBefore.refresh()
     return old.filter((candidate) => getTime(candidate) < (this.#emptiedBefore.latest ?? ''))
+  }
+
+  /** Until the default scope is confirmed, retention keeps the stored callbacks, so an old one has not expired. */
+  async #coversStoredCallbacks(): Promise<boolean> {
+    const { scope, usesDefaultScope } = this.#policy
+    return scope === 'all' && (!usesDefaultScope || (await isDefaultScopeConfirmed(this.#deps.store)))
   }
 
   /** Retention empties a room's oldest lives first, so only a callback from before the first remaining life can have expired. */
