@@ -1,8 +1,10 @@
-import { mkdtempSync } from 'node:fs'
+import { mkdtempSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished } from 'vitest'
 import { startRestorableServer } from '../../support/servers/restorable-server.js'
 import { startRestorableWorld } from '../../support/steps/restore-steps.js'
+import { buildKeyEntry } from '../../support/service/keys-file.js'
+import { createWorld } from '../../support/service/world.js'
 import { startTwoInstances } from '../../support/service/two-instances.js'
 
 const start = async () => {
@@ -62,6 +64,30 @@ it('records a declared restore that new machines cannot detect, with its gap, an
   })
   expect(await verify('', kept)).toMatchObject({ code: 0 })
   expect(await verify('', lost)).toMatchObject({ code: 1, stdout: expect.stringContaining('Snapshot') })
+})
+
+it('logs the removal of an API key again if the server loses it while the instance runs', async () => {
+  const server = await startRestorableServer()
+  const world = await createWorld({ EVENT_STORE_URL: server.url, DELIVERY_ALLOW: '127.0.0.1' })
+  onTestFinished(() => world.close())
+  const restartWithKeys = async (...ids: readonly string[]): Promise<void> => {
+    writeFileSync(join(world.directory, 'keys.json'), JSON.stringify(ids.map((id) => buildKeyEntry(id, ['events:read', 'admin']))))
+    await world.restart()
+  }
+  await restartWithKeys('operator', 'leaver')
+  await world.anonymous
+    .put('/v1/webhooks/theirs')
+    .auth('leaver', { type: 'bearer' })
+    .send({ url: `${world.url}/unused`, from: 'now' })
+    .expect(201)
+  const rollBack = await server.backUp()
+  await restartWithKeys('operator')
+
+  await rollBack()
+
+  await expect
+    .poll(async () => (await world.anonymous.get('/v1/webhooks/theirs').auth('operator', { type: 'bearer' })).body, { interval: 250 })
+    .toMatchObject({ state: 'paused', removedKeys: ['leaver'] })
 })
 
 it('accepts a declared restore on SQLite too, but only with a time in the past', async () => {
