@@ -1,7 +1,7 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import type { Logger } from 'pino'
 import { pauseFor, type EventStore } from '#store'
-import { perRoomStreamPrefixes } from '#room'
+import { perRoomStreamPrefixes, type CallbackEvidence } from '#room'
 import { feedStart, type CursorResolver } from './cursor.js'
 import { createRingBuffer, type RingBuffer } from './ring-buffer.js'
 
@@ -69,8 +69,9 @@ export const createLogTail = (
       }
       const encodeCursor = await cursors.getEncoder()
       for (const event of events) {
-        // Drop the raw callback. It is audit evidence that the feed does not expose, and it would take up most of the memory.
-        const { callback: _, ...metadata } = event.metadata
+        // The raw callback would take up most of the memory. The feed needs only its sender, which shows whether it was imported.
+        const callback = event.metadata['callback'] as CallbackEvidence | undefined
+        const metadata = callback ? { ...event.metadata, callback: { receivedFrom: callback.receivedFrom } } : event.metadata
         const weight = metadataBytes + JSON.stringify(event.data).length
         target.add({ event: { ...event, metadata }, position: event.position, cursor: encodeCursor(event), weight })
       }

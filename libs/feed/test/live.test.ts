@@ -23,6 +23,20 @@ describe('live feed readers', () => {
     expect((await longPoll).events.map((text) => JSON.parse(text))).toMatchObject([{ type: 'room-ledger.OwnerChanged' }])
   })
 
+  it('see that a new event was imported', async () => {
+    const { store, feed } = await createFixture('RoomCreated')
+    const from = await locateOrThrow(feed, 'now')
+    // The first read starts the buffer of recent events.
+    await feed.readPage({ ...pageOptions, from, waitMs: 0, signal: neverAborted })
+    const event = buildEvent()
+    const callback = { command: 'Live.CallbackAfterChangeOwner', receivedFrom: 'import', bodySha256: '', body: '{}' }
+    await appendEvents(store, 'room-a', { ...event, metadata: { ...event.metadata, callback } }, buildEvent())
+
+    const events = await takeStreamedEvents(feed, from, {}, 2)
+
+    expect(events.map(({ data }) => data['imported'])).toEqual([true, undefined])
+  })
+
   it('stop waiting when the feed shuts down', async () => {
     const { feed } = await createFixture('RoomCreated')
     const from = await locateOrThrow(feed, 'now')
