@@ -86,6 +86,17 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'sync through changes of th
     expect(positions).not.toContain('start')
   })
 
+  it('replaces the history that another version of the service has derived', async () => {
+    const { warehouse, recordOldBroadcast, syncAndCompare } = await setUp()
+    await recordOldBroadcast('hall', 'anna', 'ben')
+    await syncAndCompare()
+    await warehouse.query(`
+      UPDATE room_history SET attribution = 'unique';
+      UPDATE sync_state SET position = jsonb_set(position, '{status,version}', '"0.14.0"')`)
+
+    expect(await syncAndCompare()).not.toContain('unique')
+  })
+
   it('reads only the affected rooms again after an erasure', async () => {
     const { recordOldBroadcast, erase, syncAndCompare } = await setUp()
     await recordOldBroadcast('live_annabelle', 'annabelle')

@@ -91,8 +91,13 @@ export class Copier {
     if (!known || status.restoredAt !== known.restoredAt || status.rewrites < known.rewrites) {
       return this.#commit({ ...startPosition, status }, () => this.#tables.markAllRoomsStale())
     }
-    const afterUpgrade = status.version === known.version ? {} : { changedSince: beginningOfTime, unfinishedPoll: null }
-    await this.#commit({ ...afterUpgrade, status }, async () => {
+    // Another version can derive other rows from the same events.
+    const isOtherVersion = status.version !== known.version
+    const pollFromStart = isOtherVersion ? { changedSince: beginningOfTime, unfinishedPoll: null } : {}
+    await this.#commit({ ...pollFromStart, status }, async () => {
+      if (isOtherVersion) {
+        await this.#logs.markAllChanged()
+      }
       await this.#tables.markRoomsWithoutEventsStale()
       if (status.retentionBatches !== known.retentionBatches && status.expiredBefore !== null) {
         await this.#tables.markOldRoomsStale(status.expiredBefore)

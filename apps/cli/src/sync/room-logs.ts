@@ -55,11 +55,12 @@ export class RoomLogs {
     )
   }
 
-  async markWhollyChanged(roomIds: readonly string[]): Promise<void> {
-    await this.#database.query(
-      `INSERT INTO sync_changed_rooms SELECT unnest($1::text[]), '-infinity', true ON CONFLICT (room_id) DO UPDATE SET since = excluded.since`,
-      roomIds,
-    )
+  markWhollyChanged(roomIds: readonly string[]): Promise<void> {
+    return this.#markFromStart('SELECT unnest($1::text[])', roomIds)
+  }
+
+  markAllChanged(): Promise<void> {
+    return this.#markFromStart('SELECT DISTINCT subject FROM events')
   }
 
   async hasChanged(): Promise<boolean> {
@@ -120,5 +121,13 @@ export class RoomLogs {
       )
       await this.#database.insert('operations', operations)
     }
+  }
+
+  async #markFromStart(selectRoomIds: string, ...values: unknown[]): Promise<void> {
+    await this.#database.query(
+      `INSERT INTO sync_changed_rooms SELECT *, '-infinity', true FROM (${selectRoomIds}) AS room
+       ON CONFLICT (room_id) DO UPDATE SET since = excluded.since`,
+      ...values,
+    )
   }
 }
