@@ -76,6 +76,11 @@ it('erase needs --column if a column with an unreadable name could have the data
   expect(await readAccounts(file, 'account')).toMatchObject([{ account: 'mia' }])
 })
 
+it('reads the accounts of a UTF-8 table that has a replacement character in another column', async () => {
+  expect(await readAccounts(writeList('account,note\n安娜,Caf\uFFFD\n'))).toMatchObject([{ account: '安娜' }])
+  await expect(readAccounts(writeList('account,note\nm\uFFFDller,x\n'))).rejects.toThrow('is not valid UTF-8')
+})
+
 it('names the cause if a list is UTF-16 without a byte order mark', async () => {
   await expect(readRoomIds(writeList(Buffer.from('show-1\n', 'utf16le')))).rejects.toThrow('UTF-16 without a byte order mark')
 })

@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer'
 import { FileTooLargeError } from '#files'
 import { decodeText, findEncodingProblem } from '#formats'
 import { readTextChunks } from '../common/read-text.js'
@@ -17,12 +18,10 @@ const codeFence = /^```\w*[ \t]*$/gm
  * @throws UserError if the file is unreadable, empty, or unclear, or if it has an invalid ID
  */
 export const readIdList = async (file: string, kind: IdKind): Promise<readonly IdCandidate[]> => {
-  const text = await readListText(file)
-  // Spreadsheets save CSV in the Windows code page, which the file does not name. ASCII is the same in all of them.
-  const isCodePage = text.includes('\uFFFD')
+  const { text, isCodePage } = await readListText(file)
   const entriesById = new Map<string, IdCandidate>()
   const errors: string[] = []
-  for (const candidate of parseList(text.replace(codeFence, ''), file, kind)) {
+  for (const candidate of parseList(text.replace(codeFence, ''), file, kind, isCodePage)) {
     const { id, location } = candidate
     const problem = findDamage(id, isCodePage) ?? kind.validate(id)
     if (problem !== undefined) {
@@ -43,14 +42,14 @@ export const readIdList = async (file: string, kind: IdKind): Promise<readonly I
   return [...entriesById.values()]
 }
 
-const parseList = (text: string, file: string, kind: IdKind): readonly IdCandidate[] => {
+const parseList = (text: string, file: string, kind: IdKind, isCodePage: boolean): readonly IdCandidate[] => {
   try {
     return readJsonIds(text, kind) ?? readTableIds(text, kind)
   } catch (error) {
     if (!(error instanceof UnclearListError)) {
       throw error
     }
-    const encodingHint = text.includes('\uFFFD') ? ' The file is not valid UTF-8, so saving it as "CSV UTF-8" may be enough.' : ''
+    const encodingHint = isCodePage ? ' The file is not valid UTF-8, so saving it as "CSV UTF-8" may be enough.' : ''
     throw new UserError(`${file}: nothing was ${kind.outcome}. ${error.message}${encodingHint}`)
   }
 }
@@ -67,7 +66,7 @@ const readChunksWithinLimit = async (file: string): Promise<readonly Buffer[]> =
   })
 }
 
-const readListText = async (file: string): Promise<string> => {
+const readListText = async (file: string): Promise<{ readonly text: string; readonly isCodePage: boolean }> => {
   const chunks = await readChunksWithinLimit(file).catch((error: unknown) => {
     throw new UserError(`${file} cannot be read (${getErrorCode(error)})`, { cause: error })
   })
@@ -79,12 +78,13 @@ const readListText = async (file: string): Promise<string> => {
   if (text.includes('\0')) {
     throw new UserError(`${file} ${findEncodingProblem(text)}.`)
   }
-  return text
+  // Spreadsheets save CSV in the Windows code page, which the file does not name. ASCII is the same in all of them.
+  return { text, isCodePage: !isUtf8(bytes) }
 }
 
 /** Detects an ID that was changed on its way into the file. */
 const findDamage = (id: string, isCodePage: boolean): string | undefined => {
-  if (isCodePage && /\P{ASCII}/u.test(id)) {
+  if (id.includes('\uFFFD') || (isCodePage && /\P{ASCII}/u.test(id))) {
     return 'is not valid UTF-8. Save the file as "CSV UTF-8"'
   }
   if (/^\d([.,]\d+)?E\+\d+$/i.test(id)) {
