@@ -7,7 +7,8 @@ export type HeaderLinesResult =
 /** A Chinese keyboard types the full-width colon. A name does not begin with a brace, but a JSON object does. */
 const headerLinePattern = /^([^:：{][^:：]*)[:：](.*)$/s
 
-const credentialNamePattern = /auth|key|token|secret|password|credential/i
+/** Only the end of a name says what the value is: `X-Auth-Token` is a credential, and `X-Token-Type` is not. */
+const credentialNamePattern = /(auth|authorization|authentication|key|token|secret|password|credentials?)$/i
 /** What remains of `Bearer $TOKEN` if the shell has no such variable, or does not expand it. */
 const missingCredentialPattern =
   /^(bearer|basic|token|splunk|apikey|api-key)?\s*(|\$\{\w+\}|\$(env:)?[a-z_]+_(token|key|secret)|%\w+_\w+%)$/i

@@ -35,6 +35,8 @@ describe('parseHeaderLines', () => {
     ['Authorization', 'Bearer $2a$10$x'],
     ['X-Key', '%41b%'],
     ['X-Scheme', 'Bearer'],
+    ['X-Token-Type', 'Bearer'],
+    ['X-Auth-Method', 'token'],
     ['X-Empty', ''],
   ])('keeps %s: %s as typed', (name, value) => {
     expect(parseHeaderLines(`${name}: ${value}`)).toEqual({ headers: { [name]: value } })
