@@ -117,7 +117,7 @@ export class LifecycleService {
       this.clockMonitor.start()
       this.checkpointSigner.start()
       this.deliveries.start(() => this.retention.waitForLossCheck())
-      this.keyChanges.start(() => this.deliveries.syncWebhooks())
+      this.keyChanges.start((logged) => this.deliveries.pauseWebhooksUntil(logged))
 
       this.logger.info({ url, store: store.engine }, `listening on ${url}, store ${store.engine}`)
       return url

@@ -1,6 +1,8 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { StoreUnavailableError } from '#store'
+import { KeyChangeLog } from '../../../libs/ledger/src/auditing/key-change-log.js'
 import { callProgram } from '../../support/programs/call-program.js'
 import { startReceiver } from '../../support/servers/receiver.js'
 import { buildKeyEntry } from '../../support/service/keys-file.js'
@@ -139,5 +141,22 @@ describe('a webhook whose key loses its access', () => {
 
     expect(stdout.match(/^The webhook \S+/gm)).toEqual(['The webhook created-by-removed'])
     await expect.poll(() => getWebhook('created-by-removed')).toMatchObject({ state: 'paused', removedKeys: ['operator'] })
+  })
+
+  it('gets no later event if the removal of its key cannot be logged at first', async () => {
+    const env = { ...buildTestSettings(world.directory, world.sandbox.url), ...world.store.env }
+    const hasLaterEvent = (name: string) =>
+      receiver.deliveries.some(({ url, body }) => url.endsWith(`/${name}`) && body.includes('later-room'))
+    const record = vi.spyOn(KeyChangeLog.prototype, 'record').mockRejectedValue(new StoreUnavailableError('The store is down'))
+    onTestFinished(() => record.mockRestore())
+    await callProgram(['keys', 'remove', 'trimmed'], env, world.directory)
+    await expect.poll(() => record.mock.calls).not.toEqual([])
+
+    await sendCallbacks(world, buildCreateCallback('later-room', 'anna', Date.now()))
+    record.mockRestore()
+
+    await expect.poll(() => getWebhook('created-by-trimmed')).toMatchObject({ state: 'paused', removedKeys: ['trimmed'] })
+    await expect.poll(() => hasLaterEvent('after-step-2')).toBe(true)
+    expect(hasLaterEvent('created-by-trimmed')).toBe(false)
   })
 })

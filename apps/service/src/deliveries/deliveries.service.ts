@@ -31,9 +31,9 @@ export class DeliveriesService {
     this.forwarding.start()
   }
 
-  /** Applies a change of the API keys to the webhooks at once. It logs its failures. */
-  syncWebhooks(): Promise<void> {
-    return this.webhooks.syncNow()
+  /** Webhooks depend on the logged API keys. If they did not wait for a change, a removed key would get the backlog of a store outage. */
+  pauseWebhooksUntil(keysLogged: Promise<unknown>): void {
+    void this.webhooks.pauseDuring(async () => void (await keysLogged))
   }
 
   /** Stops webhook deliveries and closes their connections. */

@@ -1,3 +1,4 @@
+import { EventEmitter, once } from 'node:events'
 import { Inject, Injectable } from '@nestjs/common'
 import { msUntilNextSecond, Mutex, PeriodicTask } from '#async'
 import type { AccessLog } from '#ledger'
@@ -17,6 +18,8 @@ export class KeyChangeRecorder {
   private lastRecordedVersion: KeysVersion | undefined
   private handledRestoreCount = 0
   private readonly mutex = new Mutex()
+  /** Emits `logged` whenever no version is left to record. */
+  private readonly events = new EventEmitter().setMaxListeners(0)
   private stopListening: (() => void) | undefined
   private readonly task = new PeriodicTask({
     intervalMs: () => (this.backlog.length > 0 ? retryIntervalMs : msUntilNextSecond()),
@@ -39,9 +42,14 @@ export class KeyChangeRecorder {
     await this.flush().catch((error: Error) => this.reportError(error))
   }
 
-  /** @param afterReload Runs as soon as a new version of the file is logged, or the first attempt to log it has failed. */
-  start(afterReload: () => Promise<void>): void {
-    this.stopListening = this.apiKeys?.onReload(() => void this.recordNow().then(afterReload))
+  /** @param onReload Called at each reload of the file, with a promise that resolves once that version is logged. */
+  start(onReload: (logged: Promise<unknown>) => void): void {
+    this.stopListening = this.apiKeys?.onReload(() => {
+      // A flush that is already running must include this version before it emits the event.
+      this.queueNewVersions()
+      onReload(once(this.events, 'logged'))
+      void this.recordNow()
+    })
     this.task.start()
   }
 
@@ -53,7 +61,7 @@ export class KeyChangeRecorder {
 
   private flush(): Promise<void> {
     return this.mutex.runExclusive(async () => {
-      this.backlog.push(...(this.apiKeys?.takeNewVersions() ?? []))
+      this.queueNewVersions()
       this.requeueAfterRestore()
       while (this.backlog[0]) {
         const keys = this.backlog[0].map(({ credential: { id, scopes, mayActFor }, fingerprint }) => ({
@@ -65,7 +73,12 @@ export class KeyChangeRecorder {
         await this.accessLog.keyChanges.record(keys)
         this.lastRecordedVersion = this.backlog.shift()
       }
+      this.events.emit('logged')
     })
+  }
+
+  private queueNewVersions(): void {
+    this.backlog.push(...(this.apiKeys?.takeNewVersions() ?? []))
   }
 
   /** A server that was restored under this instance lists the keys of its backup, and webhooks depend on the logged keys. */
