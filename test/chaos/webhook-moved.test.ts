@@ -101,7 +101,8 @@ describe('a webhook with five blocked rooms', () => {
     await call('POST', '/headers', { headers: { Authorization: 'only-for-the-former' } })
 
     await restart(lastRelease)
-    expect(await call('POST', '/move', { url: receiver.url })).toMatchObject({ status: 200 })
+    expect(await call('POST', '/move', { url: receiver.url })).toMatchObject({ status: 400 })
+    expect(await call('POST', '/move', { url: receiver.url, headers: {} })).toMatchObject({ status: 200 })
     await expect.poll(receiver.getRevisionsByRoom).toEqual(buildRevisionsByRoom(roomIds, 2))
     await restart()
     await renameRooms('three')
