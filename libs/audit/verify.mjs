@@ -1812,6 +1812,11 @@ var provesRoomWasRecreated = ({ type, source, timeSource, occurredAt }, endedAt)
 	return type === "RoomDestroyed" && source === "callback" && timeSource === "eventTime" && (endedAt === void 0 || isMuchLater(occurredAt, endedAt));
 };
 /**
+* True if the event shows that a destroyed room exists again. A command's OK finding does not, because it is dated by the response, which
+* can follow the room's end. If the ledger had the room as ended, a finding without an operation precedes it.
+*/
+var showsReopening = (evidence) => evidence.type === "RoomObserved" && evidence.exists !== false && !(isOkFinding(evidence) && evidence.operationId !== void 0);
+/**
 * Finds the first event of a broadcast whose create callback was lost. Such a broadcast is detected when a second destroy callback arrives.
 * @param start The index of the first event after the room was previously destroyed.
 * @returns The event's index, or undefined if there is no second destroy callback. The search stops at a `RoomCreated` event, or at a
@@ -1820,7 +1825,7 @@ var provesRoomWasRecreated = ({ type, source, timeSource, occurredAt }, endedAt)
 var findStartOfUnreportedLife = (sorted, start, endedAt) => {
 	for (let index = start; index < sorted.length; index += 1) {
 		const { summary } = sorted[index];
-		if (summary.type === "RoomCreated" || summary.type === "RoomObserved" && summary.exists !== false) return;
+		if (summary.type === "RoomCreated" || showsReopening(summary)) return;
 		if (provesRoomWasRecreated(summary, endedAt)) return findFirstFact(sorted, start, index);
 	}
 };
@@ -1957,7 +1962,7 @@ var initialLifecycle = {
 var createNextTimelineEntry = ({ life, isOpen }, fact, summary, at = summary.occurredAt) => {
 	const { type, exists } = summary;
 	const foundNoRoom = type === "RoomObserved" && exists === false;
-	const beginsLife = type === "RoomCreated" || !foundNoRoom && (life === 0 || type === "RoomObserved" && !isOpen);
+	const beginsLife = type === "RoomCreated" || !foundNoRoom && (life === 0 || !isOpen && showsReopening(summary));
 	return {
 		fact,
 		summary,
@@ -1977,6 +1982,7 @@ var createNextTimelineEntry = ({ life, isOpen }, fact, summary, at = summary.occ
 * - A check dates its own `RoomDestroyed` as early as possible, such as 10:00:04.999 if the room was re-created at 10:00:05. If the
 *   callback then reports 10:00:05.300, the check's event is moved after the callback's, so that the exact time ends the broadcast.
 * - The time of an OK finding is an estimate. If the command's own callback arrives after all, the finding is moved after that callback.
+*   A finding that would begin a life just before a create callback is moved after that create.
 * - If a room is destroyed a second time long after the first, a create callback was lost. The events in between belong to the re-created
 *   room.
 *
@@ -1992,6 +1998,7 @@ var buildRoomTimeline = (facts, summarize, initial = initialLifecycle) => {
 function* iterateRoomTimeline(facts, initial = initialLifecycle) {
 	const { sorted, replacedFindings } = setAsideReplacedFindings(facts.toSorted((a, b) => compareFacts(a.summary, b.summary)));
 	const deferredCreates = [];
+	const findingsBeforeCreate = [];
 	let lifecycle = initial;
 	let { owner } = initial;
 	let lostLifeStart = initial.life > 0 && !initial.isOpen ? findStartOfUnreportedLife(sorted, 0, initial.endedAt) : void 0;
@@ -2014,6 +2021,8 @@ function* iterateRoomTimeline(facts, initial = initialLifecycle) {
 		return next;
 	};
 	const mustDefer = (index, create) => lifecycle.isOpen && isDestroyedWithinSecond(sorted, index, create.summary);
+	/** True for an OK finding that would begin a life, or that adds values to such a life. */
+	const isEarlyFinding = ({ fact, summary }) => isOkFinding(summary) && summary.exists !== false && (findingsBeforeCreate.length > 0 || createNextTimelineEntry(lifecycle, fact, summary).beginsLife);
 	for (let index = 0; index < sorted.length; index += 1) {
 		reorderTiedOwnerChanges(sorted, index, owner, lifecycle);
 		const next = sorted[index];
@@ -2022,9 +2031,13 @@ function* iterateRoomTimeline(facts, initial = initialLifecycle) {
 			deferredCreates.push(next);
 			continue;
 		}
+		if (isEarlyFinding(next) && isFollowedByCreate(sorted, index)) {
+			findingsBeforeCreate.push(next);
+			continue;
+		}
 		const placed = place(next, occurredAt, index === lostLifeStart);
 		yield placed;
-		for (const finding of replacedFindings.get(next) ?? []) yield place(finding, occurredAt);
+		for (const finding of type === "RoomCreated" ? findingsBeforeCreate.splice(0) : replacedFindings.get(next) ?? []) yield place(finding, occurredAt);
 		if (type !== "RoomDestroyed") continue;
 		while (deferredCreates[0] && !mustDefer(index, deferredCreates[0])) yield place(deferredCreates.shift(), occurredAt);
 		if (!lifecycle.isOpen && !placed.afterDestroy) lostLifeStart = findStartOfUnreportedLife(sorted, index + 1, occurredAt);
@@ -2068,6 +2081,17 @@ var findOwnCallbackAfter = (sorted, index) => {
 		if (type === "RoomCreated" || type === "RoomDestroyed") return;
 	}
 };
+/** An OK begins a life 1.5 s before its request, whose time on the vendor's clock can itself be 1.5 s too early. */
+var maxEarlyLifeStartMs = 3e3;
+/** True if only other OK findings lie between the one at `index` and a create that may have preceded its command. */
+var isFollowedByCreate = (sorted, index) => {
+	const limit = addMilliseconds(sorted[index].summary.occurredAt, maxEarlyLifeStartMs);
+	for (let next = index + 1; sorted[next] && sorted[next].summary.occurredAt <= limit; next += 1) {
+		const { summary } = sorted[next];
+		if (!isOkFinding(summary)) return summary.type === "RoomCreated";
+	}
+	return false;
+};
 /** How much too early a check can date a destroy or an OK: the vendor can take 3 s to respond, and its clock is known to about a second. */
 var maxEarlyFindingMs = 4e3;
 /** Returns the destroy callback that closely follows a check's destroy at `index`, unless the next life is known to have begun first. */
@@ -2078,7 +2102,8 @@ var findDestroyCallbackAfter = (sorted, index) => {
 	for (let next = index + 1; sorted[next] && sorted[next].summary.occurredAt <= limit; next += 1) {
 		const { summary } = sorted[next];
 		if (summary.type === "RoomDestroyed") return !isDestroyEventFromReconciliation(summary) && (isBeforeCreateTime || summary.timeSource !== "received") ? sorted[next] : void 0;
-		if (summary.exists === true || summary.type === "RoomCreated" && !(isBeforeCreateTime && isCreateEventWithoutMilliseconds(summary))) return;
+		const mayFollowDestroy = isBeforeCreateTime && (isCreateEventWithoutMilliseconds(summary) || isOkFinding(summary));
+		if ((summary.exists === true || summary.type === "RoomCreated") && !mayFollowDestroy) return;
 	}
 };
 /**

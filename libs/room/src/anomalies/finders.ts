@@ -1,3 +1,4 @@
+import { isChangeAfterDestroy } from './change-after-destroy.js'
 import { findFirstTimeOperators } from './operators-new-to-room.js'
 import { getAnomalyTimes, type AnomalySearchInput } from './search-input.js'
 import { findReconciledOwnerChanges } from './unreported-changes.js'
@@ -71,8 +72,7 @@ const findChangesAfterDestroy = ({ placed }: AnomalySearchInput) => {
     if (fact.type === 'RoomDestroyed' && !afterDestroy) {
       lastDestroy = next
     }
-    const isUnexpected = beginsLife ? fact.type === 'RoomObserved' : afterDestroy && fact.type !== 'RoomDestroyed'
-    if (!destroy || !isUnexpected) {
+    if (!destroy || !isChangeAfterDestroy(next)) {
       return []
     }
     const destroyedAt = destroy.fact.metadata.occurredAt

@@ -1,4 +1,5 @@
 /** Computes the warning flags that are shown in room lists. The room index stores them. */
+import { isChangeAfterDestroy } from './change-after-destroy.js'
 import { findReconciledOwnerChanges } from './unreported-changes.js'
 import { isAnomalousOperation, wasOwnerChangeRequested } from '../attribution/certainty.js'
 import { needsReconciliation } from '../decisions/reconciliation-needs.js'
@@ -46,10 +47,7 @@ export const computeFlagsFromVendorEvents = ({ facts, snapshot, emptied }: Pick<
       (snapshot?.life !== undefined && trackAndCheckLate(snapshot.life.life, snapshot.lifeRevision)),
     anomaly:
       snapshot?.flags.anomaly === true ||
-      recentFacts.some(({ fact: { type, metadata }, beginsLife, afterDestroy, life }) => {
-        const isChangeAfterDestroy = beginsLife ? life > 1 && type === 'RoomObserved' : afterDestroy && type !== 'RoomDestroyed'
-        return isChangeAfterDestroy || metadata.claimedAt !== undefined
-      }),
+      recentFacts.some((entry) => isChangeAfterDestroy(entry) || entry.fact.metadata.claimedAt !== undefined),
     foundOwners: findReconciledOwnerChanges(placed).filter(({ occurredAt }) => isAfterSnapshot(occurredAt)),
   }
 }

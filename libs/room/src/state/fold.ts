@@ -257,7 +257,7 @@ export const tryAppendToTimeline = (
     // The room must have been re-created, so the events since it was last destroyed have to be reassigned to the new broadcast.
     return undefined
   }
-  if (type === 'RoomDestroyed' || summary.operationId !== undefined) {
+  if (type === 'RoomCreated' || type === 'RoomDestroyed' || summary.operationId !== undefined) {
     // Rebuild the timeline if a recent event may belong after this one. The search stops at the first older event.
     const earliest = addMilliseconds(occurredAt, -maxEarlyFindingMs)
     const last = facts.findLast((known) => known.metadata.occurredAt < earliest || mayMoveAfterCallback(summarizeFact(known)))

@@ -1,8 +1,9 @@
 /** Detects that a room was re-created even though its create callback was lost. The evidence is a second destroy callback. */
 import type { RoomEventMetadata } from '../events/events.js'
+import { isOkFinding } from '../events/ok-finding.js'
 
 /** The fields of an event that show whether the room existed. */
-interface LifeEvidence extends Pick<RoomEventMetadata, 'occurredAt' | 'timeSource' | 'source'> {
+interface LifeEvidence extends Pick<RoomEventMetadata, 'occurredAt' | 'timeSource' | 'source' | 'operationId'> {
   readonly type: string
   readonly exists?: boolean | undefined
 }
@@ -23,6 +24,13 @@ export const provesRoomWasRecreated = ({ type, source, timeSource, occurredAt }:
   return isTimedDestroy && (endedAt === undefined || isMuchLater(occurredAt, endedAt))
 }
 
+/**
+ * True if the event shows that a destroyed room exists again. A command's OK finding does not, because it is dated by the response, which
+ * can follow the room's end. If the ledger had the room as ended, a finding without an operation precedes it.
+ */
+export const showsReopening = (evidence: LifeEvidence): boolean =>
+  evidence.type === 'RoomObserved' && evidence.exists !== false && !(isOkFinding(evidence) && evidence.operationId !== undefined)
+
 type SortedFacts = readonly { readonly summary: LifeEvidence }[]
 
 /**
@@ -34,7 +42,7 @@ type SortedFacts = readonly { readonly summary: LifeEvidence }[]
 export const findStartOfUnreportedLife = (sorted: SortedFacts, start: number, endedAt: string | undefined): number | undefined => {
   for (let index = start; index < sorted.length; index += 1) {
     const { summary } = sorted[index]!
-    if (summary.type === 'RoomCreated' || (summary.type === 'RoomObserved' && summary.exists !== false)) {
+    if (summary.type === 'RoomCreated' || showsReopening(summary)) {
       return undefined
     }
     if (provesRoomWasRecreated(summary, endedAt)) {

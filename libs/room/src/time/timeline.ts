@@ -5,7 +5,7 @@
 import type { Fact, RecordedFact, RoomEvent, RoomEventMetadata, RoomInfo } from '../events/events.js'
 import { getFactRank } from '../events/fact-types.js'
 import { isOkFinding } from '../events/ok-finding.js'
-import { findStartOfUnreportedLife } from './lost-lives.js'
+import { findStartOfUnreportedLife, showsReopening } from './lost-lives.js'
 import { orderAsChain } from './owner-chain.js'
 
 /**
@@ -136,7 +136,7 @@ export const createNextTimelineEntry = <T>(
 ): RoomTimelineEntry<T> => {
   const { type, exists } = summary
   const foundNoRoom = type === 'RoomObserved' && exists === false
-  const beginsLife = type === 'RoomCreated' || (!foundNoRoom && (life === 0 || (type === 'RoomObserved' && !isOpen)))
+  const beginsLife = type === 'RoomCreated' || (!foundNoRoom && (life === 0 || (!isOpen && showsReopening(summary))))
   return { fact, summary, at, life: beginsLife ? life + 1 : life, beginsLife, afterDestroy: !beginsLife && !isOpen && !foundNoRoom }
 }
 
@@ -152,6 +152,7 @@ type Entry<T> = Pick<RoomTimelineEntry<T>, 'fact' | 'summary'>
  * - A check dates its own `RoomDestroyed` as early as possible, such as 10:00:04.999 if the room was re-created at 10:00:05. If the
  *   callback then reports 10:00:05.300, the check's event is moved after the callback's, so that the exact time ends the broadcast.
  * - The time of an OK finding is an estimate. If the command's own callback arrives after all, the finding is moved after that callback.
+ *   A finding that would begin a life just before a create callback is moved after that create.
  * - If a room is destroyed a second time long after the first, a create callback was lost. The events in between belong to the re-created
  *   room.
  *
@@ -170,6 +171,7 @@ export const buildRoomTimeline = <T>(
 export function* iterateRoomTimeline<T>(facts: readonly Entry<T>[], initial = initialLifecycle): Generator<RoomTimelineEntry<T>> {
   const { sorted, replacedFindings } = setAsideReplacedFindings(facts.toSorted((a, b) => compareFacts(a.summary, b.summary)))
   const deferredCreates: Entry<T>[] = []
+  const findingsBeforeCreate: Entry<T>[] = []
   let lifecycle = initial
   let { owner } = initial
   let lostLifeStart = initial.life > 0 && !initial.isOpen ? findStartOfUnreportedLife(sorted, 0, initial.endedAt) : undefined
@@ -184,6 +186,11 @@ export function* iterateRoomTimeline<T>(facts: readonly Entry<T>[], initial = in
     return next
   }
   const mustDefer = (index: number, create: Entry<T>): boolean => lifecycle.isOpen && isDestroyedWithinSecond(sorted, index, create.summary)
+  /** True for an OK finding that would begin a life, or that adds values to such a life. */
+  const isEarlyFinding = ({ fact, summary }: Entry<T>): boolean =>
+    isOkFinding(summary) &&
+    summary.exists !== false &&
+    (findingsBeforeCreate.length > 0 || createNextTimelineEntry(lifecycle, fact, summary).beginsLife)
 
   for (let index = 0; index < sorted.length; index += 1) {
     reorderTiedOwnerChanges(sorted, index, owner, lifecycle)
@@ -193,9 +200,13 @@ export function* iterateRoomTimeline<T>(facts: readonly Entry<T>[], initial = in
       deferredCreates.push(next)
       continue
     }
+    if (isEarlyFinding(next) && isFollowedByCreate(sorted, index)) {
+      findingsBeforeCreate.push(next)
+      continue
+    }
     const placed = place(next, occurredAt, index === lostLifeStart)
     yield placed
-    for (const finding of replacedFindings.get(next) ?? []) {
+    for (const finding of type === 'RoomCreated' ? findingsBeforeCreate.splice(0) : (replacedFindings.get(next) ?? [])) {
       yield place(finding, occurredAt)
     }
     if (type !== 'RoomDestroyed') {
@@ -269,6 +280,21 @@ const findOwnCallbackAfter = <T>(sorted: readonly Entry<T>[], index: number): En
   return undefined
 }
 
+/** An OK begins a life 1.5 s before its request, whose time on the vendor's clock can itself be 1.5 s too early. */
+const maxEarlyLifeStartMs = 3_000
+
+/** True if only other OK findings lie between the one at `index` and a create that may have preceded its command. */
+const isFollowedByCreate = <T>(sorted: readonly Entry<T>[], index: number): boolean => {
+  const limit = addMilliseconds(sorted[index]!.summary.occurredAt, maxEarlyLifeStartMs)
+  for (let next = index + 1; sorted[next] && sorted[next]!.summary.occurredAt <= limit; next += 1) {
+    const { summary } = sorted[next]!
+    if (!isOkFinding(summary)) {
+      return summary.type === 'RoomCreated'
+    }
+  }
+  return false
+}
+
 /** How much too early a check can date a destroy or an OK: the vendor can take 3 s to respond, and its clock is known to about a second. */
 export const maxEarlyFindingMs = 4_000
 
@@ -283,7 +309,9 @@ const findDestroyCallbackAfter = <T>(sorted: readonly Entry<T>[], index: number)
       const isExact = !isDestroyEventFromReconciliation(summary) && (isBeforeCreateTime || summary.timeSource !== 'received')
       return isExact ? sorted[next] : undefined
     }
-    if (summary.exists === true || (summary.type === 'RoomCreated' && !(isBeforeCreateTime && isCreateEventWithoutMilliseconds(summary)))) {
+    // Neither a create without milliseconds nor an OK tells where in the second of `CreateTime` the next life began.
+    const mayFollowDestroy = isBeforeCreateTime && (isCreateEventWithoutMilliseconds(summary) || isOkFinding(summary))
+    if ((summary.exists === true || summary.type === 'RoomCreated') && !mayFollowDestroy) {
       return undefined
     }
   }

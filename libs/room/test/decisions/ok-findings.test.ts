@@ -1,9 +1,11 @@
 import { describe, expect, it } from 'vitest'
 import {
   buildBroadcasts,
+  computeRoomFlags,
   decideResolution,
   decideVendorEvent,
   findOwnerAt,
+  findRoomAnomalies,
   findUnreportedChanges,
   foldRoom,
   getConfirmation,
@@ -176,6 +178,75 @@ describe('an accepted destroy whose callback is lost', () => {
     const checked = resolve(foldRoom([start(), destroyed().at(2_000), ...takeDown('op', 10_000)]), 'op', { exists: false })
     expect(checked.life).toMatchObject({ life: 2, status: 'destroyed' })
     expect(receive(checked, destroyed(), 9_500).life).toMatchObject({ life: 2, destroyedAt: at(9_500) })
+  })
+})
+
+describe('an OK near the start or the end of a life, whose callbacks arrive after the check', () => {
+  const firstLife = () => [start(), destroyed().at(2_000)]
+  const receiveAll = (state, callbacks) => callbacks.reduce((current, [callback, ms]) => receive(current, callback, ms), state)
+  const listBroadcasts = (state) => buildBroadcasts('r', state).map(({ startedAt, endedAt, uncertain }) => [startedAt, endedAt, uncertain])
+  const listOwners = (state) => getOwnerTrailItems(state).map(({ life, to }) => `${life} ${to}`)
+  const exact = (from, to) => [at(from), to === undefined ? null : at(to), false]
+  const liveRoom = { owner: 'ben', createdAt: at(10_000) }
+
+  it.each([
+    ['is live', liveRoom, 0, [], undefined],
+    ['has ended', { exists: false }, 0, [[destroyed(), 20_000]], 20_000],
+    ["is live, and the vendor's clock is ahead", liveRoom, 400, [], undefined],
+  ])('adds no broadcast before the create if the room %s', (_, read, leadMs, end, endedAt) => {
+    const checked = resolve(foldRoom([...firstLife(), ...transfer('op', 'ben', 10_500)]), 'op', read)
+    const state = receiveAll(checked, [[created('anna'), 10_400 + leadMs], [ownerChanged('anna', 'ben'), 10_550 + leadMs], ...end])
+
+    expect(listBroadcasts(state)).toEqual([exact(0, 2_000), exact(10_400 + leadMs, endedAt)])
+    expect(listOwners(state)).toEqual(['1 anna', '2 anna', '2 ben'])
+  })
+
+  it("adds no broadcast before a room's first create", () => {
+    const checked = resolve(foldRoom(transfer('op', 'ben', 10_500)), 'op', { exists: false })
+    const state = receiveAll(checked, [
+      [created('anna'), 10_800],
+      [ownerChanged('anna', 'ben'), 10_950],
+      [destroyed(), 20_000],
+    ])
+
+    expect(listBroadcasts(state)).toEqual([exact(10_800, 20_000)])
+  })
+
+  it('adds no broadcast if the create is the newest fact when it arrives', () => {
+    const lifeStart = observed(true).at(9_000, { source: 'reconciliation', timeSource: 'received' })
+
+    expect(receive(foldRoom([...firstLife(), lifeStart]), created('anna'), 10_400, { ours: false }).life.life).toBe(2)
+  })
+
+  it('keeps a broadcast that the next create follows later', () => {
+    const checked = resolve(foldRoom([...firstLife(), ...transfer('op', 'ben', 10_500)]), 'op', { exists: false })
+
+    expect(listOwners(receive(checked, created('anna'), 12_100))).toEqual(['1 anna', '2 ben', '3 anna'])
+  })
+
+  it('adds no broadcast if the room was ended and opened again within one second', () => {
+    const checked = resolve(foldRoom([start(), ...transfer('op', 'ben', 11_200)]), 'op', { ...liveRoom, recordedCreateTime: at(0) })
+    const state = receiveAll(checked, [
+      [destroyed(), 10_200],
+      [created('anna'), 10_700],
+      [ownerChanged('anna', 'ben'), 11_250],
+    ])
+
+    expect(listBroadcasts(state)).toEqual([exact(0, 10_200), exact(10_700)])
+    expect(listOwners(state)).toEqual(['1 anna', '2 anna', '2 ben'])
+  })
+
+  it('adds no broadcast and no anomaly if the room ended before the response came', () => {
+    const checked = resolve(foldRoom(transfer('op', 'ben', 10_500)), 'op', { exists: false })
+    const state = receiveAll(checked, [
+      [created('anna'), 0],
+      [ownerChanged('anna', 'ben'), 10_520],
+      [destroyed(), 10_560],
+    ])
+
+    expect(listBroadcasts(state)).toEqual([exact(0, 10_560)])
+    expect(findRoomAnomalies('r', state, { lateMs: Infinity }).map(({ kind }) => kind)).not.toContain('changed-after-destroy')
+    expect(computeRoomFlags(state)).not.toContain('anomaly')
   })
 })
 
