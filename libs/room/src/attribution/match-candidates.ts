@@ -65,7 +65,9 @@ const findMatch = (room: KnownRoom, operation: Operation, incoming: FactToMatch)
     return wasCallInProgress(operation, incoming) && fulfills(fact, operation, operation.seen) ? 'rejected' : undefined
   }
   if (mayHaveLateCallback(operation, incoming, clockToleranceMs) && fulfills(fact, operation)) {
-    return wasCheckedAfter(operation, occurredAt) && !operation.changedNothing ? 'overdue' : 'confirmed'
+    // A check can date a destroy before its own request, because the next room's `CreateTime` is rounded down.
+    const isOwnDestroy = operation.kind === 'destroy-room' && wasCallInProgress(operation, incoming)
+    return (isOwnDestroy || wasCheckedAfter(operation, occurredAt)) && !operation.changedNothing ? 'overdue' : 'confirmed'
   }
   return mayOmitRequest(room, operation, incoming) ? 'unreported' : undefined
 }

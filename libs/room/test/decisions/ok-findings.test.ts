@@ -4,6 +4,7 @@ import {
   computeRoomFlags,
   decideResolution,
   decideVendorEvent,
+  evolveRoom,
   findOwnerAt,
   findRoomAnomalies,
   findUnreportedChanges,
@@ -247,6 +248,28 @@ describe('an OK near the start or the end of a life, whose callbacks arrive afte
     expect(listBroadcasts(state)).toEqual([exact(0, 10_560)])
     expect(findRoomAnomalies('r', state, { lateMs: Infinity }).map(({ kind }) => kind)).not.toContain('changed-after-destroy')
     expect(computeRoomFlags(state)).not.toContain('anomaly')
+  })
+})
+
+describe('the late callback of a destroy in the second in which the room was opened again', () => {
+  const reopened = { owner: 'ben', createdAt: at(10_000), recordedCreateTime: at(0) }
+  const restart = () => resolve(foldRoom([start(), ...takeDown('first', 10_100), ...transfer('op', 'ben', 10_600)]), 'op', reopened, 12_000)
+  const listLinks = ({ facts }) =>
+    facts
+      .filter(({ type, metadata }) => type === 'RoomDestroyed' && metadata.source === 'callback')
+      .map(({ metadata }) => metadata.operationId)
+
+  it('belongs to its command', () => {
+    const state = receive(restart(), destroyed(), 10_150)
+
+    expect(listLinks(state)).toEqual(['first'])
+    expect(buildBroadcasts('r', state)[0].ending).toMatchObject({ kind: 'command', operationId: 'first', attribution: 'unique' })
+  })
+
+  it('is not exchanged with that of the next destroy', () => {
+    const checked = resolve(evolveRoom(restart(), takeDown('second', 14_000)), 'second', { exists: false })
+
+    expect(listLinks(receive(receive(checked, destroyed(), 10_150), destroyed(), 14_050))).toEqual(['first', 'second'])
   })
 })
 
