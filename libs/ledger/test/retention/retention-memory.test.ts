@@ -13,7 +13,11 @@ it('does not keep expired callbacks in memory while it collects a batch', async 
   const collectGarbage = runInNewContext('gc') as () => void
   const fixture = await openErasureFixture()
   const stream = `callbackKept-Gift${fixture.uniqueSuffix}`
-  await appendDrafts(fixture.store, stream, Array<EventDraft>(eventCount).fill(['CallbackKept', { command: 'Gift' }, 0]))
+  await appendDrafts(
+    fixture.store,
+    stream,
+    Array.from({ length: eventCount }, (): EventDraft => ['CallbackKept', { command: 'Gift' }, 0]),
+  )
   let retainedCount: number | undefined
   async function* readOldEvents({ types }: { readonly types: readonly string[] }): AsyncGenerator<RecordedEvent> {
     const references: WeakRef<RecordedEvent>[] = []
