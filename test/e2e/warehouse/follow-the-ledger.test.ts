@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import fc from 'fast-check'
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { generateActivity } from '../../support/activity/generate-activity.js'
 import { activitySettings, importActivity } from '../../support/activity/activity.js'
 import { eventually } from '../../support/runner/eventually.js'
@@ -167,6 +167,19 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'sync through changes of th
     await world.restart(retention)
     await waitForExpiry('held')
     expect(await syncAndCompare()).not.toContain('host-of')
+  })
+
+  it('deletes an expired command for a room that never existed', async () => {
+    vi.useFakeTimers({ toFake: ['Date'], now: Date.now() - 3 * 86_400_000, shouldAdvanceTime: true })
+    onTestFinished(() => void vi.useRealTimers())
+    const { world, get, syncAndCompare } = await setUp()
+    await world.api('put', '/v1/rooms/never/owner').send({ newOwner: 'annabelle' }).expect(404)
+    expect(await syncAndCompare()).toContain('annabelle')
+
+    await world.restart({ RETENTION_DAYS: '1' }, () => vi.useRealTimers())
+    await expect.poll(async () => (await get('/v1/operations')).items).toEqual([])
+
+    expect(await syncAndCompare()).not.toContain('annabelle')
   })
 
   it('never shows empty tables when all copied rooms have expired and another has begun', async () => {

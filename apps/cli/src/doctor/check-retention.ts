@@ -9,10 +9,12 @@ import { createNoteFinding, createOkFinding, createSkippedFinding, type DoctorFi
 /** The time limit for finding expired data. The search reads every stored callback, so it can be slow on a large ledger. */
 const searchTimeoutMs = 10_000
 
-const describeNextRun = ({ rooms, lives, callbacks }: RetentionPreview, emptiesAll: boolean, atLeast: string): string | undefined => {
-  const events = rooms.events + (emptiesAll ? lives.events + callbacks : 0)
+const describeNextRun = (preview: RetentionPreview, emptiesAll: boolean, atLeast: string): string | undefined => {
+  const { rooms, lives, unusedRoomIds, callbacks } = preview
+  const events = rooms.events + (emptiesAll ? lives.events + unusedRoomIds.events + callbacks : 0)
+  const unused = unusedRoomIds.count > 0 ? `, ${formatCount(unusedRoomIds.count, 'room ID')} without a broadcast` : ''
   const otherData = emptiesAll
-    ? `, ${formatCount(lives.count, 'broadcast')} with a room ID that is still in use, and ${formatCount(callbacks, 'stored callback')}`
+    ? `${unused}, ${formatCount(lives.count, 'broadcast')} with a room ID that is still in use, and ${formatCount(callbacks, 'stored callback')}`
     : ''
   return events === 0
     ? undefined

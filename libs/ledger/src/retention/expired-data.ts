@@ -95,6 +95,30 @@ const withoutRecentDecisions = (
 }
 
 /**
+ * Plans the expiry of a room ID that has no broadcast, such as one whose commands were all rejected. Events that are emptied in place refer
+ * to a broadcast, so these streams can only move as a whole, once all their events are older than the cutoff.
+ */
+const planUnusedRoomIdExpiry = async (
+  log: EventLog,
+  roomId: string,
+  events: readonly RoomEvent[],
+  cutoff: string,
+): Promise<RoomExpiry | undefined> => {
+  // Another program's event has no times here, so it keeps the stream.
+  if (!events.every(({ metadata }) => metadata.recordedAt < cutoff && metadata.occurredAt < cutoff)) {
+    return undefined
+  }
+  const target = `${expiredRoomStreamPrefix}${randomUUID()}`
+  const onAir = await selectOnAirEvents(log, roomId, cutoff, target + expiredOnAirStreamSuffix)
+  // A newer seat event means that the room is in use, although the ledger has not seen its create.
+  if (onAir.some((expired) => expired.target === undefined)) {
+    return undefined
+  }
+  const main = { stream: toRoomStreamName(roomId), ranges: toRanges(events.map(({ revision }) => revision)), target }
+  return { roomId, isWholeRoom: false, isUnusedRoomId: true, lives: 0, streams: [...onAir, main] }
+}
+
+/**
  * Finds what has expired in a room, without regard to legal holds. A whole room has expired if it was destroyed before the cutoff, has not
  * been created or changed since, and has no open operation.
  * @throws StoreUnavailableError
@@ -106,6 +130,11 @@ export const planRoomExpiry = async (
   const stream = toRoomStreamName(roomId)
   const events = readRoomEvents(await Array.fromAsync(readStoredEvents(log, stream), toOutline), isRoomNotFound)
   const { life, facts, operations, emptied } = foldRoom(events)
+  if (!life && !emptied) {
+    // A stream with only erasure records must stay, because they account for the rewritten events of other streams.
+    const canExpire = facts.length + operations.length > 0 && !operations.some(isOperationOpen)
+    return canExpire ? planUnusedRoomIdExpiry(log, roomId, events, cutoff) : undefined
+  }
   // A change long after a destroy can be all that is known of a newer broadcast.
   const recentFacts = facts.filter(({ metadata }) => metadata.source === 'callback' && metadata.occurredAt >= cutoff)
   // A recent request stays, and it would be open again without the fact that confirmed it.
@@ -194,8 +223,14 @@ export const createOldEventScanner = (log: EventLog, signal?: AbortSignal): OldE
 
 type EventQuery = Parameters<OldEventReader>[0]
 
-/** Selects the events that can end a broadcast. If the destroy callback was lost, that is the next create or a reconciliation check. */
-export const selectOldLifeEnds = (cutoff: string): EventQuery => ({ types: ['RoomDestroyed', 'RoomCreated', 'RoomObserved'], to: cutoff })
+/**
+ * Selects the events that can end a broadcast, or a command for a room that has none. If the destroy callback was lost, a broadcast ends
+ * with the next create or a reconciliation check.
+ */
+export const selectOldEndings = (cutoff: string): EventQuery => ({
+  types: ['RoomDestroyed', 'RoomCreated', 'RoomObserved', 'RequestRejected'],
+  to: cutoff,
+})
 
 /** Yields each room that has an event matching one of the queries. */
 export async function* findRooms(readOldEvents: OldEventReader, queries: readonly EventQuery[]): AsyncGenerator<string> {

@@ -5,17 +5,19 @@ import {
   countExpiredEvents,
   createOldEventScanner,
   findRooms,
-  selectOldLifeEnds,
+  selectOldEndings,
   planRoomExpiry,
   readExpiredCallbacks,
   withoutHeldData,
 } from './expired-data.js'
 
-/** The data that is older than a cutoff. `RETENTION_SCOPE=rooms` keeps `lives` and `callbacks`. */
+/** The data that is older than a cutoff. `RETENTION_SCOPE=rooms` keeps `lives`, `unusedRoomIds`, and `callbacks`. */
 export interface RetentionPreview {
   readonly rooms: { count: number; events: number }
   /** The earlier broadcasts of room IDs that are still in use. */
   readonly lives: { count: number; events: number }
+  /** The room IDs that have commands or checks, but no broadcast. */
+  readonly unusedRoomIds: { count: number; events: number }
   callbacks: number
   /** The number of rooms whose old data stays because of a legal hold. That data is not part of the other counts. */
   heldRooms: number
@@ -26,10 +28,16 @@ export interface RetentionPreview {
  * @throws StoreUnavailableError
  */
 export const previewRetention = async (log: EventLog, cutoff: string, signal: AbortSignal): Promise<RetentionPreview> => {
-  const preview: RetentionPreview = { rooms: { count: 0, events: 0 }, lives: { count: 0, events: 0 }, callbacks: 0, heldRooms: 0 }
+  const preview: RetentionPreview = {
+    rooms: { count: 0, events: 0 },
+    lives: { count: 0, events: 0 },
+    unusedRoomIds: { count: 0, events: 0 },
+    callbacks: 0,
+    heldRooms: 0,
+  }
   const holdMatcher = await HoldMatcher.load(log)
   const readOldEvents = createOldEventScanner(log, signal)
-  for await (const roomId of findRooms(readOldEvents, [selectOldLifeEnds(cutoff)])) {
+  for await (const roomId of findRooms(readOldEvents, [selectOldEndings(cutoff)])) {
     const planBefore = (before: string): ReturnType<typeof planRoomExpiry> => planRoomExpiry(log, { roomId, cutoff: before })
     const fullExpiry = await planBefore(cutoff)
     if (fullExpiry) {
@@ -54,6 +62,9 @@ const addRoom = (preview: RetentionPreview, fullExpiry: RoomExpiry, allowedExpir
     // A room with a hold stays, although the events of its broadcasts before the hold can expire.
     preview.rooms.count += hasHold ? 0 : 1
     preview.rooms.events += eventCount
+  } else if (fullExpiry.isUnusedRoomId) {
+    preview.unusedRoomIds.count += allowedExpiry ? 1 : 0
+    preview.unusedRoomIds.events += eventCount
   } else {
     preview.lives.count += allowedExpiry?.lives ?? 0
     preview.lives.events += eventCount

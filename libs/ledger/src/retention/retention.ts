@@ -17,7 +17,7 @@ import {
   getRetentionCutoff,
   planRoomExpiry,
   readExpiredCallbacks,
-  selectOldLifeEnds,
+  selectOldEndings,
   toRanges,
   withoutHeldData,
   type OldEventReader,
@@ -35,8 +35,8 @@ interface RetentionDeps extends Pick<RewriteRunnerDeps, 'store' | 'stamp' | 'log
   readonly days: number
   /**
    * Which data to remove. `rooms` (the default) removes only rooms that were destroyed before the cutoff and not created again. `all` also
-   * removes expired broadcasts whose room ID is still in use, expired quarantined callbacks, and expired callbacks whose command is listed
-   * in `LIVE_CALLBACK_KEEP`.
+   * removes expired broadcasts whose room ID is still in use, expired commands for room IDs without a broadcast, expired quarantined
+   * callbacks, and expired callbacks whose command is listed in `LIVE_CALLBACK_KEEP`.
    */
   readonly scope?: 'rooms' | 'all'
   /** Where to note a compaction that is due, so that it also happens after a restart. */
@@ -171,7 +171,7 @@ export const createRetentionService = (deps: RetentionDeps, runner: RewriteRunne
     for (const roomId of new Set(candidates)) {
       const plan = (before: string): Promise<RoomExpiry | undefined> => runLogTask('planRoomExpiry', { roomId, cutoff: before })
       const expiry = stopping.signal.aborted ? undefined : await plan(cutoff)
-      const isInScope = expiry?.isWholeRoom === wholeRooms && (scope === 'all' || expiry.lives === 0)
+      const isInScope = expiry?.isWholeRoom === wholeRooms && (scope === 'all' || (expiry.lives === 0 && !expiry.isUnusedRoomId))
       const room = isInScope && (await withoutHeldData(expiry, cutoff, holdMatcher, plan))
       if (room) {
         rooms.push(room)
@@ -237,7 +237,7 @@ export const createRetentionService = (deps: RetentionDeps, runner: RewriteRunne
     await forEachBatch(listDestroyedRooms(cutoff), roomsPerBatch, (roomIds) => emptyRooms(roomIds, cutoff, { wholeRooms: true }))
     // An expired room keeps its stream while it has a recent decision, and the room index does not list it.
     const emptiedInPlace = { types: [livesEmptiedEventType], to: getTime() }
-    const rooms = findRooms(readOldEvents, scope === 'all' ? [emptiedInPlace, selectOldLifeEnds(cutoff)] : [emptiedInPlace])
+    const rooms = findRooms(readOldEvents, scope === 'all' ? [emptiedInPlace, selectOldEndings(cutoff)] : [emptiedInPlace])
     await forEachBatch(rooms, roomsPerBatch, (roomIds) => emptyRooms(roomIds, cutoff))
     if (scope !== 'all') {
       return

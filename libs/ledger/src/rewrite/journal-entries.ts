@@ -51,6 +51,8 @@ export interface RoomExpiry {
   readonly roomId: string
   /** True if the room's last broadcast expires, so that the room is no longer found. */
   readonly isWholeRoom: boolean
+  /** Set if the room ID has no broadcast, for example because all its commands were rejected. */
+  readonly isUnusedRoomId?: true
   /** The number of earlier broadcasts that have expired, or 0 for a whole room. */
   readonly lives: number
   /** The on-air stream comes first. After a crash, the next run finds the room only if its main stream is unchanged. */
