@@ -83,6 +83,8 @@ const selectOnAirEvents = async (log: EventLog, roomId: string, before: string, 
   ]
 }
 
+const isRetentionRecord = ({ type }: RoomEvent): boolean => String(type) === livesEmptiedEventType
+
 /** Leaves out the requests, with their outcomes, and the erasure notices that are themselves newer than the cutoff. */
 const withoutRecentDecisions = (
   events: readonly RoomEvent[],
@@ -149,14 +151,15 @@ export const planRoomExpiry = async (
     const target = `${expiredRoomStreamPrefix}${randomUUID()}`
     const until = life?.updatedAt ?? emptied!.endedAt
     const expired = withoutRecentDecisions(events, operations, cutoff)
-    // A stream moves only as a whole. While it has a recent decision, the other events are emptied in place, and a later run moves them all.
-    const moves = expired.length === events.length
-    // The events that an earlier run emptied in place need their record for as long as they stay there.
-    const ranges = toRanges(expired.filter(({ type }) => moves || String(type) !== livesEmptiedEventType).map(({ revision }) => revision))
-    const main = moves ? { stream, ranges, target } : life && { stream, ranges, data: { lives: life.life, until } }
     // A newer seat event belongs to the next broadcast, whose create has not arrived yet.
     const onAirBefore = new Date(Math.max(Date.parse(cutoff), Date.parse(until) + onAirGraceMs)).toISOString()
     const onAir = await selectOnAirEvents(log, roomId, onAirBefore, target + expiredOnAirStreamSuffix)
+    // The events that an earlier run emptied in place, in either stream, need their record for as long as they stay there.
+    const isRecordNeeded = onAir.some((selection) => selection.target === undefined) && events.some(isRetentionRecord)
+    // A stream moves only as a whole. While one of its events must stay, the others are emptied in place, and a later run moves them all.
+    const moves = expired.length === events.length && !isRecordNeeded
+    const ranges = toRanges(expired.filter((event) => moves || !isRetentionRecord(event)).map(({ revision }) => revision))
+    const main = moves ? { stream, ranges, target } : life && { stream, ranges, data: { lives: life.life, until } }
     return main && { roomId, isWholeRoom: life !== undefined, lives: 0, streams: [...onAir, main] }
   }
 
