@@ -1,5 +1,6 @@
 import { Readable } from 'node:stream'
 import { isDeepStrictEqual } from 'node:util'
+import { forEachConcurrent } from '#async'
 import type { FeedEvent } from '#client'
 import type { ProgressCallback } from '../common/progress.js'
 import type { Database } from './database.js'
@@ -8,7 +9,7 @@ import type { LedgerSource, ListFilter } from './ledger-source.js'
 import { beginningOfTime, startPosition, type Poll, type SyncPosition } from './position.js'
 import { assertSameLedger } from './prepare-schema.js'
 import { RoomLogs, type ChangedRoom } from './room-logs.js'
-import { getProblemType } from './sync-error.js'
+import { getProblemType, isRoomDenied } from './sync-error.js'
 import { getEventVersion, Tables } from './tables.js'
 
 /** The IDs of this many rooms fit in any proxy's limit for a URL. */
@@ -23,6 +24,14 @@ export interface CopierDeps {
   readonly lease: Lease
   /** Runs one step, and shows how many items it has copied. */
   readonly showProgress: (step: string, unit: string, work: (advance: ProgressCallback) => Promise<void>) => Promise<void>
+}
+
+/** What the tables lack after a pass, because the service cannot provide it yet. */
+export interface Omissions {
+  /** The number of callbacks that the service has accepted but not recorded yet. */
+  readonly inboxBacklog: number
+  /** The number of rooms that an ACL keeps the service from reading. */
+  readonly deniedRooms: number
 }
 
 /** An erasure, a retention batch, or a restore began while rows were being read. */
@@ -45,8 +54,8 @@ export class Copier {
     this.#logs = new RoomLogs(deps.database)
   }
 
-  /** Brings the tables up to date. Returns the number of callbacks that the service has accepted but not recorded yet. */
-  async catchUp(): Promise<number> {
+  /** Brings the tables up to date. */
+  async catchUp(): Promise<Omissions> {
     for (;;) {
       try {
         await this.#applyStatus()
@@ -54,6 +63,7 @@ export class Copier {
         await this.#copyFeed()
         const inboxBacklog = await this.#beginPoll()
         await this.#finishPoll()
+        await this.#markReadableRoomsStale()
         // New rooms come first, so that the tables are never empty even if all the old rooms are gone.
         await this.#reloadStaleRooms()
         await this.#copyChangedLogs()
@@ -61,7 +71,7 @@ export class Copier {
           await this.#tables.replaceCoverage(await this.#deps.source.readCoverage())
           await this.#tables.markUpToDate()
         })
-        return inboxBacklog
+        return { inboxBacklog, deniedRooms: (await this.#listDeniedRooms()).length }
       } catch (error) {
         if (!(error instanceof LedgerChangedError)) {
           throw error
@@ -136,6 +146,24 @@ export class Copier {
     })
   }
 
+  #listDeniedRooms(): Promise<string[]> {
+    return this.#deps.database.inTransaction(() => this.#tables.listDeniedRooms())
+  }
+
+  /** A denied room is missing from every list, and no poll reports its return, so all of its rows must be reloaded. */
+  async #markReadableRoomsStale(): Promise<void> {
+    const readableRoomIds: string[] = []
+    const checkRoom = async (roomId: string): Promise<void> => {
+      if (await this.#deps.source.isRoomReadable(roomId)) {
+        readableRoomIds.push(roomId)
+      }
+    }
+    await forEachConcurrent(await this.#listDeniedRooms(), checkRoom, concurrentRooms)
+    if (readableRoomIds.length > 0) {
+      await this.#commit({}, () => this.#tables.markRoomsStale(readableRoomIds))
+    }
+  }
+
   #reloadStaleRooms(): Promise<void> {
     return this.#deps.showProgress('Reloading', 'rooms', async (advance) => {
       for (;;) {
@@ -164,7 +192,10 @@ export class Copier {
       await this.#tables.replaceBroadcasts(items)
     }
     await this.#logs.markWhollyChanged(roomIds)
+    const formerlyDenied = await this.#tables.takeDeniedRooms(roomIds)
     await this.#copyLogs(await this.#logs.takeChanged({ roomIds }))
+    // After an ACL is corrected, a room's history can be readable before the service lists the room again.
+    await this.#tables.markRoomsDenied(await this.#tables.selectUnlistedRooms(formerlyDenied))
   }
 
   #copyChangedLogs(): Promise<void> {
@@ -180,14 +211,27 @@ export class Copier {
     })
   }
 
+  /** Marks a denied room instead of failing, so that the other rooms are committed, and so is the removal of its erased or expired rows. */
   async #copyLogs(rooms: readonly ChangedRoom[]): Promise<void> {
     const { source } = this.#deps
-    for await (const entries of readAhead(readInRounds(rooms.map((room) => source.readHistory(room))))) {
+    const deniedRoomIds = new Set<string>()
+    async function* endIfDenied<Page>({ roomId }: ChangedRoom, pages: AsyncGenerator<Page>): AsyncGenerator<Page> {
+      try {
+        yield* pages
+      } catch (error) {
+        if (!isRoomDenied(error)) {
+          throw error
+        }
+        deniedRoomIds.add(roomId)
+      }
+    }
+    for await (const entries of readAhead(readInRounds(rooms.map((room) => endIfDenied(room, source.readHistory(room)))))) {
       await this.#logs.addHistory(entries)
     }
-    for await (const operations of readAhead(readInRounds(rooms.map((room) => source.readOperations(room))))) {
+    for await (const operations of readAhead(readInRounds(rooms.map((room) => endIfDenied(room, source.readOperations(room)))))) {
       await this.#logs.addOperations(operations)
     }
+    await this.#tables.markRoomsDenied([...deniedRoomIds])
   }
 
   /** Writes only the differences, because retention makes a long-lived room stale every day. */

@@ -12,7 +12,7 @@ import { onAirEventTypes, roomEventTypes } from '#room'
 import { getErrorCode } from '../common/run-command.js'
 import { assertValidProxySettings, parseUrlOption, readSecret } from '../common/service-client.js'
 import type { ChangedRoom, HistoryRow } from './room-logs.js'
-import { SyncError } from './sync-error.js'
+import { isRoomDenied, SyncError } from './sync-error.js'
 
 const types = [...roomEventTypes, ...onAirEventTypes]
 const limit = 500
@@ -116,6 +116,19 @@ export class LedgerSource {
     for await (const { items } of this.#readList(undefined, readPage)) {
       // The API ignores a blank filter value.
       yield items.filter((item) => item.roomId === roomId)
+    }
+  }
+
+  /** Returns false while an ACL denies reading the room. */
+  async isRoomReadable(roomId: string): Promise<boolean> {
+    try {
+      await this.readHistory({ roomId, hasOperations: false }).next()
+      return true
+    } catch (error) {
+      if (isRoomDenied(error)) {
+        return false
+      }
+      throw error
     }
   }
 

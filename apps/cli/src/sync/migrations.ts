@@ -130,6 +130,7 @@ export const migrations: readonly string[] = [
   CREATE INDEX ON room_history (room_id, life, occurred_at);
 
   CREATE TABLE sync_changed_rooms (room_id text PRIMARY KEY, since timestamptz NOT NULL, changes_life boolean NOT NULL);
+  CREATE TABLE sync_denied_rooms (room_id text PRIMARY KEY);
   INSERT INTO sync_changed_rooms SELECT DISTINCT subject, '-infinity'::timestamptz, true FROM events;
   UPDATE sync_state SET position = position || '{"changedSince": "${beginningOfTime}", "unfinishedPoll": null}';
   `,

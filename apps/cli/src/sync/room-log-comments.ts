@@ -58,6 +58,10 @@ export const roomLogComments = {
       position,
     },
   },
+  sync_denied_rooms: {
+    table: 'Internal: the rooms that room-ledger sync must reload once the event store lets the service read them.',
+    columns: { room_id: roomId },
+  },
   sync_changed_rooms: {
     table: 'Internal: the rooms whose history and operations room-ledger sync must read again.',
     columns: {

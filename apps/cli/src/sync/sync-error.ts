@@ -16,5 +16,8 @@ export class SyncError extends Error {
 export const getProblemType = (failure: unknown): LedgerError['type'] | undefined =>
   failure instanceof SyncError && failure.cause instanceof LedgerError ? failure.cause.type : undefined
 
+/** Returns true if an ACL on EventStoreDB keeps the service from reading one room. Other rooms are not affected. */
+export const isRoomDenied = (failure: unknown): boolean => getProblemType(failure) === '/problems/room-access-denied'
+
 export const createAlreadyRunningError = (schema: string): SyncError =>
   new SyncError(`--schema: another room-ledger sync is already running for the schema ${schema}.`, { isTemporary: true })

@@ -55,6 +55,7 @@ class SyncRun {
   /** A failure before the first connection to both is more likely a wrong option than an outage, so it is not retried. */
   #hasConnected = false
   #hasCaughtUp = false
+  #reportedDeniedRooms = 0
   #failures = 0
   #failuresWhileBusy = 0
 
@@ -91,18 +92,32 @@ class SyncRun {
     this.#hasConnected = true
     const copier = new Copier({ source: this.#source, database, lease, showProgress: this.#showProgress })
 
-    const inboxBacklog = await copier.catchUp()
+    const { inboxBacklog, deniedRooms } = await copier.catchUp()
     this.#hasCaughtUp = true
     this.#failuresWhileBusy = 0
     print(`The tables in ${schema} are up to date.${follow ? ' Following the ledger.' : ''}\n`)
     if (inboxBacklog > 0) {
       printError(`They lack ${formatCount(inboxBacklog, 'callback')} that the service has not recorded from its inbox yet.`)
     }
+    this.#reportDeniedRooms(deniedRooms)
     while (this.#options.follow && !this.#stopping.signal.aborted) {
       await pauseFor(followPauseMs, this.#stopping.signal)
       await copier.waitForEvents(followWaitSeconds, this.#stopping.signal)
-      await copier.catchUp()
+      this.#reportDeniedRooms((await copier.catchUp()).deniedRooms)
     }
+  }
+
+  /** Reports only a change, because a follower makes a pass every few seconds. */
+  #reportDeniedRooms(count: number): void {
+    if (count === this.#reportedDeniedRooms) {
+      return
+    }
+    this.#reportedDeniedRooms = count
+    printError(
+      count === 0
+        ? 'The tables are no longer incomplete because of an ACL.'
+        : `The tables are incomplete for ${formatCount(count, 'room')} that the service may not read. Correct the ACL of each stream that room-ledger doctor names. The next pass then copies the missing rows.`,
+    )
   }
 
   readonly #showProgress: CopierDeps['showProgress'] = (step, unit, work) =>
@@ -123,6 +138,8 @@ class SyncRun {
       throw failure
     }
     this.#hasCaughtUp = false
+    // The next pass says again that the tables are up to date, so it must repeat the warning.
+    this.#reportedDeniedRooms = 0
     const isBusy = getProblemType(failure) === '/problems/not-caught-up'
     const failures = isBusy ? ++this.#failuresWhileBusy : ++this.#failures
     if (failures > (isBusy ? maxRetriesWhileBusy : maxRetries) && !this.#options.follow) {

@@ -134,6 +134,36 @@ export class Tables {
     )
   }
 
+  markRoomsStale(roomIds: readonly string[]): Promise<void> {
+    return this.#markStale('SELECT unnest($1::text[])', roomIds)
+  }
+
+  /** Skips a room without events. Nothing of it is missing, and its ID may be one that an erasure has replaced. */
+  async markRoomsDenied(roomIds: readonly string[]): Promise<void> {
+    await this.#database.query(
+      `INSERT INTO sync_denied_rooms SELECT room_id FROM unnest($1::text[]) AS room_id
+       WHERE EXISTS (SELECT FROM events WHERE subject = room_id) ON CONFLICT DO NOTHING`,
+      roomIds,
+    )
+  }
+
+  /** Unmarks the rooms, and returns those that were marked as denied. */
+  async takeDeniedRooms(roomIds: readonly string[]): Promise<string[]> {
+    const sql = 'DELETE FROM sync_denied_rooms WHERE room_id = ANY ($1) RETURNING room_id'
+    return (await this.#database.query<{ room_id: string }>(sql, roomIds)).map((row) => row.room_id)
+  }
+
+  /** Returns the rooms that have a history, but no row in `rooms`. */
+  async selectUnlistedRooms(roomIds: readonly string[]): Promise<string[]> {
+    const sql = 'SELECT room_id FROM room_history WHERE room_id = ANY ($1) EXCEPT SELECT room_id FROM rooms WHERE room_id = ANY ($1)'
+    return (await this.#database.query<{ room_id: string }>(sql, roomIds)).map((row) => row.room_id)
+  }
+
+  async listDeniedRooms(): Promise<string[]> {
+    const rows = await this.#database.query<{ room_id: string }>('SELECT room_id FROM sync_denied_rooms')
+    return rows.map((row) => row.room_id)
+  }
+
   async listStaleRooms(limit: number): Promise<string[]> {
     const rows = await this.#database.query<{ room_id: string }>('SELECT room_id FROM sync_stale_rooms LIMIT $1', limit)
     return rows.map((row) => row.room_id)

@@ -1,0 +1,120 @@
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
+import { openWarehouse, syncAndReadTables } from '../../support/checks/warehouse.js'
+import { withRequiredPrograms } from '../../support/runner/required-programs.js'
+import { startPostgres, type Postgres } from '../../support/servers/postgres.js'
+import { startSharedServer } from '../../support/servers/shared-server.js'
+import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
+import { createRoomSteps } from '../../support/steps/room-steps.js'
+
+const warning = 'The tables are incomplete for 1 room that the service may not read.'
+const dayMs = 86_400_000
+
+withRequiredPrograms(['psql', 'initdb', 'postgres'], 'sync, while an ACL denies reading one room', () => {
+  let postgres: Postgres
+  beforeAll(async () => void (postgres = await startPostgres()))
+  afterAll(() => postgres.close())
+
+  const setUp = async () => {
+    const server = await startSharedServer(undefined, { RECONCILE_RATE: '0' })
+    onTestFinished(() => server.close())
+    const warehouse = await openWarehouse(postgres)
+    onTestFinished(() => warehouse[Symbol.asyncDispose]())
+    const { world } = server
+    return {
+      server,
+      world,
+      warehouse,
+      deny: async (roomId: string): Promise<void> => {
+        await server.admin.setStreamMetadata(`room-${roomId}`, { acl: { readRoles: ['$admins'] } })
+        await server.expectProblems(roomId, ['access-denied'])
+      },
+      allow: async (roomId: string): Promise<void> => {
+        await server.admin.setStreamMetadata(`room-${roomId}`, {})
+        await server.expectProblems(roomId, [])
+      },
+      recordBroadcast: (roomId: string, owner: string, startedAt = Date.now() - 60_000) =>
+        sendCallbacks(world, buildCreateCallback(roomId, owner, startedAt), buildDestroyCallback(roomId, startedAt + 1_000)),
+      readAllRows: async (): Promise<string> =>
+        JSON.stringify([await warehouse.readTables(), await warehouse.query('TABLE sync_denied_rooms')]),
+      expectSyncedTables: async (): Promise<void> => {
+        const { tables, expected } = await syncAndReadTables(world, warehouse)
+        expect(tables).toEqual(expected)
+      },
+    }
+  }
+
+  it('copies everything else, says so in each run, and fills every table once the room is readable', async () => {
+    const { server, world, warehouse, deny, allow, expectSyncedTables } = await setUp()
+    for (const roomId of ['locked', 'open']) {
+      await createRoomSteps(world).create(roomId).set('Prefer', 'wait=10').expect(200)
+    }
+    // A poll repeats the newest room, which must therefore not be the denied one.
+    await server.create('newest')
+    const gap = { from: '2026-01-01T00:00:00.000Z', to: '2026-01-02T00:00:00.000Z', reason: 'The proxy was down' }
+    await world.api('post', '/v1/coverage').send(gap).expect(201)
+    await deny('locked')
+
+    expect(await warehouse.sync(world)).toContain(warning)
+    expect(await warehouse.sync(world)).toContain(warning)
+    await expectSyncedTables()
+    expect(await warehouse.query('SELECT room_id FROM operations')).toEqual([{ room_id: 'open' }])
+
+    await allow('locked')
+    expect(await warehouse.sync(world)).not.toContain('incomplete')
+    await expectSyncedTables()
+    expect(await warehouse.query(`SELECT FROM rooms JOIN operations USING (room_id) WHERE room_id = 'locked'`)).toHaveLength(1)
+  })
+
+  it('with --follow, warns once, and copies the room without a new event', async () => {
+    const { server, world, warehouse, deny, allow } = await setUp()
+    const countHistory = async (roomId: string) => (await warehouse.query('SELECT FROM room_history WHERE room_id = $1', roomId)).length
+    await server.create('locked')
+    await deny('locked')
+    const follower = warehouse.start(world, ['--follow'])
+    onTestFinished(() => follower.kill('SIGKILL'))
+    await expect.poll(() => follower.output()).toMatch(/incomplete|Retrying/)
+    expect(follower.output()).toContain(warning)
+    await server.create('open')
+    await expect.poll(() => countHistory('open')).toBe(1)
+
+    await allow('locked')
+
+    await expect.poll(() => follower.output()).toContain('no longer incomplete')
+    expect(await countHistory('locked')).toBe(1)
+    expect(follower.output().split(warning)).toHaveLength(2)
+  })
+
+  it.each(['locked', 'live_erased-host'])('removes an erased account from the rows of the room %s', async (roomId) => {
+    const { server, world, warehouse, deny, allow, recordBroadcast, readAllRows } = await setUp()
+    await recordBroadcast(roomId, 'erased-host')
+    await warehouse.sync(world)
+    expect((await warehouse.readTables()).room_history!.join()).toContain('erased-host')
+    await deny(roomId)
+    await world.api('post', '/v1/erasures').send({ account: 'erased-host', reason: 'Request 12' })
+    await expect.poll(async () => (await server.get('/v1/erasures')).items).toMatchObject([{ status: 'done' }])
+
+    expect(await warehouse.sync(world)).toContain(warning)
+
+    expect(await readAllRows()).not.toContain('erased-host')
+    await allow(roomId)
+    // The warning must last until the room is in `rooms` too, whenever the service lists it again.
+    const isWarned = (await warehouse.sync(world)).includes(warning)
+    expect(await warehouse.query('SELECT FROM rooms')).toHaveLength(isWarned ? 0 : 1)
+    expect(await warehouse.query('SELECT FROM room_history')).toHaveLength(2)
+  })
+
+  it('removes the expired rows of the room', async () => {
+    const { server, world, warehouse, deny, recordBroadcast, readAllRows } = await setUp()
+    await recordBroadcast('locked', 'expired-host', Date.now() - 40 * dayMs)
+    await server.create('locked')
+    await warehouse.sync(world)
+    expect((await warehouse.readTables()).room_history!.join()).toContain('expired-host')
+    await world.restart({ RETENTION_DAYS: '30', RETENTION_SCOPE: 'all' })
+    await expect.poll(async () => (await server.get('/v1/broadcasts?roomId=locked')).items).toHaveLength(1)
+    await deny('locked')
+
+    expect(await warehouse.sync(world)).toContain(warning)
+
+    expect(await readAllRows()).not.toContain('expired-host')
+  })
+})
