@@ -1,4 +1,5 @@
-import { parseTime, parseTimeOrDate } from '../common/dto/parse-time.js'
+import { parseApiTime } from '#formats'
+import { parseTimeOrDate } from '../common/dto/parse-time.js'
 import type { ResponseContent } from '../infrastructure/read-consistency.service.js'
 
 /** The reasons why the response of a GET route can be incomplete. */
@@ -137,7 +138,7 @@ export const reachesBefore = (cutoff: string, route: string, query: RawQuery, is
   if (route.startsWith('/v1/events')) {
     // A cursor says nothing about time, and its reader has already received the events before it.
     const after = String(query['lastEventId'] ?? query['after'] ?? 'start')
-    return after === 'start' || (parseTime(after) ?? cutoff) < cutoff
+    return after === 'start' || (parseApiTime(after) ?? cutoff) < cutoff
   }
   if (query['status'] === 'active' || query['status'] === 'live') {
     return false

@@ -1,5 +1,5 @@
 import type { Feed, FeedLocation } from '#feed'
-import { parseTime } from '../common/dto/parse-time.js'
+import { parseApiTime } from '#formats'
 import type { ApiErrorResult } from '../common/errors/refusals.js'
 
 /** The maximum cursor length in characters. All valid cursors fit, even one that contains the longest possible room ID (48 bytes). */
@@ -11,7 +11,7 @@ export const maxCursorLength = 200
  * @param field The name of the request field, for error messages.
  */
 export const resolveCursor = async (feed: Feed, cursor: string, field: string): Promise<FeedLocation | ApiErrorResult> => {
-  const time = parseTime(cursor)
+  const time = parseApiTime(cursor)
   if (time !== null) {
     return feed.locateTime(time)
   }

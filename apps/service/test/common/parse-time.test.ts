@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { parseDate, parseTime } from '../../src/common/dto/parse-time.js'
+import { parseApiTime } from '#formats'
+import { parseDate } from '../../src/common/dto/parse-time.js'
 
-describe('parseTime', () => {
+describe('parseApiTime', () => {
   it.each([
     '2026-12-01T00:00:00Z',
     '2026-12-01t00:00z',
@@ -14,7 +15,7 @@ describe('parseTime', () => {
     '2026-12-01 05:30:00  0530',
     '1796083200000',
   ])('parses %j', (text) => {
-    expect(parseTime(text)).toBe('2026-12-01T00:00:00.000Z')
+    expect(parseApiTime(text)).toBe('2026-12-01T00:00:00.000Z')
   })
 
   it.each([
@@ -31,11 +32,11 @@ describe('parseTime', () => {
     '1.796e12',
     '',
   ])('rejects %j', (text) => {
-    expect(parseTime(text)).toBeNull()
+    expect(parseApiTime(text)).toBeNull()
   })
 
   it('accepts the smallest allowed Unix timestamp in milliseconds', () => {
-    expect(parseTime('100000000000')).toBe('1973-03-03T09:46:40.000Z')
+    expect(parseApiTime('100000000000')).toBe('1973-03-03T09:46:40.000Z')
   })
 })
 

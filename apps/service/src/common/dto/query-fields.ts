@@ -4,9 +4,10 @@ import { applyDecorators } from '@nestjs/common'
 import { ApiProperty } from '@nestjs/swagger'
 import { Transform } from 'class-transformer'
 import { ArrayMaxSize, IsBoolean, IsIn, IsInt, IsString, Max, MaxLength, Min, ValidateBy } from 'class-validator'
+import { parseApiTime } from '#formats'
 import { maxVendorClockLeadMs } from '#room'
 import { OptionalField } from './optional-field.js'
-import { isUnambiguousTimeZone, parseTime, parseTimeOrDate, restorePlusSign } from './parse-time.js'
+import { isUnambiguousTimeZone, parseTimeOrDate, restorePlusSign } from './parse-time.js'
 
 /** Parses a string. A value of any other type is left for the validation rules to reject. */
 const ParseWith = (parse: (text: string) => unknown): PropertyDecorator =>
@@ -66,8 +67,8 @@ const describeTime = (description: string) => ({
   description: `${description} Unix milliseconds are also accepted.`,
 })
 
-/** `parseTime` turns an invalid time into null, which the first rule rejects. */
-const IsTime = (): PropertyDecorator => applyDecorators(IsString({ message: `$property must be ${timeFormats}` }), ParseWith(parseTime))
+/** `parseApiTime` turns an invalid time into null, which the first rule rejects. */
+const IsTime = (): PropertyDecorator => applyDecorators(IsString({ message: `$property must be ${timeFormats}` }), ParseWith(parseApiTime))
 
 /**
  * Like `OptionalTime`, for a request that has a `zone` parameter. It also accepts a date, which means the start of that day in the zone.
