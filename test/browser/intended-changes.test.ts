@@ -142,6 +142,9 @@ withRequiredPrograms(['chromium'], 'unintended changes', () => {
 
     it.each([
       ['2099-01-01 10:00', 'Must not be in the future.'],
+      ['4070944800000', 'Must not be in the future.'],
+      [' 4070944800000 ', 'Must not be in the future.'],
+      ['2099-01-01T10:00+08', 'Must not be in the future.'],
       ['2025-10-26 02:30', 'Add its offset: 2025-10-26 02:30+02:00 or 2025-10-26 02:30+01:00.'],
       ['last week', 'Enter start, now, a cursor, or a time such as'],
     ])('explains why a consumer cannot continue from %s, and skips nothing', async (position, message) => {

@@ -1,4 +1,5 @@
 import type { ComponentProps } from 'react'
+import { parseApiTime } from '#formats'
 import { Field } from './form.js'
 import { usePreferences, useUiStrings } from '../preferences/preferences.js'
 import { appendUtcOffset, parseTimeCandidates } from '../preferences/time-input.js'
@@ -16,18 +17,20 @@ export const PositionInput = (field: ComponentProps<typeof Field>) => {
   const { feed: texts, fieldErrors } = useUiStrings()
   const { zone } = usePreferences()
   const findProblem = (typed: string): string => {
-    const text = normalizeTypedTime(typed, zone)
-    const instants = parseTimeCandidates(text, zone)
-    if (instants.some((instant) => Date.parse(instant) > Date.now() + clockToleranceMs)) {
+    // The service accepts more forms than the console converts, so read the value to be sent as the service will.
+    const time = parseApiTime(toFeedPosition(typed, zone))
+    if (time !== null && Date.parse(time) > Date.now() + clockToleranceMs) {
       return fieldErrors.notPast
     }
+    const text = normalizeTypedTime(typed, zone)
+    const instants = parseTimeCandidates(text, zone)
     return instants.length > 1 ? texts.ambiguousTime(instants.map((instant) => appendUtcOffset(text, instant, zone))) : ''
   }
   return (
     <Field
       {...field}
       placeholder={texts.seekDetail}
-      onInput={({ currentTarget }) => currentTarget.setCustomValidity(findProblem(currentTarget.value))}
+      onInput={({ currentTarget }) => currentTarget.setCustomValidity(findProblem(currentTarget.value.trim()))}
     />
   )
 }
