@@ -1,6 +1,7 @@
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
+import { isDeepStrictEqual } from 'node:util'
 import fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { isFact, toRoomEvent } from '#room'
@@ -68,7 +69,9 @@ describe('a room with a long history', () => {
         }
 
         const facts = (await readStoreEvents(world.store.url, `room-${roomId}`)).map(toRoomEvent).filter(isFact)
-        expect(facts).toHaveLength(new Set(order.map(({ n }) => n)).size)
+        // If two creates in a row are missing, their destroys are far enough apart for the ledger to record the start of a life.
+        const isLifeStart = ({ type, data }) => type === 'RoomObserved' && isDeepStrictEqual(data, { roomId, exists: true })
+        expect(facts.filter((fact) => !isLifeStart(fact))).toHaveLength(new Set(order.map(({ n }) => n)).size)
         const { cause: destroyCause, ...room } = referenceRoom(facts)!.room
         const actualRoom = await get(roomId)
         expect(actualRoom).toMatchObject({ ...room, destroyCause })
