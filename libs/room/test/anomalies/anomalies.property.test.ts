@@ -6,6 +6,7 @@ import {
   compareAnomalyKeys,
   foldFacts,
   foldRoom,
+  isOkFinding,
   summarizeFact,
   buildRoomTimeline,
   type RecordedFact,
@@ -97,7 +98,8 @@ describe('anomaly detection on randomly generated rooms', () => {
           ({ fact, afterDestroy }) => afterDestroy && fact.type !== 'RoomDestroyed',
         )
         for (const { fact } of entriesAfterDestroy) {
-          expect(anomalousIds).toContain(fact.id)
+          // An OK is dated by the response, so it is no activity in the destroyed room.
+          expect(anomalousIds.has(fact.id)).toBe(!isOkFinding(fact.metadata))
         }
         // Removing these events must not change the room's state. `RoomObserved` events stay, because they start a new broadcast.
         const remainingFacts = facts.filter(({ id, type }) => !anomalousIds.has(id) || type === 'RoomObserved')
