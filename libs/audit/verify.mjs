@@ -1801,7 +1801,11 @@ var listAccountsOfFact = ({ type, data }) => (accountFieldsByFactType.get(type) 
 // libs/room/src/time/lost-lives.ts
 /** Two reports that a room ended count as the same event if they are at most this far apart. The tolerance allows for clock skew. */
 var sameEndToleranceMs = 6e4;
-var isMuchLater = (time, earlier) => Date.parse(time) - Date.parse(earlier) > sameEndToleranceMs;
+/** How long after its command's effect an OK can be dated: the vendor can take 3 s to respond, and its clock is known to 1.5 s. */
+var maxOkDelayMs = 5e3;
+/** An OK begins a life 1.5 s before its request, whose time on the vendor's clock can itself be 1.5 s too early. */
+var maxEarlyLifeStartMs = 3e3;
+var isMuchLater = (time, earlier, toleranceMs = sameEndToleranceMs) => Date.parse(time) - Date.parse(earlier) > toleranceMs;
 /**
 * True if this event is a second destroy callback, and therefore proves that the room was re-created. For example, a room that is destroyed
 * at 10:00 and again at 11:00 must have been created in between. The callback must have an `EventTime`. Without one, it could simply be a
@@ -1812,22 +1816,33 @@ var provesRoomWasRecreated = ({ type, source, timeSource, occurredAt }, endedAt)
 	return type === "RoomDestroyed" && source === "callback" && timeSource === "eventTime" && (endedAt === void 0 || isMuchLater(occurredAt, endedAt));
 };
 /**
-* True if the event shows that a destroyed room exists again. A command's OK finding does not, because it is dated by the response, which
-* can follow the room's end. If the ledger had the room as ended, a finding without an operation precedes it.
+* True if the event shows that a destroyed room exists again. A command's OK finding does not by itself, because it is dated by the
+* response, which can follow the room's end. See `isOkOfUnreportedLife`.
 */
 var showsReopening = (evidence) => evidence.type === "RoomObserved" && evidence.exists !== false && !(isOkFinding(evidence) && evidence.operationId !== void 0);
 /**
-* Finds the first event of a broadcast whose create callback was lost. Such a broadcast is detected when a second destroy callback arrives.
+* Finds the first event of a broadcast whose create callback was lost. A second destroy callback or an OK proves such a broadcast.
 * @param start The index of the first event after the room was previously destroyed.
-* @returns The event's index, or undefined if there is no second destroy callback. The search stops at a `RoomCreated` event, or at a
+* @returns The event's index, or undefined if there is no proof. The search stops at a `RoomCreated` event, or at a
 * reconciliation check that found the room.
 */
 var findStartOfUnreportedLife = (sorted, start, endedAt) => {
 	for (let index = start; index < sorted.length; index += 1) {
 		const { summary } = sorted[index];
 		if (summary.type === "RoomCreated" || showsReopening(summary)) return;
+		if (isOkOfUnreportedLife(sorted, index, endedAt)) return index;
 		if (provesRoomWasRecreated(summary, endedAt)) return findFirstFact(sorted, start, index);
 	}
+};
+/**
+* True for an OK finding that is too late for the destroyed room, and too early for the next create. A `RoomUpdated` does not count, because
+* the verifier and the room index find the lives from the facts that can name an owner.
+*/
+var isOkOfUnreportedLife = (sorted, index, endedAt) => {
+	const { summary } = sorted[index];
+	if (!(isOkFinding(summary) && summary.exists !== false && ownerFactTypes.has(summary.type)) || endedAt !== void 0 && !isMuchLater(summary.occurredAt, endedAt, 5e3)) return false;
+	const nextCreate = sorted.find((entry, next) => next > index && entry.summary.type === "RoomCreated");
+	return !nextCreate || isMuchLater(nextCreate.summary.occurredAt, summary.occurredAt, 3e3);
 };
 /**
 * Returns the index of the first event of a re-created room. It scans backward from the second destroy callback, and stops at the last
@@ -1981,10 +1996,10 @@ var createNextTimelineEntry = ({ life, isOpen }, fact, summary, at = summary.occ
 *   10:00:05.300, the room ID was reused immediately. `RoomCreated` is moved after `RoomDestroyed` and gets the same timestamp.
 * - A check dates its own `RoomDestroyed` as early as possible, such as 10:00:04.999 if the room was re-created at 10:00:05. If the
 *   callback then reports 10:00:05.300, the check's event is moved after the callback's, so that the exact time ends the broadcast.
-* - The time of an OK finding is an estimate. If the command's own callback arrives after all, the finding is moved after that callback.
+* - The time of an OK finding is an estimate. If the command's own callback arrives after all, the finding is placed right after it.
 *   A finding that would begin a life just before a create callback is moved after that create.
 * - If a room is destroyed a second time long after the first, a create callback was lost. The events in between belong to the re-created
-*   room.
+*   room. An OK finding long after the first destroy also begins such a broadcast.
 *
 * @param initial The room's lifecycle state before the first event.
 */
@@ -2052,7 +2067,7 @@ var isCreateEventWithoutMilliseconds = ({ type, timeSource, occurredAt }) => typ
 var isDestroyEventFromReconciliation = ({ type, source }) => type === "RoomDestroyed" && source === "reconciliation";
 /** True for the `RoomDestroyed` event that a check dates just before the next life's `CreateTime`. It can be up to a second too early. */
 var isDestroyBeforeWholeSecond = (summary) => isDestroyEventFromReconciliation(summary) && summary.occurredAt.endsWith(".999Z");
-/** Removes each finding that a slightly later callback replaces. `replacedFindings` has it under that callback. */
+/** Removes each finding that a nearby callback replaces. `replacedFindings` has it under that callback. */
 var setAsideReplacedFindings = (entries) => {
 	const sorted = [];
 	const replacedFindings = /* @__PURE__ */ new Map();
@@ -2068,21 +2083,24 @@ var setAsideReplacedFindings = (entries) => {
 };
 var findReplacingCallback = (sorted, index) => {
 	const { summary } = sorted[index];
-	if (isOkFinding(summary)) return summary.operationId === void 0 ? void 0 : findOwnCallbackAfter(sorted, index);
+	if (isOkFinding(summary)) return summary.operationId === void 0 ? void 0 : findOwnCallback(sorted, index);
 	return summary.type === "RoomDestroyed" ? findDestroyCallbackAfter(sorted, index) : void 0;
 };
-/** Returns the callback that closely follows the OK finding at `index`, if both belong to one command and one life. */
-var findOwnCallbackAfter = (sorted, index) => {
+/**
+* Returns the nearby callback of the command whose OK finding is at `index`. The finding's time is an estimate, so it can be on either side
+* of that callback, and even in a neighboring life.
+*/
+var findOwnCallback = (sorted, index) => {
 	const finding = sorted[index].summary;
-	const limit = addMilliseconds(finding.occurredAt, maxEarlyFindingMs);
-	for (let next = index + 1; sorted[next] && sorted[next].summary.occurredAt <= limit; next += 1) {
+	const earliest = addMilliseconds(finding.occurredAt, -maxOkDelayMs);
+	const latest = addMilliseconds(finding.occurredAt, maxEarlyFindingMs);
+	let first = index;
+	while (first > 0 && sorted[first - 1].summary.occurredAt >= earliest) first -= 1;
+	for (let next = first; sorted[next] && sorted[next].summary.occurredAt <= latest; next += 1) {
 		const { type, source, timeSource, operationId } = sorted[next].summary;
 		if (source === "callback" && operationId === finding.operationId && timeSource === "eventTime" && type !== "RoomCreated") return sorted[next];
-		if (type === "RoomCreated" || type === "RoomDestroyed") return;
 	}
 };
-/** An OK begins a life 1.5 s before its request, whose time on the vendor's clock can itself be 1.5 s too early. */
-var maxEarlyLifeStartMs = 3e3;
 /** True if only other OK findings lie between the one at `index` and a create that may have preceded its command. */
 var isFollowedByCreate = (sorted, index) => {
 	const limit = addMilliseconds(sorted[index].summary.occurredAt, maxEarlyLifeStartMs);

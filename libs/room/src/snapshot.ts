@@ -14,6 +14,7 @@ import { groupByRoomLife } from './state/life-spans.js'
 import { sumLargeDataBytes } from './state/memory-use.js'
 import type { Life, RoomState } from './state/room-state.js'
 import { getOwnerPeriodsInLife } from './state/value-periods.js'
+import { maxOkDelayMs } from './time/lost-lives.js'
 import {
   addMilliseconds,
   buildRoomTimeline,
@@ -67,7 +68,7 @@ export const compactRoom = (state: RoomState, { min, max } = defaultLimits): Roo
   }
   const until = `${getSecond(facts[end - 1]!)}.999Z`
   const oldState = { ...state, facts: facts.slice(0, end), calls: calls.filter(({ metadata }) => metadata.occurredAt <= until) }
-  if (oldState.facts.some((fact) => mayStillBeExplained(fact, until))) {
+  if (oldState.facts.some((fact) => mayStillBeExplained(fact, until)) || facts.slice(end).some((fact) => mayMoveBefore(fact, until))) {
     return state
   }
   const oldFacts = buildRoomTimeline(oldState.facts, summarizeFact, getInitialLifecycle(state))
@@ -157,6 +158,10 @@ const findSecondBoundary = (facts: readonly RecordedFact[], first: number, last:
 
 const mayStillBeExplained = ({ metadata }: RecordedFact, until: string): boolean =>
   metadata.source === 'reconciliation' && Date.parse(until) - Date.parse(metadata.occurredAt) <= maxVendorClockLeadMs + clockToleranceMs
+
+/** An OK finding is placed with its command's callback, so a snapshot must not separate the two. */
+const mayMoveBefore = ({ metadata }: RecordedFact, until: string): boolean =>
+  isOkFinding(metadata) && metadata.occurredAt <= addMilliseconds(until, maxOkDelayMs)
 
 /**
  * Returns the old events that are still needed to interpret newer ones. They show how the latest broadcast began and ended, who its most

@@ -4,6 +4,7 @@ import type { Operation } from '../attribution/operation.js'
 import { findEndings, type Ending } from './endings.js'
 import type { RecordedFact, Statistics } from '../events/events.js'
 import { selectFactTypes } from '../events/fact-types.js'
+import { isOkFinding } from '../events/ok-finding.js'
 import type { BroadcastOnAirSummary } from '../on-air/certain-time.js'
 import type { OnAirPeriod } from '../on-air/periods.js'
 import type { OnAirWarning } from '../on-air/warnings.js'
@@ -119,7 +120,12 @@ export const buildBroadcasts = (
   const endings = findEndings(spans, factsByLife, operations)
   return spans.map((span, index) => {
     const lifeFacts = factsByLife.get(span.life)!
-    for (const { fact } of [...lifeFacts, ...findBoundaryFacts(spans, index + 1), ...findFactsThatMoveDestroy(factsByLife, span.life)]) {
+    const laterFacts = [
+      ...findBoundaryFacts(spans, index + 1),
+      ...findFactsThatMoveDestroy(factsByLife, span.life),
+      ...findCallbacksThatMoveOk(factsByLife, span.life),
+    ]
+    for (const { fact } of [...lifeFacts, ...laterFacts]) {
       if (relevantFacts.has(fact) && fact.metadata.recordedAt > recordedAt) {
         recordedAt = fact.metadata.recordedAt
       }
@@ -183,7 +189,7 @@ const findBoundaryFacts = (spans: readonly RoomLifeSpan<RecordedFact>[], next: n
   if (!start) {
     return []
   }
-  if (start.summary.type !== 'RoomCreated' && start.summary.type !== 'RoomObserved') {
+  if (start.summary.type !== 'RoomCreated' && start.summary.type !== 'RoomObserved' && !isOkFinding(start.summary)) {
     // Only its destroy callback reveals the next broadcast. Until that arrived, its events belonged to this one.
     return spans[next]!.placed
   }
@@ -219,6 +225,25 @@ const findFactsThatMoveDestroy = (
     )
   }
   return nearby.some(({ summary }) => isDestroyEventFromReconciliation(summary) && summary.occurredAt <= endOfSecond) ? nearby : []
+}
+
+/** Returns the callbacks of later broadcasts whose OK findings would be in this broadcast without them. */
+const findCallbacksThatMoveOk = (
+  factsByLife: ReadonlyMap<number, readonly RoomTimelineEntry<RecordedFact>[]>,
+  life: number,
+): readonly RoomTimelineEntry<RecordedFact>[] => {
+  const nextStart = factsByLife.get(life + 1)?.[0]?.at
+  if (nextStart === undefined) {
+    return []
+  }
+  const limit = addMilliseconds(nextStart, maxEarlyFindingMs)
+  const nearby: RoomTimelineEntry<RecordedFact>[] = []
+  for (let next = life + 1; factsByLife.has(next) && factsByLife.get(next)![0]!.at <= limit; next += 1) {
+    nearby.push(...factsByLife.get(next)!.filter(({ at }) => at <= limit))
+  }
+  const movedFindings = nearby.filter(({ summary }) => isOkFinding(summary) && summary.occurredAt <= nextStart)
+  const operationIds = new Set(movedFindings.flatMap(({ summary }) => summary.operationId ?? []))
+  return nearby.filter(({ summary: { operationId } }) => operationId !== undefined && operationIds.has(operationId))
 }
 
 const broadcastFactTypes = selectFactTypes('ownership', 'info')

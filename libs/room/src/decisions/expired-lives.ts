@@ -50,7 +50,8 @@ export const findExpiredRoomLives = (events: readonly RoomEvent[], cutoff: strin
   const expiredFacts = events
     .filter(isFact)
     .filter(({ id, metadata }) => !remainingFactIds.has(id) && withPlausibleTime(metadata).occurredAt <= expiredEntries.at(-1)!.at)
-  const eventIds = new Set(expiredFacts.map(({ id }) => id))
+  // An OK finding can be dated after the end of its broadcast.
+  const eventIds = new Set([...expiredFacts, ...expiredEntries.map(({ fact }) => fact)].map(({ id }) => id))
 
   const operationIdsInUse = new Set(remainingFacts.map(getOperationId))
   const operationsWithoutExpiredFacts = buildOperations(events.filter(({ id }) => !eventIds.has(id)))

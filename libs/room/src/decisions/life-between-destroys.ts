@@ -94,7 +94,7 @@ const findFirstFacts = (timeline: readonly Entry[], newFacts: ReadonlySet<Record
     } else if (summary.type === 'RoomDestroyed' && !afterDestroy) {
       end = isTimedDestroy(summary) || isDestroyEventFromReconciliation(summary) ? entry : undefined
       factsSinceEnd = []
-    } else if (summary.type === 'RoomCreated' || (summary.exists === true && !isLifeStart(fact))) {
+    } else if (summary.type === 'RoomCreated' || (summary.exists === true && !afterDestroy && !isLifeStart(fact))) {
       end = undefined
     } else if (summary.type === 'RoomDestroyed' || summary.exists === false) {
       factsSinceEnd = []

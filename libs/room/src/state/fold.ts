@@ -2,6 +2,7 @@
 import { updateEmptiedLives, getInitialLifecycle } from './emptied-lives.js'
 import type { RecordedFact, RoomEvent, Statistics } from '../events/events.js'
 import { isFact } from '../events/fact-types.js'
+import { isOkFinding } from '../events/ok-finding.js'
 import { provesRoomWasRecreated } from '../time/lost-lives.js'
 import { buildOperations, evolveOperations } from '../attribution/fold-operations.js'
 import { getOperationId, isOperationOpen, isRequest, isRequestOrOutcome, type Operation } from '../attribution/operation.js'
@@ -251,6 +252,10 @@ export const tryAppendToTimeline = (
   const { type, occurredAt } = summary
   const newest = facts.at(-1)
   if (newest && (newest.metadata.occurredAt >= occurredAt || isCreateEventWithoutMilliseconds(summary))) {
+    return undefined
+  }
+  if (isOkFinding(summary)) {
+    // The finding may belong with its command's callback, which is older, or it may begin a life.
     return undefined
   }
   if (life?.destroyedAt && provesRoomWasRecreated(summary, life.destroyedAt)) {

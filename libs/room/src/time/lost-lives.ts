@@ -1,5 +1,6 @@
-/** Detects that a room was re-created even though its create callback was lost. The evidence is a second destroy callback. */
+/** Detects that a room was re-created even though its create callback was lost. The evidence is a second destroy callback or an OK. */
 import type { RoomEventMetadata } from '../events/events.js'
+import { ownerFactTypes } from '../events/fact-types.js'
 import { isOkFinding } from '../events/ok-finding.js'
 
 /** The fields of an event that show whether the room existed. */
@@ -11,7 +12,14 @@ interface LifeEvidence extends Pick<RoomEventMetadata, 'occurredAt' | 'timeSourc
 /** Two reports that a room ended count as the same event if they are at most this far apart. The tolerance allows for clock skew. */
 export const sameEndToleranceMs = 60_000
 
-const isMuchLater = (time: string, earlier: string): boolean => Date.parse(time) - Date.parse(earlier) > sameEndToleranceMs
+/** How long after its command's effect an OK can be dated: the vendor can take 3 s to respond, and its clock is known to 1.5 s. */
+export const maxOkDelayMs = 5_000
+
+/** An OK begins a life 1.5 s before its request, whose time on the vendor's clock can itself be 1.5 s too early. */
+export const maxEarlyLifeStartMs = 3_000
+
+const isMuchLater = (time: string, earlier: string, toleranceMs = sameEndToleranceMs): boolean =>
+  Date.parse(time) - Date.parse(earlier) > toleranceMs
 
 /**
  * True if this event is a second destroy callback, and therefore proves that the room was re-created. For example, a room that is destroyed
@@ -25,8 +33,8 @@ export const provesRoomWasRecreated = ({ type, source, timeSource, occurredAt }:
 }
 
 /**
- * True if the event shows that a destroyed room exists again. A command's OK finding does not, because it is dated by the response, which
- * can follow the room's end. If the ledger had the room as ended, a finding without an operation precedes it.
+ * True if the event shows that a destroyed room exists again. A command's OK finding does not by itself, because it is dated by the
+ * response, which can follow the room's end. See `isOkOfUnreportedLife`.
  */
 export const showsReopening = (evidence: LifeEvidence): boolean =>
   evidence.type === 'RoomObserved' && evidence.exists !== false && !(isOkFinding(evidence) && evidence.operationId !== undefined)
@@ -34,9 +42,9 @@ export const showsReopening = (evidence: LifeEvidence): boolean =>
 type SortedFacts = readonly { readonly summary: LifeEvidence }[]
 
 /**
- * Finds the first event of a broadcast whose create callback was lost. Such a broadcast is detected when a second destroy callback arrives.
+ * Finds the first event of a broadcast whose create callback was lost. A second destroy callback or an OK proves such a broadcast.
  * @param start The index of the first event after the room was previously destroyed.
- * @returns The event's index, or undefined if there is no second destroy callback. The search stops at a `RoomCreated` event, or at a
+ * @returns The event's index, or undefined if there is no proof. The search stops at a `RoomCreated` event, or at a
  * reconciliation check that found the room.
  */
 export const findStartOfUnreportedLife = (sorted: SortedFacts, start: number, endedAt: string | undefined): number | undefined => {
@@ -45,11 +53,28 @@ export const findStartOfUnreportedLife = (sorted: SortedFacts, start: number, en
     if (summary.type === 'RoomCreated' || showsReopening(summary)) {
       return undefined
     }
+    if (isOkOfUnreportedLife(sorted, index, endedAt)) {
+      return index
+    }
     if (provesRoomWasRecreated(summary, endedAt)) {
       return findFirstFact(sorted, start, index)
     }
   }
   return undefined
+}
+
+/**
+ * True for an OK finding that is too late for the destroyed room, and too early for the next create. A `RoomUpdated` does not count, because
+ * the verifier and the room index find the lives from the facts that can name an owner.
+ */
+const isOkOfUnreportedLife = (sorted: SortedFacts, index: number, endedAt: string | undefined): boolean => {
+  const { summary } = sorted[index]!
+  const showsRoom = isOkFinding(summary) && summary.exists !== false && ownerFactTypes.has(summary.type)
+  if (!showsRoom || (endedAt !== undefined && !isMuchLater(summary.occurredAt, endedAt, maxOkDelayMs))) {
+    return false
+  }
+  const nextCreate = sorted.find((entry, next) => next > index && entry.summary.type === 'RoomCreated')
+  return !nextCreate || isMuchLater(nextCreate.summary.occurredAt, summary.occurredAt, maxEarlyLifeStartMs)
 }
 
 /**

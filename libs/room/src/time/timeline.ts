@@ -5,7 +5,7 @@
 import type { Fact, RecordedFact, RoomEvent, RoomEventMetadata, RoomInfo } from '../events/events.js'
 import { getFactRank } from '../events/fact-types.js'
 import { isOkFinding } from '../events/ok-finding.js'
-import { findStartOfUnreportedLife, showsReopening } from './lost-lives.js'
+import { findStartOfUnreportedLife, maxEarlyLifeStartMs, maxOkDelayMs, showsReopening } from './lost-lives.js'
 import { orderAsChain } from './owner-chain.js'
 
 /**
@@ -151,10 +151,10 @@ type Entry<T> = Pick<RoomTimelineEntry<T>, 'fact' | 'summary'>
  *   10:00:05.300, the room ID was reused immediately. `RoomCreated` is moved after `RoomDestroyed` and gets the same timestamp.
  * - A check dates its own `RoomDestroyed` as early as possible, such as 10:00:04.999 if the room was re-created at 10:00:05. If the
  *   callback then reports 10:00:05.300, the check's event is moved after the callback's, so that the exact time ends the broadcast.
- * - The time of an OK finding is an estimate. If the command's own callback arrives after all, the finding is moved after that callback.
+ * - The time of an OK finding is an estimate. If the command's own callback arrives after all, the finding is placed right after it.
  *   A finding that would begin a life just before a create callback is moved after that create.
  * - If a room is destroyed a second time long after the first, a create callback was lost. The events in between belong to the re-created
- *   room.
+ *   room. An OK finding long after the first destroy also begins such a broadcast.
  *
  * @param initial The room's lifecycle state before the first event.
  */
@@ -241,7 +241,7 @@ export const mayMoveAfterCallback = (summary: FactSummary): boolean =>
 const isDestroyBeforeWholeSecond = (summary: FactSummary): boolean =>
   isDestroyEventFromReconciliation(summary) && summary.occurredAt.endsWith('.999Z')
 
-/** Removes each finding that a slightly later callback replaces. `replacedFindings` has it under that callback. */
+/** Removes each finding that a nearby callback replaces. `replacedFindings` has it under that callback. */
 const setAsideReplacedFindings = <T>(entries: readonly Entry<T>[]) => {
   const sorted: Entry<T>[] = []
   const replacedFindings = new Map<Entry<T>, readonly Entry<T>[]>()
@@ -259,29 +259,31 @@ const setAsideReplacedFindings = <T>(entries: readonly Entry<T>[]) => {
 const findReplacingCallback = <T>(sorted: readonly Entry<T>[], index: number): Entry<T> | undefined => {
   const { summary } = sorted[index]!
   if (isOkFinding(summary)) {
-    return summary.operationId === undefined ? undefined : findOwnCallbackAfter(sorted, index)
+    return summary.operationId === undefined ? undefined : findOwnCallback(sorted, index)
   }
   return summary.type === 'RoomDestroyed' ? findDestroyCallbackAfter(sorted, index) : undefined
 }
 
-/** Returns the callback that closely follows the OK finding at `index`, if both belong to one command and one life. */
-const findOwnCallbackAfter = <T>(sorted: readonly Entry<T>[], index: number): Entry<T> | undefined => {
+/**
+ * Returns the nearby callback of the command whose OK finding is at `index`. The finding's time is an estimate, so it can be on either side
+ * of that callback, and even in a neighboring life.
+ */
+const findOwnCallback = <T>(sorted: readonly Entry<T>[], index: number): Entry<T> | undefined => {
   const finding = sorted[index]!.summary
-  const limit = addMilliseconds(finding.occurredAt, maxEarlyFindingMs)
-  for (let next = index + 1; sorted[next] && sorted[next]!.summary.occurredAt <= limit; next += 1) {
+  const earliest = addMilliseconds(finding.occurredAt, -maxOkDelayMs)
+  const latest = addMilliseconds(finding.occurredAt, maxEarlyFindingMs)
+  let first = index
+  while (first > 0 && sorted[first - 1]!.summary.occurredAt >= earliest) {
+    first -= 1
+  }
+  for (let next = first; sorted[next] && sorted[next]!.summary.occurredAt <= latest; next += 1) {
     const { type, source, timeSource, operationId } = sorted[next]!.summary
     if (source === 'callback' && operationId === finding.operationId && timeSource === 'eventTime' && type !== 'RoomCreated') {
       return sorted[next]
     }
-    if (type === 'RoomCreated' || type === 'RoomDestroyed') {
-      return undefined
-    }
   }
   return undefined
 }
-
-/** An OK begins a life 1.5 s before its request, whose time on the vendor's clock can itself be 1.5 s too early. */
-const maxEarlyLifeStartMs = 3_000
 
 /** True if only other OK findings lie between the one at `index` and a create that may have preceded its command. */
 const isFollowedByCreate = <T>(sorted: readonly Entry<T>[], index: number): boolean => {

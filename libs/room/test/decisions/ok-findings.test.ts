@@ -1,19 +1,27 @@
 import { describe, expect, it } from 'vitest'
 import {
   buildBroadcasts,
+  buildSegmentTimeline,
+  compactRoom,
   computeRoomFlags,
+  createFirstSnapshot,
+  decideLivesBetweenDestroys,
   decideResolution,
   decideVendorEvent,
   evolveRoom,
+  findExpiredRoomLives,
   findOwnerAt,
   findRoomAnomalies,
   findUnreportedChanges,
+  foldFacts,
   foldRoom,
   getConfirmation,
   getOwnerTrailItems,
   getRoomStateAsOf,
+  initialLifecycle,
   isDoubtfulOperation,
   readHistory,
+  splitIntoSegments,
 } from '../../src/index.js'
 import {
   accepted,
@@ -47,6 +55,10 @@ const receive = (state, { type, data }, ms, { ours = true } = {}) => {
   return append(state, decideVendorEvent(state, { ...callback, actor: { kind: 'apiClient', id: 'administrator' } }), 100_000)
 }
 
+const receiveAll = (state, callbacks) => callbacks.reduce((current, [callback, ms]) => receive(current, callback, ms), state)
+const listBroadcasts = (state) => buildBroadcasts('r', state).map(({ startedAt, endedAt, uncertain }) => [startedAt, endedAt, uncertain])
+const listOwners = (state) => getOwnerTrailItems(state).map(({ life, to }) => `${life} ${to}`)
+const exact = (from, to) => [at(from), to === undefined ? null : at(to), false]
 const listTrail = (state) => getOwnerTrailItems(state).map(({ to, link, operationId, attribution }) => [to, link, operationId, attribution])
 const listUncertain = (state, ms) => getRoomStateAsOf(state, { at: at(ms) }).uncertain.map(({ field }) => field)
 const first = ['anna', 'first', undefined, undefined]
@@ -184,10 +196,6 @@ describe('an accepted destroy whose callback is lost', () => {
 
 describe('an OK near the start or the end of a life, whose callbacks arrive after the check', () => {
   const firstLife = () => [start(), destroyed().at(2_000)]
-  const receiveAll = (state, callbacks) => callbacks.reduce((current, [callback, ms]) => receive(current, callback, ms), state)
-  const listBroadcasts = (state) => buildBroadcasts('r', state).map(({ startedAt, endedAt, uncertain }) => [startedAt, endedAt, uncertain])
-  const listOwners = (state) => getOwnerTrailItems(state).map(({ life, to }) => `${life} ${to}`)
-  const exact = (from, to) => [at(from), to === undefined ? null : at(to), false]
   const liveRoom = { owner: 'ben', createdAt: at(10_000) }
 
   it.each([
@@ -248,6 +256,124 @@ describe('an OK near the start or the end of a life, whose callbacks arrive afte
     expect(listBroadcasts(state)).toEqual([exact(0, 10_560)])
     expect(findRoomAnomalies('r', state, { lateMs: Infinity }).map(({ kind }) => kind)).not.toContain('changed-after-destroy')
     expect(computeRoomFlags(state)).not.toContain('anomaly')
+  })
+})
+
+describe('an OK from a reopened room, if the end of the earlier life arrives after the check', () => {
+  const check = (events) => resolve(foldRoom([...events, ...transfer('op', 'ben', 10_000)]), 'op', { exists: false })
+
+  it.each([
+    ['had the earlier life as open', () => check([start()])],
+    ['did not know the room', () => receive(check([]), created('anna'), 0)],
+  ])('shows its broadcast if the ledger %s', (_, getChecked) => {
+    const state = receive(getChecked(), destroyed(), 2_000)
+
+    expect(listBroadcasts(state)).toEqual([exact(0, 2_000), [null, null, true]])
+    expect(listOwners(state)).toEqual(['1 anna', '2 ben'])
+  })
+
+  it('adds no broadcast before a create that closely follows', () => {
+    const state = receiveAll(check([start()]), [
+      [destroyed(), 2_000],
+      [created('anna'), 10_400],
+      [destroyed(), 20_000],
+    ])
+
+    expect(listBroadcasts(state)).toEqual([exact(0, 2_000), exact(10_400, 20_000)])
+  })
+
+  it('does not hide the life between two destroys', () => {
+    const state = receiveAll(check([]), [
+      [created('anna'), 0],
+      [destroyed(), 8_000],
+    ])
+    const { type, data } = destroyed()
+    const metadata = { occurredAt: at(20_000), timeSource: 'eventTime', source: 'callback' }
+    const events = [{ id: 'second destroy', event: { type, data }, metadata }]
+    const lifeStarts = decideLivesBetweenDestroys(state, events, () => 'life start')
+
+    expect(listBroadcasts(append(state, [...lifeStarts, ...events], 100_000))).toEqual([exact(0, 8_000), [null, at(20_000), true]])
+  })
+})
+
+describe('an OK that is dated in another life than its late callback', () => {
+  const reopened = { owner: 'anna', createdAt: at(10_000), recordedCreateTime: at(0) }
+  const okMetadata = { source: 'reconciliation', timeSource: 'received', operationId: 'op', recordedAt: at(40_000) }
+  const numberEvents = (events) => events.map((event, revision) => ({ ...event, revision }))
+  /** The OK of the transfer in the first life is dated in the second. */
+  const listFacts = () =>
+    numberEvents([
+      start(),
+      ownerChanged('anna', 'ben').at(9_900, { operationId: 'op' }),
+      destroyed().at(9_930),
+      created('anna').at(9_960),
+      updated({ roomName: 'b' }).at(9_980),
+      observed(true, 'ben').at(10_100, okMetadata),
+    ])
+
+  it("adds no owner to the next broadcast if the vendor's clock is behind", () => {
+    const checked = resolve(foldRoom([start(), ...transfer('op', 'ben', 10_300)]), 'op', reopened)
+    const state = receiveAll(checked, [
+      [ownerChanged('anna', 'ben'), 10_170],
+      [destroyed(), 10_220],
+      [created('anna'), 10_270],
+    ])
+
+    expect(listOwners(state)).toEqual(['1 anna', '1 ben', '2 anna'])
+    expect(listBroadcasts(state)).toEqual([exact(0, 10_220), exact(10_270)])
+  })
+
+  it("adds no owner to the previous broadcast if the vendor's clock is ahead", () => {
+    const checked = foldRoom([start(), ...transfer('op', 'ben', 10_000), ownerChanged('anna', 'ben').at(10_100, okMetadata)])
+    const state = receiveAll(checked, [
+      [destroyed(), 10_400],
+      [created('anna'), 10_500],
+      [ownerChanged('anna', 'ben'), 10_600],
+    ])
+
+    expect(listOwners(state)).toEqual(['1 anna', '2 anna', '2 ben'])
+    expect(listBroadcasts(state)).toEqual([exact(0, 10_400), exact(10_500)])
+  })
+
+  it('marks the broadcast that it leaves as recorded anew', () => {
+    const state = foldRoom([
+      start(),
+      ownerChanged('anna', 'ben').at(10_100, okMetadata),
+      destroyed().at(10_400),
+      created('anna').at(10_500),
+      ownerChanged('anna', 'ben').at(10_600, { operationId: 'op', recordedAt: at(100_000) }),
+    ])
+
+    expect(buildBroadcasts('r', state)[0].recordedAt).toBe(at(100_000))
+  })
+
+  it('stays with its callback if it is appended last', () => {
+    expect(foldRoom(listFacts()).life).toMatchObject({ life: 2, owner: 'anna' })
+  })
+
+  it('stays with its callback in a compacted room', () => {
+    const { facts, snapshot } = compactRoom(foldRoom(listFacts()), { min: 1, max: 2 })
+
+    expect(foldFacts(facts, snapshot).life).toMatchObject({ life: 2, owner: 'anna' })
+  })
+
+  it('stays with its callback if the timeline is split as the facts come in', () => {
+    const facts = numberEvents([
+      start(),
+      ownerChanged('anna', 'ben').at(9_900, { operationId: 'op' }),
+      ownerChanged('ben', 'carla').at(9_930),
+      observed(true, 'ben').at(10_100, okMetadata),
+    ])
+    const { tail } = splitIntoSegments({ snapshot: createFirstSnapshot(initialLifecycle), facts: facts.slice(0, -1), calls: [] }, 1)
+    const placed = buildSegmentTimeline(tail.snapshot, [...tail.facts, facts.at(-1)])
+
+    expect(placed.map(({ summary }) => summary.to)).toEqual(['ben', 'ben', 'carla'])
+  })
+
+  it("expires with its callback's broadcast", () => {
+    const facts = listFacts()
+
+    expect(findExpiredRoomLives(facts, at(20_000)).eventIds).toContain(facts.at(-1).id)
   })
 })
 

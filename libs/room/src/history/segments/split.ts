@@ -12,6 +12,7 @@ import {
   type TimelineSegment,
 } from './segment.js'
 import { hasExactChangeTime } from '../../state/value-periods.js'
+import { maxOkDelayMs } from '../../time/lost-lives.js'
 import {
   addMilliseconds,
   isCreateEventWithoutMilliseconds,
@@ -61,7 +62,10 @@ const getSecond = (time: string): string => time.slice(0, 'yyyy-mm-ddThh:mm:ss'.
 
 const listPossibleSeconds = (summary: FactSummary): readonly string[] => {
   const count = isCreateEventWithoutMilliseconds(summary) ? 1 : 1 + maxEarlyFindingMs / 1000
-  return Array.from({ length: count }, (_, index) => getSecond(addMilliseconds(summary.occurredAt, index * 1000)))
+  const earlierCount = isOkFinding(summary) ? maxOkDelayMs / 1000 : 0
+  return Array.from({ length: earlierCount + count }, (_, index) =>
+    getSecond(addMilliseconds(summary.occurredAt, (index - earlierCount) * 1000)),
+  )
 }
 
 /**
@@ -84,6 +88,8 @@ function* findSafeBoundaries({ lifecycle }: SegmentSnapshot, placed: readonly Ti
   /** The fields that only an OK finding has reported last. The next report of each decides how certain that OK is. */
   const unprovenFields = new Set<string>()
   let { owner } = lifecycle
+  /** The OK finding that belongs with a command's callback from this time on may be among the facts that have not been added yet. */
+  const recentSince = addMilliseconds(placed.at(-1)!.at, -maxOkDelayMs)
 
   for (const [index, current] of placed.entries()) {
     const { summary, at, beginsLife } = current
@@ -91,6 +97,9 @@ function* findSafeBoundaries({ lifecycle }: SegmentSnapshot, placed: readonly Ti
     const isNewTime = previous !== undefined && previous.at < at && !unsafeSeconds.has(getSecond(at))
     if (isNewTime && isKnownOpen && !hasUnresolvedTie && unprovenFields.size === 0 && Date.parse(at) > ownerSettlesAtMs) {
       yield index
+    }
+    if (summary.operationId !== undefined && at >= recentSince) {
+      return
     }
 
     trackUnprovenFields(unprovenFields, current)
