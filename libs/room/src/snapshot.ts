@@ -191,10 +191,11 @@ const findFactsToRetain = (oldFacts: readonly RoomTimelineEntry<RecordedFact>[])
   return oldFacts.filter((placed) => retained.has(placed))
 }
 
-/** Returns the event that ended a broadcast, and the last event that reported the room as gone. */
+/** Returns the event that ended a broadcast, the callback that says who ended it, and the last event that reported the room as gone. */
 const findEndFacts = (lifeFacts: readonly RoomTimelineEntry<RecordedFact>[]) => {
   const end = lifeFacts.find(({ summary, afterDestroy }) => summary.type === 'RoomDestroyed' && !afterDestroy)
-  return end ? [end, lifeFacts.findLast(({ summary }) => summary.type === 'RoomDestroyed' || summary.exists === false)] : []
+  const callback = lifeFacts.find(({ summary }) => summary.type === 'RoomDestroyed' && summary.source === 'callback')
+  return end ? [end, callback, lifeFacts.findLast(({ summary }) => summary.type === 'RoomDestroyed' || summary.exists === false)] : []
 }
 
 /**

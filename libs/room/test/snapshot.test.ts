@@ -1,6 +1,14 @@
 import { expect, it } from 'vitest'
-import { compactRoom, estimateRoomBytes, evolveRoom, findReversedFields, foldRoom, FullHistoryRequiredError } from '../src/index.js'
-import { at, created, metadataSet, updated } from './support/fixtures.js'
+import {
+  buildBroadcasts,
+  compactRoom,
+  estimateRoomBytes,
+  evolveRoom,
+  findReversedFields,
+  foldRoom,
+  FullHistoryRequiredError,
+} from '../src/index.js'
+import { at, created, destroyed, metadataSet, updated } from './support/fixtures.js'
 
 const scoreEvent = (revision: number, ms = revision * 100) => metadataSet({ score: String(revision) }).at(ms, {}, { revision })
 const largeEvent = (revision: number, ms: number) => metadataSet({ value: String(revision).padEnd(16_000, '.') }).at(ms, {}, { revision })
@@ -51,4 +59,20 @@ it('keeps a recent change that large metadata follows, so that a read that lags 
   const read = { roomId: 'r', exists: true, info: { roomName: 'a' }, sentAt: at(68_000), knownRevision: 7, eventId: String }
 
   expect(findReversedFields(room, read, 10_000)).toEqual(['roomName'])
+})
+
+it('keeps the callback that says who ended a broadcast, between a check and a repeated destroy', () => {
+  const byAccount = (id: string) => ({ actor: { kind: 'account', id } })
+  const fullRoom = foldRoom([
+    created('anna').at(0, {}, { revision: 0 }),
+    destroyed().at(10_000, { source: 'reconciliation', timeSource: 'observed' }, { revision: 1 }),
+    destroyed().at(20_000, byAccount('anna'), { revision: 2 }),
+    destroyed().at(3_600_000, { ...byAccount('ben'), timeSource: 'received' }, { revision: 3 }),
+    created('carla').at(7_200_000, {}, { revision: 4 }),
+  ])
+
+  const room = compactRoom(fullRoom, { min: 1, max: 2 })
+
+  expect(room.snapshot).toBeDefined()
+  expect(buildBroadcasts('r', room)[0]!.ending).toEqual({ kind: 'owner', ...byAccount('anna') })
 })
