@@ -136,7 +136,7 @@ describe('a room ID without a broadcast', () => {
     const room = await setUp()
     await room.append(room.draftCreate())
     const before = await room.readRoom()
-    const interruptOnce = vi.fn(() => interrupt(room))
+    const interruptOnce = vi.fn<() => Promise<unknown>>(() => interrupt(room))
 
     await runRetention({ ...room.fixture, store: beforeAppendTo(room.fixture.store, 'erasing', interruptOnce) }, [])
 
