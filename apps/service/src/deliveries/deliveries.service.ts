@@ -33,7 +33,7 @@ export class DeliveriesService {
 
   /** Webhooks depend on the logged API keys. If they did not wait for a change, a removed key would get the backlog of a store outage. */
   pauseWebhooksUntil(keysLogged: Promise<unknown>): void {
-    void this.webhooks.pauseDuring(async () => void (await keysLogged))
+    void this.webhooks.pauseUntil(keysLogged)
   }
 
   /** Stops webhook deliveries and closes their connections. */
