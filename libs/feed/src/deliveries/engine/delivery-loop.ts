@@ -42,6 +42,8 @@ interface DeliveryOptions<Payload> extends Omit<PusherOptions<Payload>, 'saveSta
   readonly registration: { readonly name: string; readonly id?: string }
   /** Returns false if `send` no longer reaches the consumer's target. The loop then does not continue from any stored state. */
   readonly hasSameTarget?: (current: ConsumerRegistration) => boolean
+  /** Runs after the stored progress is loaded, and discards the cached events if the server has been restored. */
+  readonly checkForRestore?: () => Promise<void>
   /** Identifies this instance. Undefined if no other instance can share the store. */
   readonly instanceId: string | undefined
   /** Sends the items in one request. It must not throw. */
@@ -195,6 +197,8 @@ export const runDeliveryLoop = async <Payload>(signal: AbortSignal, options: Del
     if (!consumer) {
       return
     }
+    // Restored progress would otherwise lead to a cached event that the server has lost, and its cursor could never be resolved again.
+    await options.checkForRestore?.()
     let revision: number | undefined = consumer.revision
     let isSaving = false
     const saveState = async (state: DeliveryState): Promise<boolean> => {

@@ -45,7 +45,7 @@ export const getActiveSecrets = ({ secrets }: WebhookSettings, now: number) =>
   secrets.filter(({ until }) => until === null || Date.parse(until) > now)
 
 interface WebhookDispatcherOptions {
-  readonly store: Pick<LogReader, 'readStreamsVersion'>
+  readonly store: Pick<LogReader, 'readStreamsVersion' | 'logReplacements'>
   /** A consumer store that uses `webhookStreamNames`. */
   readonly consumers: ConsumerStore
   readonly feed: Feed
@@ -123,6 +123,7 @@ export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
         consumers,
         registration,
         hasSameTarget,
+        checkForRestore: async () => store.logReplacements?.check(),
         instanceId,
         retryDelays,
         giveUpMs,

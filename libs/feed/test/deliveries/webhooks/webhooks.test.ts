@@ -1,5 +1,5 @@
 import { setImmediate as nextRound } from 'node:timers/promises'
-import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { afterEach, assert, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { createClock, StoreUnavailableError, type EventStore } from '#store'
 import { createConsumerStore, createFeed } from '#feed'
 import { createMemoryStore } from '../../../../store/test/support/memory-store.js'
@@ -53,7 +53,7 @@ const createFixture = async (
     feed.stop()
   }
   const state = async () => getWebhookSettings((await consumers.find('one'))!.registration)
-  return { consumers, webhooks, delivered, messages, stop, state }
+  return { consumers, feed, webhooks, delivered, messages, stop, state }
 }
 
 describe('a failing webhook', () => {
@@ -222,6 +222,32 @@ it('delivers nothing to a webhook that the check for lost events pauses', async 
 
   expect(await state()).toMatchObject({ state: 'paused' })
   expect(delivered).toEqual([])
+})
+
+it('does not deliver a cached event that a restore of the server has lost', async () => {
+  const [original, restored] = [createMemoryStore(), createMemoryStore()]
+  let followed = original
+  const detectRestore = async (): Promise<void> => {
+    followed = restored
+    restored.invalidation.invalidate('all')
+  }
+  const store: EventStore = {
+    ...restored,
+    follow: (options) => followed.follow(options),
+    logReplacements: { count: 0, check: detectRestore },
+  }
+  const { feed, webhooks, delivered, stop } = await createFixture(store, () => 204)
+  onTestFinished(stop)
+  await appendEvents(original, 'room-a', buildEvent('OwnerChanged', { id: ids[0]! }))
+  const start = await feed.locate('start')
+  assert(start.ok)
+  const request = { from: start.place, filter: {}, limit: 1, maxChars: Infinity, waitMs: 0, signal: new AbortController().signal }
+  await expect.poll(async () => (await feed.readPage(request)).events).toHaveLength(1)
+  await appendEvents(restored, 'room-b', buildEvent('OwnerChanged', { id: ids[1]!, data: { roomId: 'b', to: 'bob' } }))
+
+  await webhooks.syncNow()
+
+  await expect.poll(() => delivered).toEqual([ids[1]])
 })
 
 it('warns once while the log cannot be checked for new webhooks, and again after the next failure', async () => {
