@@ -22,7 +22,7 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'sync through changes of th
     const ledger = await startRestorableWorld()
     const warehouse = await openWarehouse(postgres)
     onTestFinished(warehouse[Symbol.asyncDispose])
-    const syncAndCompare = async (beforeResponse = (_url: URL): unknown => undefined) => {
+    const syncAndCompare = async (beforeResponse = (_url: URL, _body: Buffer): unknown => undefined) => {
       using hook = await startRequestHook(ledger.world.url, beforeResponse)
       await warehouse.sync({ url: hook.url, secret: ledger.world.secret })
       const tables = await warehouse.readTables()
@@ -93,6 +93,21 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'sync through changes of th
     await warehouse.query(`
       UPDATE room_history SET attribution = 'unique';
       UPDATE sync_state SET position = jsonb_set(position, '{status,version}', '"0.14.0"')`)
+
+    expect(await syncAndCompare()).not.toContain('unique')
+  })
+
+  it('replaces the rows of a run in which an instance of another version also responded', async () => {
+    const { warehouse, recordOldBroadcast, syncAndCompare } = await setUp()
+    await recordOldBroadcast('hall', 'anna', 'ben')
+    let previousPath = ''
+    await syncAndCompare(({ pathname }, body) => {
+      if (previousPath.endsWith('/history') && body.includes('"ledgerId"')) {
+        body.write('"version":"X', body.indexOf('"version":"'))
+      }
+      previousPath = pathname
+    })
+    await warehouse.query(`UPDATE room_history SET attribution = 'unique'`)
 
     expect(await syncAndCompare()).not.toContain('unique')
   })

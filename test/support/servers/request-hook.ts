@@ -1,14 +1,17 @@
 import { once } from 'node:events'
 import { createServer, request } from 'node:http'
 
-/** Starts a proxy that calls `beforeResponse` once the service has responded to a request, and holds the response until it returns. */
-export const startRequestHook = async (serviceUrl: string, beforeResponse: (url: URL) => unknown) => {
+/**
+ * Starts a proxy that calls `beforeResponse` once the service has responded to a request, and holds the response until it returns. The
+ * hook can overwrite bytes of the body.
+ */
+export const startRequestHook = async (serviceUrl: string, beforeResponse: (url: URL, body: Buffer) => unknown) => {
   const server = createServer(async (incoming, outgoing) => {
     const url = new URL(incoming.url!, serviceUrl)
     try {
       const [response] = await once(request(url, { headers: incoming.headers, agent: false }).end(), 'response')
       const body = Buffer.concat(await response.toArray())
-      await beforeResponse(url)
+      await beforeResponse(url, body)
       outgoing.writeHead(response.statusCode, response.headers).end(body)
     } catch {
       outgoing.destroy()

@@ -17,6 +17,8 @@ const staleRoomsPerTransaction = 20
 const changedRoomsPerTransaction = 200
 /** Each room's history takes a request of its own. */
 const concurrentRooms = 8
+/** Stored as the version once two versions have responded in one pass. No instance has it, so the next pass reads the rows again. */
+const mixedVersions = 'mixed'
 
 export interface CopierDeps {
   readonly source: LedgerSource
@@ -150,7 +152,7 @@ export class Copier {
     return this.#deps.database.inTransaction(() => this.#tables.listDeniedRooms())
   }
 
-  /** A denied room is missing from every list, and no poll reports its return, so all of its rows must be reloaded. */
+  /** A denied room lacks its history and operations, and no event reports its return, so all of its rows are reloaded. */
   async #markReadableRoomsStale(): Promise<void> {
     const readableRoomIds: string[] = []
     const checkRoom = async (roomId: string): Promise<void> => {
@@ -279,13 +281,14 @@ export class Copier {
 
   async #commit(change: Partial<SyncPosition>, write?: () => Promise<void>): Promise<void> {
     const position = { ...this.#position, ...change }
-    await this.#deps.lease.commit(position, async () => {
+    await this.#deps.lease.commit(async () => {
       await write?.()
-      // During a rolling upgrade, the version depends on the instance that responds.
-      const status = { ...(await this.#deps.source.readStatus()), version: position.status.version }
-      if (!isDeepStrictEqual(position.status, status)) {
+      const status = await this.#deps.source.readStatus()
+      // During a rolling upgrade, the version depends on the instance that responds. Starting over now might never end.
+      if (!isDeepStrictEqual({ ...position.status, version: status.version }, status)) {
         throw new LedgerChangedError()
       }
+      return status.version === position.status.version ? position : { ...position, status: { ...status, version: mixedVersions } }
     })
   }
 }
