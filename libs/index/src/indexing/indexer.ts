@@ -247,8 +247,13 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
     const room = await builder.foldUpTo(stream, indexedUpTo)
     inTransaction(db, () => {
       writer.remove(parseRoomStreamName(stream))
+      if (!room) {
+        return
+      }
       // Advance `recordedAt` even if the room has no new event, so that clients that poll with `recordedSince` see the change.
-      writeRooms(room ? [{ ...room, recordedAt: maxTimestamp(room.recordedAt, newestRecordedAt) }] : [])
+      const recordedAt = maxTimestamp(room.recordedAt, newestRecordedAt)
+      writeRooms([{ ...room, recordedAt }])
+      broadcasts.raiseRecordedAt(room.roomId, new Date(0).toISOString(), recordedAt)
     })
     builder.evict(stream)
   }
