@@ -33,3 +33,15 @@ it.each(['rooms', 'broadcasts'])('reports the return of a denied room to a clien
 
   expect(await listRoomIds(`/v1/${list}?recordedSince=${recordedUntil}`)).toContain('locked')
 })
+
+it('lists a room again that an erasure renamed while it was denied', async () => {
+  const { server, listProblems, listRoomIds, liftAcl } = await setUpDeniedRoom('live_erased-host', 'erased-host')
+  await server.world.api('post', '/v1/erasures').send({ account: 'erased-host', reason: 'Request 12' })
+  await expect.poll(async () => (await server.get('/v1/erasures')).items).toMatchObject([{ status: 'done' }])
+  await server.waitForReadModels()
+  await expect.poll(listProblems).not.toEqual([])
+
+  await liftAcl()
+
+  await expect.poll(() => listRoomIds('/v1/broadcasts')).toEqual(['newer', expect.stringMatching(/^live_(?!erased-host)/)])
+})

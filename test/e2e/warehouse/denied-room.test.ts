@@ -97,9 +97,9 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'sync, while an ACL denies 
 
     expect(await readAllRows()).not.toContain('erased-host')
     await allow(roomId)
-    // The warning must last until the room is in `rooms` too, whenever the service lists it again.
-    const isWarned = (await warehouse.sync(world)).includes(warning)
-    expect(await warehouse.query('SELECT FROM rooms')).toHaveLength(isWarned ? 0 : 1)
+    await expect.poll(async () => (await server.get('/v1/broadcasts')).items).toHaveLength(1)
+    expect(await warehouse.sync(world)).not.toContain(warning)
+    expect(await warehouse.query('SELECT FROM rooms')).toHaveLength(1)
     expect(await warehouse.query('SELECT FROM room_history')).toHaveLength(2)
   })
 

@@ -47,6 +47,15 @@ export const createRewritableStore = async (store: ServerStore, logger?: Logger,
   const hasRewrites = (): boolean => loader.newestSeenPosition >= 0n
   const syncRewrites = (): Promise<bigint> => loader.sync()
 
+  /** A denial names the stream that the caller reads, because that stream is the one to read again once the ACL is corrected. */
+  async function* readSegment(stream: string, segment: StreamSegment, options: ReadStreamOptions): AsyncGenerator<RecordedEvent> {
+    try {
+      yield* store.readStream(segment.stream, options)
+    } catch (error) {
+      throw error instanceof StreamAccessDeniedError ? new StreamAccessDeniedError(stream, error.message, { cause: error.cause }) : error
+    }
+  }
+
   async function* readStream(
     stream: string,
     { direction = 'forwards', from, limit = Infinity }: ReadStreamOptions,
@@ -65,7 +74,7 @@ export const createRewritableStore = async (store: ServerStore, logger?: Logger,
         continue
       }
       const options = { direction, from: finiteOrUndefined(start), limit: finiteOrUndefined(remaining) }
-      for await (const event of store.readStream(segment.stream, options)) {
+      for await (const event of readSegment(stream, segment, options)) {
         if (event.revision < segment.first || event.revision >= segment.end) {
           break
         }
