@@ -1830,7 +1830,7 @@ var findStartOfUnreportedLife = (sorted, start, endedAt) => {
 	for (let index = start; index < sorted.length; index += 1) {
 		const { summary } = sorted[index];
 		if (summary.type === "RoomCreated" || showsReopening(summary)) return;
-		if (isOkOfUnreportedLife(sorted, index, endedAt)) return index;
+		if (isOkOfUnreportedLife(sorted, index, endedAt)) return findFirstFactBeforeOk(sorted, start, index);
 		if (provesRoomWasRecreated(summary, endedAt)) return findFirstFact(sorted, start, index);
 	}
 };
@@ -1843,6 +1843,19 @@ var isOkOfUnreportedLife = (sorted, index, endedAt) => {
 	if (!(isOkFinding(summary) && summary.exists !== false && ownerFactTypes.has(summary.type)) || endedAt !== void 0 && !isMuchLater(summary.occurredAt, endedAt, 5e3)) return false;
 	const nextCreate = sorted.find((entry, next) => next > index && entry.summary.type === "RoomCreated");
 	return !nextCreate || isMuchLater(nextCreate.summary.occurredAt, summary.occurredAt, 3e3);
+};
+/**
+* Returns the index of the first event of the room that an OK has shown. The callbacks since the room was last reported gone belong to that
+* room. An earlier OK cannot be the first event, because it may come from the destroyed room.
+*/
+var findFirstFactBeforeOk = (sorted, start, okIndex) => {
+	let first = okIndex;
+	for (let index = okIndex - 1; index >= start; index -= 1) {
+		const { summary } = sorted[index];
+		if (summary.type === "RoomDestroyed" || summary.exists === false) break;
+		if (!isOkFinding(summary)) first = index;
+	}
+	return first;
 };
 /**
 * Returns the index of the first event of a re-created room. It scans backward from the second destroy callback, and stops at the last
@@ -1999,7 +2012,7 @@ var createNextTimelineEntry = ({ life, isOpen }, fact, summary, at = summary.occ
 * - The time of an OK finding is an estimate. If the command's own callback arrives after all, the finding is placed right after it.
 *   A finding that would begin a life just before a create callback is moved after that create.
 * - If a room is destroyed a second time long after the first, a create callback was lost. The events in between belong to the re-created
-*   room. An OK finding long after the first destroy also begins such a broadcast.
+*   room. An OK finding long after the first destroy also proves such a broadcast.
 *
 * @param initial The room's lifecycle state before the first event.
 */

@@ -54,7 +54,7 @@ export const findStartOfUnreportedLife = (sorted: SortedFacts, start: number, en
       return undefined
     }
     if (isOkOfUnreportedLife(sorted, index, endedAt)) {
-      return index
+      return findFirstFactBeforeOk(sorted, start, index)
     }
     if (provesRoomWasRecreated(summary, endedAt)) {
       return findFirstFact(sorted, start, index)
@@ -75,6 +75,24 @@ const isOkOfUnreportedLife = (sorted: SortedFacts, index: number, endedAt: strin
   }
   const nextCreate = sorted.find((entry, next) => next > index && entry.summary.type === 'RoomCreated')
   return !nextCreate || isMuchLater(nextCreate.summary.occurredAt, summary.occurredAt, maxEarlyLifeStartMs)
+}
+
+/**
+ * Returns the index of the first event of the room that an OK has shown. The callbacks since the room was last reported gone belong to that
+ * room. An earlier OK cannot be the first event, because it may come from the destroyed room.
+ */
+const findFirstFactBeforeOk = (sorted: SortedFacts, start: number, okIndex: number): number => {
+  let first = okIndex
+  for (let index = okIndex - 1; index >= start; index -= 1) {
+    const { summary } = sorted[index]!
+    if (summary.type === 'RoomDestroyed' || summary.exists === false) {
+      break
+    }
+    if (!isOkFinding(summary)) {
+      first = index
+    }
+  }
+  return first
 }
 
 /**

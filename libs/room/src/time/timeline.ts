@@ -154,7 +154,7 @@ type Entry<T> = Pick<RoomTimelineEntry<T>, 'fact' | 'summary'>
  * - The time of an OK finding is an estimate. If the command's own callback arrives after all, the finding is placed right after it.
  *   A finding that would begin a life just before a create callback is moved after that create.
  * - If a room is destroyed a second time long after the first, a create callback was lost. The events in between belong to the re-created
- *   room. An OK finding long after the first destroy also begins such a broadcast.
+ *   room. An OK finding long after the first destroy also proves such a broadcast.
  *
  * @param initial The room's lifecycle state before the first event.
  */

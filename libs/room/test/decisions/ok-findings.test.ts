@@ -282,6 +282,22 @@ describe('an OK from a reopened room, if the end of the earlier life arrives aft
     expect(listBroadcasts(state)).toEqual([exact(0, 2_000), exact(10_400, 20_000)])
   })
 
+  it('keeps the earlier callbacks of its broadcast', () => {
+    const events = [start(), ownerChanged('anna', 'carla').at(12_000), ...transfer('op', 'ben', 100_000), destroyed().at(105_000)]
+    const state = receive(resolve(foldRoom(events), 'op', { exists: false }, 130_000), destroyed(), 2_000)
+
+    expect(listOwners(state)).toEqual(['1 anna', '2 anna', '2 carla', '2 ben'])
+  })
+
+  it.each([
+    ['an OK from the earlier life', () => [ownerChanged('anna', 'carla').at(2_100, { source: 'reconciliation', timeSource: 'received' })]],
+    ['a callback that precedes a check without a room', () => [ownerChanged('anna', 'carla').at(2_100), observed(false).at(3_000)]],
+  ])('does not take over %s', (_, listEarlierFacts) => {
+    const state = evolveRoom(check([start()]), [destroyed().at(2_000), ...listEarlierFacts()])
+
+    expect(listOwners(state)).toEqual(['1 anna', '2 ben'])
+  })
+
   it('does not hide the life between two destroys', () => {
     const state = receiveAll(check([]), [
       [created('anna'), 0],
