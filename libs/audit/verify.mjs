@@ -1835,12 +1835,12 @@ var findStartOfUnreportedLife = (sorted, start, endedAt) => {
 	}
 };
 /**
-* True for an OK finding that is too late for the destroyed room, and too early for the next create. A `RoomUpdated` does not count, because
-* the verifier and the room index find the lives from the facts that can name an owner.
+* True for an OK finding that is too late for the destroyed room, and too early for the next create. Only a transfer counts. The verifier reads
+* no `RoomUpdated`, so it sees neither an edit's finding of that type, nor the callback that replaces an edit's `RoomObserved`.
 */
 var isOkOfUnreportedLife = (sorted, index, endedAt) => {
 	const { summary } = sorted[index];
-	if (!(isOkFinding(summary) && summary.exists !== false && ownerFactTypes.has(summary.type)) || endedAt !== void 0 && !isMuchLater(summary.occurredAt, endedAt, 5e3)) return false;
+	if (!(isOkFinding(summary) && summary.to !== void 0) || endedAt !== void 0 && !isMuchLater(summary.occurredAt, endedAt, 5e3)) return false;
 	const nextCreate = sorted.find((entry, next) => next > index && entry.summary.type === "RoomCreated");
 	return !nextCreate || isMuchLater(nextCreate.summary.occurredAt, summary.occurredAt, 3e3);
 };

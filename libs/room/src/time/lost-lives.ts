@@ -1,12 +1,12 @@
 /** Detects that a room was re-created even though its create callback was lost. The evidence is a second destroy callback or an OK. */
 import type { RoomEventMetadata } from '../events/events.js'
-import { ownerFactTypes } from '../events/fact-types.js'
 import { isOkFinding } from '../events/ok-finding.js'
 
 /** The fields of an event that show whether the room existed. */
 interface LifeEvidence extends Pick<RoomEventMetadata, 'occurredAt' | 'timeSource' | 'source' | 'operationId'> {
   readonly type: string
   readonly exists?: boolean | undefined
+  readonly to?: string | undefined
 }
 
 /** Two reports that a room ended count as the same event if they are at most this far apart. The tolerance allows for clock skew. */
@@ -64,13 +64,13 @@ export const findStartOfUnreportedLife = (sorted: SortedFacts, start: number, en
 }
 
 /**
- * True for an OK finding that is too late for the destroyed room, and too early for the next create. A `RoomUpdated` does not count, because
- * the verifier and the room index find the lives from the facts that can name an owner.
+ * True for an OK finding that is too late for the destroyed room, and too early for the next create. Only a transfer counts. The verifier reads
+ * no `RoomUpdated`, so it sees neither an edit's finding of that type, nor the callback that replaces an edit's `RoomObserved`.
  */
 const isOkOfUnreportedLife = (sorted: SortedFacts, index: number, endedAt: string | undefined): boolean => {
   const { summary } = sorted[index]!
-  const showsRoom = isOkFinding(summary) && summary.exists !== false && ownerFactTypes.has(summary.type)
-  if (!showsRoom || (endedAt !== undefined && !isMuchLater(summary.occurredAt, endedAt, maxOkDelayMs))) {
+  const isTransfer = isOkFinding(summary) && summary.to !== undefined
+  if (!isTransfer || (endedAt !== undefined && !isMuchLater(summary.occurredAt, endedAt, maxOkDelayMs))) {
     return false
   }
   const nextCreate = sorted.find((entry, next) => next > index && entry.summary.type === 'RoomCreated')

@@ -298,6 +298,18 @@ describe('an OK from a reopened room, if the end of the earlier life arrives aft
     expect(listOwners(state)).toEqual(['1 anna', '2 ben'])
   })
 
+  it('numbers the lives as the verifier does, which reads no update callback', () => {
+    const checked = resolve(foldRoom(rename('op', 'b', 10_000)), 'op', { exists: false })
+    const { facts } = receiveAll(checked, [
+      [created('anna'), 0],
+      [destroyed(), 2_000],
+      [updated({ roomName: 'b' }), 10_050],
+      [created('ben'), 60_000],
+    ])
+
+    expect(listOwners({ facts: facts.filter(({ type }) => type !== 'RoomUpdated') })).toEqual(listOwners({ facts }))
+  })
+
   it('does not hide the life between two destroys', () => {
     const state = receiveAll(check([]), [
       [created('anna'), 0],
