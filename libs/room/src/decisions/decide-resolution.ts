@@ -4,6 +4,7 @@ import { notAppliedRejectionCause, notAsRequestedRejectionCause, setsValues, typ
 import { decideOkFindings, isIgnoredByVendor } from './decide-ok-findings.js'
 import { decideOutcome, type UncommittedRoomEvent } from './decide-vendor-event.js'
 import { decideObservation, isDestroyProvenBy } from './observation.js'
+import { decideEarlierLifeStart } from './reopened-room.js'
 import { getEarliestReadTime, isReadOvertaken, type Observation } from './room-read.js'
 import type { VendorAnswer } from '../events/events.js'
 import { FullHistoryRequiredError, type RoomState } from '../state/room-state.js'
@@ -39,10 +40,16 @@ export const decideResolution = (
     okFindings: readonly UncommittedRoomEvent[] = [],
   ): readonly UncommittedRoomEvent[] => {
     const otherOperations = state.operations.filter((other) => other !== operation)
+    const hasOk = okFindings.length > 0
+    const findings = [
+      ...okFindings,
+      ...decideObservation({ ...state, operations: otherOperations }, { ...unattributed, isRequired: hasOk }),
+    ]
     return [
       ...decideOutcome(state, rejectionEventId, { type: 'RequestRejected', data: { operationId, vendor, cause } }),
-      ...okFindings,
-      ...decideObservation({ ...state, operations: otherOperations }, { ...unattributed, isRequired: okFindings.length > 0 }),
+      // The read may show that the OK came from a newer life. That life must then begin before the OK.
+      ...(hasOk ? decideEarlierLifeStart(state, findings, () => observation.eventId('life start before OK')) : []),
+      ...findings,
     ]
   }
   if (status !== 'accepted') {
