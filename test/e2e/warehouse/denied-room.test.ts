@@ -48,7 +48,7 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'sync, while an ACL denies 
     for (const roomId of ['locked', 'open']) {
       await createRoomSteps(world).create(roomId).set('Prefer', 'wait=10').expect(200)
     }
-    // A poll repeats the newest room, which must therefore not be the denied one.
+    // Each poll for changes returns the newest room again. If that were the denied room, it would be copied by chance.
     await server.create('newest')
     const gap = { from: '2026-01-01T00:00:00.000Z', to: '2026-01-02T00:00:00.000Z', reason: 'The proxy was down' }
     await world.api('post', '/v1/coverage').send(gap).expect(201)

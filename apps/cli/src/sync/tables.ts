@@ -138,7 +138,7 @@ export class Tables {
     return this.#markStale('SELECT unnest($1::text[])', roomIds)
   }
 
-  /** Skips a room without events. Nothing of it is missing, and its ID may be one that an erasure has replaced. */
+  /** Remembers the rooms to reload once they are readable. It omits a room without rows in `events`, whose ID may have been erased. */
   async markRoomsDenied(roomIds: readonly string[]): Promise<void> {
     await this.#database.query(
       `INSERT INTO sync_denied_rooms SELECT room_id FROM unnest($1::text[]) AS room_id

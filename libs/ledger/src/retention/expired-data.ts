@@ -106,7 +106,7 @@ const planUnusedRoomIdExpiry = async (
   events: readonly RoomEvent[],
   cutoff: string,
 ): Promise<RoomExpiry | undefined> => {
-  // Another program's event has no times here, so it keeps the stream.
+  // An event that another program wrote has neither time, so it fails this test and the stream does not expire.
   if (!events.every(({ metadata }) => metadata.recordedAt < cutoff && metadata.occurredAt < cutoff)) {
     return undefined
   }
@@ -156,7 +156,7 @@ export const planRoomExpiry = async (
     const onAir = await selectOnAirEvents(log, roomId, onAirBefore, target + expiredOnAirStreamSuffix)
     // The events that an earlier run emptied in place, in either stream, need their record for as long as they stay there.
     const isRecordNeeded = onAir.some((selection) => selection.target === undefined) && events.some(isRetentionRecord)
-    // A stream moves only as a whole. While one of its events must stay, the others are emptied in place, and a later run moves them all.
+    // An expired stream moves to an anonymous name, but only as a whole. While one event must stay, the others are emptied in place.
     const moves = expired.length === events.length && !isRecordNeeded
     const ranges = toRanges(expired.filter((event) => moves || !isRetentionRecord(event)).map(({ revision }) => revision))
     const main = moves ? { stream, ranges, target } : life && { stream, ranges, data: { lives: life.life, until } }

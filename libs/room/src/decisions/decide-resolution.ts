@@ -47,7 +47,7 @@ export const decideResolution = (
     ]
     return [
       ...decideOutcome(state, rejectionEventId, { type: 'RequestRejected', data: { operationId, vendor, cause } }),
-      // The read may show that the OK came from a newer life. That life must then begin before the OK.
+      // The read may show that the room was opened again before the vendor accepted the command. The new life must then begin before that OK.
       ...(hasOk ? decideEarlierLifeStart(state, findings, () => observation.eventId('life start before OK')) : []),
       ...findings,
     ]
