@@ -46,10 +46,13 @@ export class System {
   readonly model: Model
   readonly instances: Instance[] = []
   readonly settings: Record<string, string> = {}
-  /** An erased person is replaced with a new one. */
-  readonly people = { ann: 'annabelle00', ben: 'benedict00', cy: 'cyrillus00' }
+  /**
+   * An erased person is replaced with one who has the next number. The number is in the middle, because SQLite can overwrite either end
+   * of a stale copy of the new name, which could then spell the erased one.
+   */
+  readonly people = { ann: 'anna00belle', ben: 'bene00dict', cy: 'cyri00llus' }
   /** The name of the person who signs in with OIDC. */
-  employee = 'employee10'
+  employee = 'employee10name'
   issuer: Awaited<ReturnType<typeof startIssuer>> | undefined
   /** The steps that later steps overlap. */
   readonly inFlight: Promise<unknown>[] = []
