@@ -98,7 +98,7 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
       largest = undefined
     }
     publisher = createPublisher(restore)
-    guard = new ContinuityGuard(store, auditLog, restore, logger)
+    guard = guard.withRestore(restore)
     return restore
   }
 

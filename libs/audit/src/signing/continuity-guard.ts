@@ -17,17 +17,24 @@ import {
 export class ContinuityGuard {
   readonly lossDetector: LossDetector
   private hasRebuiltTree = false
-  private replacementCount: number | undefined
 
-  /** @param restore The latest restore record. Create a new guard whenever another restore is acknowledged. */
+  /**
+   * @param restore The latest restore record. Call `withRestore` whenever it changes.
+   * @param replacementCount How many replacements of the log the Merkle tree is known to reflect.
+   */
   constructor(
     private readonly store: EventStore,
     private readonly auditLog: AuditLog,
     readonly restore: RestoreRecord | undefined,
     private readonly logger: Logger,
+    private replacementCount: number | undefined = store.logReplacements?.count,
   ) {
     this.lossDetector = new LossDetector(store, auditLog)
-    this.replacementCount = store.logReplacements?.count
+  }
+
+  /** Returns the guard for another restore record. The record can arrive with a restored log, for which the tree must still be rebuilt. */
+  withRestore(restore: RestoreRecord | undefined): ContinuityGuard {
+    return new ContinuityGuard(this.store, this.auditLog, restore, this.logger, this.replacementCount)
   }
 
   /**

@@ -5,6 +5,8 @@ import { createClock, type EventStore } from '#store'
 import { openEsdbStoreWithoutProjections } from '#store/eventstoredb'
 import { startDouble } from '../../../../test/double/index.js'
 import { registerSigningKey, verifyCheckpoint, openCheckpointStream, signRotationStatement } from '../../src/index.js'
+import { appendRestore } from '../../src/restores/restore-stream.js'
+import { noMissingEvents } from '../../src/restores/scan-log.js'
 import { registerTestKey, origin, appendToStreams, computeExpectedRoot } from '../support/ledger.js'
 import { createTestSigner, captureSigningError, readSignedCheckpoints, readCheckpointSizes } from '../support/checkpoint-signer.js'
 import { withRawView } from '../../../../test/support/fixtures/raw-view.js'
@@ -202,6 +204,28 @@ describe('signers whose store was rolled back', () => {
 
     expect(await captureSigningError(first)).toMatchObject({ kind: 'inconsistent' })
     expect(storedSizes).toEqual([1, 3])
+  })
+
+  /** Records a restore as the command does if it cannot read the replaced ledger: without knowing the lost checkpoint. */
+  const recordRestore = async (store: EventStore, recordedAt: string): Promise<void> => {
+    const head = await computeExpectedRoot(store)
+    await appendRestore(
+      store,
+      { head, intactSize: head.size, lostCheckpoints: [], missing: noMissingEvents, previous: undefined, lastNumberElsewhere: 0 },
+      { reason: 'Server lost', requestedBy: { kind: 'apiKey', id: 'admin' }, metadata: { recordedAt } },
+    )
+  }
+
+  it('sign the restored log if it already has a restore record, even if the Merkle tree still has the lost events', async () => {
+    const { store, now, first, rollBack } = await prepareRollback()
+    await rollBack()
+    await recordRestore(store, now())
+    // Another job notices the restore before the signer does.
+    await store.logReplacements!.check()
+
+    const { size, root } = await first.checkpointNow()
+
+    expect({ size, root }).toEqual(await computeExpectedRoot(store))
   })
 
   it('both stop, even if the one that never saw the lost checkpoint has signed a longer log', async () => {
