@@ -206,6 +206,7 @@ describe('signers whose store was rolled back', () => {
     expect(storedSizes).toEqual([1, 3])
   })
 
+  const [earlierTime, laterTime] = ['2026-03-01T00:00:00.000Z', '2026-03-02T00:00:00.000Z']
   /** Records a restore as the command does if it cannot read the replaced ledger: without knowing the lost checkpoint. */
   const recordRestore = async (store: EventStore, recordedAt: string): Promise<void> => {
     const head = await computeExpectedRoot(store)
@@ -217,15 +218,38 @@ describe('signers whose store was rolled back', () => {
   }
 
   it('sign the restored log if it already has a restore record, even if the Merkle tree still has the lost events', async () => {
-    const { store, now, first, rollBack } = await prepareRollback()
+    const { store, first, rollBack } = await prepareRollback()
     await rollBack()
-    await recordRestore(store, now())
+    await recordRestore(store, laterTime)
     // Another job notices the restore before the signer does.
     await store.logReplacements!.check()
 
     const { size, root } = await first.checkpointNow()
 
     expect({ size, root }).toEqual(await computeExpectedRoot(store))
+  })
+
+  it('resume after a second restore of the same backup, whose record repeats the number of the first', async () => {
+    const { store, first, rollBack } = await prepareRollback()
+    await recordRestore(store, earlierTime)
+    await appendToStreams(store, 'room-c')
+    await first.checkpointNow()
+    await rollBack()
+    await recordRestore(store, laterTime)
+
+    const { size, root } = await first.checkpointNow()
+
+    expect({ size, root }).toEqual(await computeExpectedRoot(store))
+  })
+
+  it('stop if the rollback brings back only an earlier restore record', async () => {
+    const { store, first, rollBack } = await prepareRollback()
+    await recordRestore(store, laterTime)
+    await first.checkpointNow()
+    await rollBack()
+    await recordRestore(store, earlierTime)
+
+    expect(await captureSigningError(first)).toMatchObject({ kind: 'inconsistent' })
   })
 
   it('both stop, even if the one that never saw the lost checkpoint has signed a longer log', async () => {
