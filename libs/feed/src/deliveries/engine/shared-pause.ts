@@ -51,14 +51,19 @@ export class DeliveryPauseController {
     }
   }
 
-  /** Pauses deliveries, waits for in-flight requests to finish, and then runs the task. */
-  async run(task: () => Promise<void>): Promise<void> {
+  /**
+   * Pauses deliveries while the task runs.
+   * @param options.waitsForRequests Whether the in-flight requests must finish before the task begins.
+   */
+  async run(task: () => Promise<unknown>, { waitsForRequests = true }: { readonly waitsForRequests?: boolean } = {}): Promise<void> {
     this.#tasks += 1
     try {
       if (this.#tasks === 1) {
         this.#suspended = this.#deliveries.suspend()
       }
-      await this.#suspended
+      if (waitsForRequests) {
+        await this.#suspended
+      }
       await task()
     } finally {
       this.#tasks -= 1

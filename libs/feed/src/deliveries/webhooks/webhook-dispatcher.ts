@@ -188,7 +188,7 @@ export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
   /** Starts and stops delivery loops so that they match the registered webhooks. */
   const syncLoops = async (): Promise<void> => {
     mayHaveActiveWebhooks = true
-    if (state !== 'started' || pause.isActive || pauseWithoutDraining.isActive) {
+    if (state !== 'started' || pause.isActive) {
       return
     }
     const generationAtStart = generation
@@ -251,7 +251,6 @@ export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
     }
   }
   const pause = new DeliveryPauseController({ suspend: stopLoops, resume: sync })
-  const pauseWithoutDraining = new DeliveryPauseController({ suspend: async () => void stopLoops(), resume: sync })
   return {
     /** @param lossCheck Runs before a webhook begins to deliver. */
     start: (lossCheck?: () => Promise<void>): void => {
@@ -270,7 +269,7 @@ export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
      */
     pauseDuring: (task: () => Promise<void>): Promise<void> => pause.run(task),
     /** Starts no delivery until the promise resolves. Each webhook then waits only for its own requests in flight. */
-    pauseUntil: (ready: Promise<unknown>): Promise<void> => pauseWithoutDraining.run(async () => void (await ready)),
+    pauseUntil: (ready: Promise<unknown>): Promise<void> => pause.run(() => ready, { waitsForRequests: false }),
     pauseLanes: (filter: LaneFilter | undefined): void => pause.pauseLanes(filter),
     /** Sends a test event to check that the receiver is reachable and accepts the signature. The event is not recorded in the ledger. */
     sendTestEvent: async (registration: ConsumerRegistration): Promise<DeliveryAttempt> => {
