@@ -99,8 +99,8 @@ export class LifecycleService {
       this.gateway.intake.start(this.receiver)
       await withTimeout(startupDrainTimeoutMs, () => this.gateway.intake.flush()).catch(() => undefined)
 
-      // 5. Log the API keys, and then accept all requests.
-      await this.keyChanges.recordNow()
+      // 5. Log the API keys, and then accept all requests. The order matters, because a request can start the webhooks.
+      await this.keyChanges.watch((logged) => this.deliveries.pauseWebhooksUntil(logged))
       const url = await http.listen()
       this.publicUrl.setListeningUrl(url)
       await this.coverage.start()
@@ -117,7 +117,7 @@ export class LifecycleService {
       this.clockMonitor.start()
       this.checkpointSigner.start()
       this.deliveries.start(() => this.retention.waitForLossCheck())
-      this.keyChanges.start((logged) => this.deliveries.pauseWebhooksUntil(logged))
+      this.keyChanges.start()
 
       this.logger.info({ url, store: store.engine }, `listening on ${url}, store ${store.engine}`)
       return url

@@ -159,4 +159,22 @@ describe('a webhook whose key loses its access', () => {
     await expect.poll(() => hasLaterEvent('after-step-2')).toBe(true)
     expect(hasLaterEvent('created-by-trimmed')).toBe(false)
   })
+
+  it('gets no later event if its key was removed before a startup that cannot log the keys', async () => {
+    const env = { ...buildTestSettings(world.directory, world.sandbox.url), ...world.store.env }
+    const hasLaterEvent = (name: string) =>
+      receiver.deliveries.some(({ url, body }) => url.endsWith(`/${name}`) && body.includes('after-startup'))
+    const record = vi.spyOn(KeyChangeLog.prototype, 'record').mockRejectedValue(new StoreUnavailableError('The store is down'))
+    onTestFinished(() => record.mockRestore())
+    await world.restart({}, () => callProgram(['keys', 'remove', 'rotated'], env, world.directory))
+
+    await sendCallbacks(world, buildCreateCallback('after-startup', 'anna', Date.now()))
+    // A write starts the webhooks without waiting for the periodic sync.
+    await create('steady', 'while-unlogged')
+    record.mockRestore()
+
+    await expect.poll(() => getWebhook('created-by-rotated')).toMatchObject({ state: 'paused', removedKeys: ['rotated'] })
+    await expect.poll(() => hasLaterEvent('after-step-2')).toBe(true)
+    expect(hasLaterEvent('created-by-rotated')).toBe(false)
+  })
 })

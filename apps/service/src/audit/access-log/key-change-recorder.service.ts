@@ -42,14 +42,23 @@ export class KeyChangeRecorder {
     await this.flush().catch((error: Error) => this.reportError(error))
   }
 
-  /** @param onReload Called at each reload of the file, with a promise that resolves once that version is logged. */
-  start(onReload: (logged: Promise<unknown>) => void): void {
-    this.stopListening = this.apiKeys?.onReload(() => {
+  /**
+   * Records the keys that were loaded at startup, and each later version. It resolves after the first attempt, even if that fails.
+   * @param onVersion Called for each version, with a promise that resolves once that version is logged.
+   */
+  async watch(onVersion: (logged: Promise<unknown>) => void): Promise<void> {
+    const recordVersion = (): Promise<void> => {
       // A flush that is already running must include this version before it emits the event.
       this.queueNewVersions()
-      onReload(once(this.events, 'logged'))
-      void this.recordNow()
-    })
+      onVersion(once(this.events, 'logged'))
+      return this.recordNow()
+    }
+    this.stopListening = this.apiKeys?.onReload(() => void recordVersion())
+    await recordVersion()
+  }
+
+  /** Starts retrying the versions that could not be logged, and watching for a restore. */
+  start(): void {
     this.task.start()
   }
 
@@ -91,6 +100,6 @@ export class KeyChangeRecorder {
   }
 
   private reportError({ message }: Error): void {
-    this.logger.warn({ context: 'audit' }, `The API keys are not in the access log yet: ${message}`)
+    this.logger.warn({ context: 'audit' }, `The API keys are not in the access log yet, so webhooks may have to wait: ${message}`)
   }
 }
