@@ -2,7 +2,7 @@ import { EventEmitter, once } from 'node:events'
 import { Inject, Injectable } from '@nestjs/common'
 import { msUntilNextSecond, Mutex, PeriodicTask } from '#async'
 import type { AccessLog } from '#ledger'
-import { LOGGER, type ApiKeys, type Logger } from '#platform'
+import { LOGGER, type ApiKeys, type ApiKeySummary, type Logger } from '#platform'
 import type { EventStore } from '#store'
 import { API_KEYS, EVENT_STORE } from '../../infrastructure/tokens.js'
 import { ACCESS_LOG } from '../tokens.js'
@@ -10,6 +10,9 @@ import { ACCESS_LOG } from '../tokens.js'
 type KeysVersion = ReturnType<ApiKeys['takeNewVersions']>[number]
 
 const retryIntervalMs = 5_000
+
+const keepsAccess = ({ id, scopes }: ApiKeySummary, keys: readonly ApiKeySummary[]): boolean =>
+  keys.some((key) => key.id === id && scopes.every((scope) => key.scopes.includes(scope)))
 
 /** Records the versions of `API_KEYS_FILE` in the access log. Revoking a key must not wait for the store, so they queue up during an outage. */
 @Injectable()
@@ -44,13 +47,19 @@ export class KeyChangeRecorder {
 
   /**
    * Records the keys that were loaded at startup, and each later version. It resolves after the first attempt, even if that fails.
-   * @param onVersion Called for each version, with a promise that resolves once that version is logged.
+   * @param onRevocation Called for each version that may take access from a key, as the first always may. Its promise resolves once that
+   * version is logged.
    */
-  async watch(onVersion: (logged: Promise<unknown>) => void): Promise<void> {
+  async watch(onRevocation: (logged: Promise<unknown>) => void): Promise<void> {
+    let previousKeys: readonly ApiKeySummary[] | undefined
     const recordVersion = (): Promise<void> => {
       // A flush that is already running must include this version before it emits the event.
       this.queueNewVersions()
-      onVersion(once(this.events, 'logged'))
+      const keys = this.apiKeys?.list() ?? []
+      if (!previousKeys?.every((key) => keepsAccess(key, keys))) {
+        onRevocation(once(this.events, 'logged'))
+      }
+      previousKeys = keys
       return this.recordNow()
     }
     this.stopListening = this.apiKeys?.onReload(() => void recordVersion())
