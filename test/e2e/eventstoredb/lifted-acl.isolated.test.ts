@@ -1,4 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest'
+import { findFilesContaining } from '../../support/checks/file-search.js'
 import { startSharedServer } from '../../support/servers/shared-server.js'
 import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
 
@@ -17,6 +18,12 @@ const setUpDeniedRoom = async (roomId: string, owner: string) => {
   return {
     server,
     listProblems,
+    erase: async (account: string): Promise<void> => {
+      const { body } = await server.world.api('post', '/v1/erasures').send({ account, reason: 'Request 12' }).expect(202)
+      await expect.poll(() => server.get(`/v1/erasures/${body.erasureId}`)).toMatchObject({ status: 'done' })
+      await server.waitForReadModels()
+      await expect.poll(listProblems).not.toEqual([])
+    },
     listRoomIds: async (path: string): Promise<string[]> => (await server.get(path)).items.map((item) => item.roomId),
     liftAcl: async (): Promise<void> => {
       await server.admin.setStreamMetadata(`room-${roomId}`, {})
@@ -35,13 +42,37 @@ it.each(['rooms', 'broadcasts'])('reports the return of a denied room to a clien
 })
 
 it('lists a room again that an erasure renamed while it was denied', async () => {
-  const { server, listProblems, listRoomIds, liftAcl } = await setUpDeniedRoom('live_erased-host', 'erased-host')
-  await server.world.api('post', '/v1/erasures').send({ account: 'erased-host', reason: 'Request 12' })
-  await expect.poll(async () => (await server.get('/v1/erasures')).items).toMatchObject([{ status: 'done' }])
-  await server.waitForReadModels()
-  await expect.poll(listProblems).not.toEqual([])
+  const { erase, listRoomIds, liftAcl } = await setUpDeniedRoom('live_erased-host', 'erased-host')
+  await erase('erased-host')
 
   await liftAcl()
 
   await expect.poll(() => listRoomIds('/v1/broadcasts')).toEqual(['newer', expect.stringMatching(/^live_(?!erased-host)/)])
+})
+
+it('reports a denied room only under its new name after an erasure', async () => {
+  const { server, erase, listProblems } = await setUpDeniedRoom('live_erased-host', 'erased-host')
+
+  await erase('erased-host')
+
+  await server.expectProblems('live_erased:1', ['access-denied'])
+  expect(await listProblems()).toMatchObject([{ stream: 'room-live_erased:1' }])
+  expect(findFilesContaining(server.world.directory, 'erased-host')).toEqual([])
+})
+
+it('keeps reporting a denied room that reuses the former name of another room', async () => {
+  const server = await startSharedServer(undefined, { RECONCILE_RATE: '0' })
+  onTestFinished(() => server.close())
+  const recordAndErase = async (owner: string, beforeErasure = async (): Promise<unknown> => undefined): Promise<void> => {
+    const endedAt = Date.now()
+    await sendCallbacks(server.world, buildCreateCallback('live_erased-host', owner, endedAt - 1), buildDestroyCallback('live_erased-host', endedAt))
+    await beforeErasure()
+    const { body } = await server.world.api('post', '/v1/erasures').send({ account: owner, reason: 'Request 12' }).expect(202)
+    await expect.poll(() => server.get(`/v1/erasures/${body.erasureId}`)).toMatchObject({ status: 'done' })
+  }
+  await recordAndErase('erased-host')
+
+  await recordAndErase('next-host', () => server.admin.setStreamMetadata('room-live_erased-host', { acl: { readRoles: ['$admins'] } }))
+
+  await server.expectProblems('live_erased-host', ['access-denied'])
 })

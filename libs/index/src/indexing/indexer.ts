@@ -305,6 +305,12 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
       // Resume watching the streams, except those that are now empty because an erasure moved their events to a renamed stream.
       const movedAway = new Set(selectUnindexedRooms.all(JSON.stringify(watchedRooms.map(parseRoomStreamName))).map(({ value }) => value))
       watchedRooms.filter((stream) => !movedAway.has(parseRoomStreamName(stream))).forEach(watcher.watch)
+      // An ACL denies reading a stream even if it is empty, so the reads above cannot tell that its events have moved.
+      for (const stream of streams.filter(watcher.isWatched)) {
+        if (await store.isVacated?.(stream)) {
+          watcher.unwatch(stream)
+        }
+      }
     },
     writeBatch: async (events) => {
       // `store.last` returns undefined if all room streams were deleted.

@@ -134,6 +134,7 @@ export const createStreamWatcher = (db: DatabaseSync, { store, logger, reindex, 
   return {
     /** Records that a stream has changed, so that the next `refresh` reindexes its room. */
     watch,
+    unwatch,
     /** Records that a watched stream has new events. */
     noteNewEvents: (stream: string): void => {
       watch(stream)

@@ -132,6 +132,14 @@ export interface StreamRestrictions {
    * Lists the streams that match a prefix and have ever had a retention limit, an ACL, a truncation, or a soft delete.
    */
   readonly listConfiguredStreams: (prefixes: readonly string[], options?: ConfiguredStreamsOptions) => Promise<readonly string[]>
+
+  /**
+   * Returns true if a rewrite has moved all of a stream's events to another stream. Its name may then contain an erased account ID. If any
+   * events were moved, this searches the log, so that an ACL does not affect the result.
+   *
+   * @throws StoreUnavailableError
+   */
+  readonly isVacated: (stream: string) => Promise<boolean>
 }
 
 export interface ConfiguredStreamsOptions {

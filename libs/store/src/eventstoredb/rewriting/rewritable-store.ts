@@ -4,6 +4,7 @@ import { Mutex } from '#async'
 import {
   createNonRoomEvent,
   readMatchingFromLog,
+  readStreamFromLog,
   StoreUnavailableError,
   StreamAccessDeniedError,
   type RawEventStore,
@@ -47,12 +48,20 @@ export const createRewritableStore = async (store: ServerStore, logger?: Logger,
   const hasRewrites = (): boolean => loader.newestSeenPosition >= 0n
   const syncRewrites = (): Promise<bigint> => loader.sync()
 
-  /** A denial names the stream that the caller reads, because that stream is the one to read again once the ACL is corrected. */
+  /**
+   * A denial names the stream that the caller reads, because that stream is the one to read again once the ACL is corrected. The name of
+   * the server stream may also contain an erased account ID, which must not reach the service's log.
+   */
   async function* readSegment(stream: string, segment: StreamSegment, options: ReadStreamOptions): AsyncGenerator<RecordedEvent> {
     try {
       yield* store.readStream(segment.stream, options)
     } catch (error) {
-      throw error instanceof StreamAccessDeniedError ? new StreamAccessDeniedError(stream, error.message, { cause: error.cause }) : error
+      if (!(error instanceof StreamAccessDeniedError)) {
+        throw error
+      }
+      // The message ends with the name of the server stream.
+      const message = error.message.endsWith(segment.stream) ? error.message.slice(0, -segment.stream.length) + stream : error.message
+      throw new StreamAccessDeniedError(stream, message, { cause: error.cause })
     }
   }
 
@@ -168,6 +177,20 @@ export const createRewritableStore = async (store: ServerStore, logger?: Logger,
   /** Returns false if the stream's events were moved to another stream, in which case its name may contain an erased account ID. */
   const hasOwnName = (stream: string): boolean => loader.overlay.getSegments(stream).at(-1)!.first === 0
 
+  const isVacated = async (stream: string): Promise<boolean> => {
+    await loader.finishBacklog()
+    const [segment, ...laterSegments] = loader.overlay.getSegments(stream)
+    if (segment!.stream !== stream || segment!.first === 0 || laterSegments.length > 0) {
+      return false
+    }
+    for await (const { revision } of readStreamFromLog(store, stream)) {
+      if (revision >= segment!.first) {
+        return false
+      }
+    }
+    return true
+  }
+
   async function* follow(options: FollowOptions = {}): AsyncGenerator<LogBatch> {
     const { after = -1n, prefixes } = options
     if (loader.needsReload) {
@@ -204,6 +227,7 @@ export const createRewritableStore = async (store: ServerStore, logger?: Logger,
     readAll: (options = {}) => (hasRewrites() || !options.prefixes ? readAll(options) : store.readAll(options)),
     follow,
     listConfiguredStreams: async (prefixes, options) => ((await store.listConfiguredStreams?.(prefixes, options)) ?? []).filter(hasOwnName),
+    isVacated,
     last: async (prefixes) => {
       const last = await store.last(prefixes)
       return last && loader.overlay.apply(last)

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { describe, expect, it, vi } from 'vitest'
-import type { EventStore, LogBatch, RecordedEvent, EventReplacement } from '#store'
+import { StreamAccessDeniedError, type EventStore, type LogBatch, type RecordedEvent, type EventReplacement } from '#store'
 import { describeEventStoreConformance } from '../../port/conformance.js'
 import { createMemoryStore } from '../../support/memory-store.js'
 import { appendOk, collect, numberedEvent, numberedEvents, getEventNumbers } from '../../support/store-fixture.js'
@@ -38,6 +38,21 @@ it('skips a long run of expired events in a few reads', async () => {
 
   expect(await collect(store.readAll({ prefixes: ['room-'], limit: 1 }))).toMatchObject([{ stream: 'room-new' }])
   expect(readAll.mock.calls.length).toBeLessThan(10)
+})
+
+it('reports a denial of moved events without their former stream name', async () => {
+  const server = createMemoryStore()
+  const { store } = await createRewritableStore(server)
+  await appendOk(store, 'room-ann', numberedEvents(1))
+  await anonymizeStream(store, 'room-ann')
+  vi.spyOn(server, 'readStream').mockImplementation((stream) => {
+    throw new StreamAccessDeniedError(stream, `Access was denied for the stream ${stream}`)
+  })
+
+  await expect(collect(store.readStream('room-nobody'))).rejects.toMatchObject({
+    deniedStream: 'room-nobody',
+    message: 'Access was denied for the stream room-nobody',
+  })
 })
 
 describe('rewriting events on EventStoreDB', () => {
