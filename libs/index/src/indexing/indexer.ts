@@ -234,12 +234,17 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
     builder.cache(write(folded, correctClockSkew(events), events.at(-1)))
   }
 
+  /** Makes a poll with `recordedSince` return all broadcasts of the stream's room, although no new event has changed them. */
+  const reportBroadcastsToPollers = (stream: string, recordedAt: string): void =>
+    broadcasts.raiseRecordedAt(getRoomIdOfStream(stream)!, new Date(0).toISOString(), recordedAt)
+
   const reindex = async (stream: string): Promise<void> => {
     if (stream === accessLogStream) {
       await loggedWrites.reload(indexedUpTo)
     }
     if (isOnAirStream(stream)) {
       await onAirWriter.reload(stream, indexedUpTo)
+      inTransaction(db, () => reportBroadcastsToPollers(stream, newestRecordedAt))
     }
     if (!isRoomStream(stream)) {
       return
@@ -253,7 +258,7 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
       // Advance `recordedAt` even if the room has no new event, so that clients that poll with `recordedSince` see the change.
       const recordedAt = maxTimestamp(room.recordedAt, newestRecordedAt)
       writeRooms([{ ...room, recordedAt }])
-      broadcasts.raiseRecordedAt(room.roomId, new Date(0).toISOString(), recordedAt)
+      reportBroadcastsToPollers(stream, recordedAt)
     })
     builder.evict(stream)
   }
