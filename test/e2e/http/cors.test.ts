@@ -54,6 +54,7 @@ describe('a dashboard on another origin', () => {
         'location',
         'retry-after',
         'ledger-position',
+        'ledger-version',
         'x-request-id',
         'preference-applied',
       ])

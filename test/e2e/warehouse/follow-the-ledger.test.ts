@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { cpSync, rmSync } from 'node:fs'
+import type { IncomingHttpHeaders } from 'node:http'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
@@ -22,7 +23,7 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'sync through changes of th
     const ledger = await startRestorableWorld()
     const warehouse = await openWarehouse(postgres)
     onTestFinished(warehouse[Symbol.asyncDispose])
-    const syncAndCompare = async (beforeResponse = (_url: URL, _body: Buffer): unknown => undefined) => {
+    const syncAndCompare = async (beforeResponse: Parameters<typeof startRequestHook>[1] = () => undefined) => {
       using hook = await startRequestHook(ledger.world.url, beforeResponse)
       await warehouse.sync({ url: hook.url, secret: ledger.world.secret })
       const tables = await warehouse.readTables()
@@ -97,19 +98,53 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'sync through changes of th
     expect(await syncAndCompare()).not.toContain('unique')
   })
 
-  it('replaces the rows of a run in which an instance of another version also responded', async () => {
-    const { warehouse, recordOldBroadcast, syncAndCompare } = await setUp()
+  it('copies no row from an instance of another version, even if every status comes from the same version', async () => {
+    const { recordOldBroadcast, syncAndCompare } = await setUp()
     await recordOldBroadcast('hall', 'anna', 'ben')
+    const requestedUrls = new Set<string>()
+
+    const tables = await syncAndCompare(({ pathname, href }, body, headers) => {
+      if (pathname !== '/v1/events/status' && !requestedUrls.has(href) && body.includes('"anna"')) {
+        requestedUrls.add(href)
+        delete headers['ledger-version']
+        body.write('"olga"', body.indexOf('"anna"'))
+      }
+    })
+
+    expect(tables).not.toContain('olga')
+    expect([...requestedUrls].join()).toContain('/history')
+  })
+
+  it.each([
+    [
+      'its header',
+      (path: string, _body: Buffer, headers: IncomingHttpHeaders) => path.endsWith('/history') && delete headers['ledger-version'],
+    ],
+    [
+      'only its status',
+      (_path: string, body: Buffer, _headers: IncomingHttpHeaders, previousPath: string) =>
+        previousPath.endsWith('/history') && body.includes('"ledgerId"') && body.write('"version":"X', body.indexOf('"version":"')),
+    ],
+  ])('stores no history while another version responds and %s shows that, and then continues', async (_name, imitateOtherVersion) => {
+    const { world, warehouse, recordOldBroadcast } = await setUp()
+    await recordOldBroadcast('hall', 'anna', 'ben')
+    let isUpgrading = true
     let previousPath = ''
-    await syncAndCompare(({ pathname }, body) => {
-      if (previousPath.endsWith('/history') && body.includes('"ledgerId"')) {
-        body.write('"version":"X', body.indexOf('"version":"'))
+    using hook = await startRequestHook(world.url, ({ pathname }, body, headers) => {
+      if (isUpgrading) {
+        imitateOtherVersion(pathname, body, headers, previousPath)
       }
       previousPath = pathname
     })
-    await warehouse.query(`UPDATE room_history SET attribution = 'unique'`)
 
-    expect(await syncAndCompare()).not.toContain('unique')
+    const program = warehouse.start({ url: hook.url, secret: world.secret })
+    onTestFinished(() => program.kill('SIGKILL'))
+
+    await expect.poll(() => program.output()).toMatch(/two versions|up to date/)
+    expect(await warehouse.query('SELECT FROM room_history')).toEqual([])
+    isUpgrading = false
+    expect(await program.ended).toMatchObject({ code: 0 })
+    expect(await warehouse.readTables()).toEqual(await readExpectedTables(world))
   })
 
   it('reads only the affected rooms again after an erasure', async () => {

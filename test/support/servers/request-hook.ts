@@ -1,17 +1,20 @@
 import { once } from 'node:events'
-import { createServer, request } from 'node:http'
+import { createServer, request, type IncomingHttpHeaders } from 'node:http'
 
 /**
  * Starts a proxy that calls `beforeResponse` once the service has responded to a request, and holds the response until it returns. The
- * hook can overwrite bytes of the body.
+ * hook can overwrite bytes of the body, and change the headers.
  */
-export const startRequestHook = async (serviceUrl: string, beforeResponse: (url: URL, body: Buffer) => unknown) => {
+export const startRequestHook = async (
+  serviceUrl: string,
+  beforeResponse: (url: URL, body: Buffer, headers: IncomingHttpHeaders) => unknown,
+) => {
   const server = createServer(async (incoming, outgoing) => {
     const url = new URL(incoming.url!, serviceUrl)
     try {
       const [response] = await once(request(url, { headers: incoming.headers, agent: false }).end(), 'response')
       const body = Buffer.concat(await response.toArray())
-      await beforeResponse(url, body)
+      await beforeResponse(url, body, response.headers)
       outgoing.writeHead(response.statusCode, response.headers).end(body)
     } catch {
       outgoing.destroy()

@@ -9,7 +9,7 @@ import type { LedgerSource, ListFilter } from './ledger-source.js'
 import { beginningOfTime, startPosition, type Poll, type SyncPosition } from './position.js'
 import { assertSameLedger } from './prepare-schema.js'
 import { RoomLogs, type ChangedRoom } from './room-logs.js'
-import { getProblemType, isRoomDenied } from './sync-error.js'
+import { createOtherVersionError, getProblemType, isRoomDenied } from './sync-error.js'
 import { getEventVersion, Tables } from './tables.js'
 
 /** The IDs of this many rooms fit in any proxy's limit for a URL. */
@@ -17,8 +17,6 @@ const staleRoomsPerTransaction = 20
 const changedRoomsPerTransaction = 200
 /** Each room's history takes a request of its own. */
 const concurrentRooms = 8
-/** Stored as the version once two versions have responded in one pass. No instance has it, so the next pass reads the rows again. */
-const mixedVersions = 'mixed'
 
 export interface CopierDeps {
   readonly source: LedgerSource
@@ -58,6 +56,7 @@ export class Copier {
 
   /** Brings the tables up to date. */
   async catchUp(): Promise<Omissions> {
+    using _versionPin = this.#deps.source.pinVersion()
     for (;;) {
       try {
         await this.#applyStatus()
@@ -281,14 +280,16 @@ export class Copier {
 
   async #commit(change: Partial<SyncPosition>, write?: () => Promise<void>): Promise<void> {
     const position = { ...this.#position, ...change }
-    await this.#deps.lease.commit(async () => {
+    await this.#deps.lease.commit(position, async () => {
       await write?.()
       const status = await this.#deps.source.readStatus()
-      // During a rolling upgrade, the version depends on the instance that responds. Starting over now might never end.
-      if (!isDeepStrictEqual({ ...position.status, version: status.version }, status)) {
+      // This matters only if a proxy removes the header that names the version of each response.
+      if (status.version !== position.status.version) {
+        throw createOtherVersionError()
+      }
+      if (!isDeepStrictEqual(position.status, status)) {
         throw new LedgerChangedError()
       }
-      return status.version === position.status.version ? position : { ...position, status: { ...status, version: mixedVersions } }
     })
   }
 }

@@ -13,6 +13,7 @@ import { getErrorCode } from '../common/run-command.js'
 import { assertValidProxySettings, parseUrlOption, readSecret } from '../common/service-client.js'
 import type { ChangedRoom, HistoryRow } from './room-logs.js'
 import { isRoomDenied, SyncError } from './sync-error.js'
+import { VersionFilter } from './version-filter.js'
 
 const types = [...roomEventTypes, ...onAirEventTypes]
 const limit = 500
@@ -41,6 +42,7 @@ export class LedgerSource {
   readonly #keyFile: string
   readonly #client: LedgerClient
   readonly #stopSignal: AbortSignal
+  readonly #versionFilter = new VersionFilter()
 
   /** @throws UserError if the URL or the key file is invalid */
   constructor(service: string, keyFile: string, stopSignal: AbortSignal) {
@@ -49,8 +51,13 @@ export class LedgerSource {
     this.#stopSignal = stopSignal
     assertValidProxySettings()
     // Redirects are not followed, so that the key never reaches another URL.
-    const send = (request: Request): Promise<Response> => fetch(request, { redirect: 'manual' })
+    const send = (request: Request): Promise<Response> => this.#versionFilter.send(() => fetch(request, { redirect: 'manual' }))
     this.#client = createLedgerClient({ url: this.#url, apiKey: readSecret(['--key-file', keyFile]), fetch: send })
+  }
+
+  /** Until the result is disposed, all responses come from one version of the service. */
+  pinVersion(): Disposable {
+    return this.#versionFilter.pin()
   }
 
   /** Checks the URL and both scopes, and returns the ledger's ID. */

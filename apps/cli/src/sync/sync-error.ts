@@ -21,3 +21,6 @@ export const isRoomDenied = (failure: unknown): boolean => getProblemType(failur
 
 export const createAlreadyRunningError = (schema: string): SyncError =>
   new SyncError(`--schema: another room-ledger sync is already running for the schema ${schema}.`, { isTemporary: true })
+
+export const createOtherVersionError = (): SyncError =>
+  new SyncError('--service: instances of two versions have responded. If an upgrade is in progress, finish it.', { isTemporary: true })

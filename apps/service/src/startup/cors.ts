@@ -9,5 +9,5 @@ export const corsOptions = (origins: readonly string[]) => ({
   // In seconds. By default, a browser repeats the preflight of a polled URL every 5 s.
   maxAge: 600,
   methods: ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE'],
-  exposedHeaders: ['ETag', 'Location', 'Retry-After', 'Ledger-Position', 'X-Request-Id', 'Preference-Applied'],
+  exposedHeaders: ['ETag', 'Location', 'Retry-After', 'Ledger-Position', 'Ledger-Version', 'X-Request-Id', 'Preference-Applied'],
 })

@@ -23,6 +23,7 @@ import { AccessRecorder } from '../audit/access-log/access-recorder.service.js'
 import { CREDENTIAL_RESOLVER, SESSION_MANAGER } from '../auth/tokens.js'
 import { CallbackAuth } from '../callbacks/callback-auth.js'
 import { consoleDirectory, readApiDocument } from '../common/package-files.js'
+import { sendVersionHeader } from '../common/version-header.js'
 import { enforceCompleteness } from '../completeness/enforce-completeness.js'
 import { QueryGate } from '../completeness/query-gate.js'
 import { rejectStalledReads } from '../completeness/reject-stalled-reads.js'
@@ -68,6 +69,7 @@ export const createApp = async (options: Omit<InfrastructureOptions, 'clock'>, p
   const gate = new QueryGate(app.get(ErasureSync), app.get(ReadConsistencyService))
   rejectStalledReads(fastify, app.get(ErasureSync))
   installAuthentication(app, settings, gate)
+  sendVersionHeader(fastify)
   enforceCompleteness(fastify, {
     readConsistency: app.get(ReadConsistencyService),
     gate,
