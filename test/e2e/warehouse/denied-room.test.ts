@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
-import { openWarehouse, syncAndReadTables } from '../../support/checks/warehouse.js'
+import { openWarehouse, readExpectedTables, syncAndReadTables } from '../../support/checks/warehouse.js'
 import { withRequiredPrograms } from '../../support/runner/required-programs.js'
 import { startPostgres, type Postgres } from '../../support/servers/postgres.js'
+import { startRequestHook } from '../../support/servers/request-hook.js'
 import { startSharedServer } from '../../support/servers/shared-server.js'
 import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
 import { createRoomSteps } from '../../support/steps/room-steps.js'
@@ -63,6 +64,26 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'sync, while an ACL denies 
     expect(await warehouse.sync(world)).not.toContain('incomplete')
     await expectSyncedTables()
     expect(await warehouse.query(`SELECT FROM rooms JOIN operations USING (room_id) WHERE room_id = 'locked'`)).toHaveLength(1)
+  })
+
+  it.each([
+    ['a new room', false],
+    ['a room that it has copied before', true],
+  ])('copies %s in the run during which its ACL is corrected', async (_name, isCopied) => {
+    const { world, warehouse, deny, allow, recordBroadcast } = await setUp()
+    await sendCallbacks(world, buildCreateCallback('locked', 'anna', Date.now() - 120_000))
+    if (isCopied) {
+      await warehouse.sync(world)
+    }
+    await sendCallbacks(world, buildDestroyCallback('locked', Date.now() - 90_000))
+    await recordBroadcast('open', 'ben')
+    await deny('locked')
+    using hook = await startRequestHook(world.url, ({ pathname }) => pathname === '/v1/broadcasts' && allow('locked'))
+
+    const output = await warehouse.sync({ url: hook.url, secret: world.secret })
+
+    expect(await warehouse.readTables()).toEqual(await readExpectedTables(world))
+    expect(output).not.toContain('incomplete')
   })
 
   it('with --follow, warns once, and copies the room without a new event', async () => {

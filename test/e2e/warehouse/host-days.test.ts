@@ -113,6 +113,10 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'host_days', () => {
     )
   })
 
+  it('reports no room as denied, although many callbacks are lost', async () => {
+    expect(await warehouse.sync(world)).not.toContain('incomplete')
+  })
+
   it('clears the marks of a gap that has shrunk, and marks nothing for a brief restart', async () => {
     await warehouse.query(`UPDATE coverage_gaps SET "from" = '2025-01-01', "to" = NULL; UPDATE broadcasts SET overlaps_gap = true`)
 

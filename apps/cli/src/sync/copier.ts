@@ -64,10 +64,12 @@ export class Copier {
         await this.#copyFeed()
         const inboxBacklog = await this.#beginPoll()
         await this.#finishPoll()
-        await this.#markReadableRoomsStale()
         // New rooms come first, so that the tables are never empty even if all the old rooms are gone.
         await this.#reloadStaleRooms()
         await this.#copyChangedLogs()
+        // This comes last, so that it also covers a room whose ACL was corrected during this pass.
+        await this.#markReadableRoomsStale()
+        await this.#reloadStaleRooms()
         await this.#commit({}, async () => {
           await this.#tables.replaceCoverage(await this.#deps.source.readCoverage())
           await this.#tables.markUpToDate()
@@ -193,10 +195,8 @@ export class Copier {
       await this.#tables.replaceBroadcasts(items)
     }
     await this.#logs.markWhollyChanged(roomIds)
-    const formerlyDenied = await this.#tables.takeDeniedRooms(roomIds)
+    await this.#tables.unmarkDeniedRooms(roomIds)
     await this.#copyLogs(await this.#logs.takeChanged({ roomIds }))
-    // After an ACL is corrected, a room's history can be readable before the service lists the room again.
-    await this.#tables.markRoomsDenied(await this.#tables.selectUnlistedRooms(formerlyDenied))
   }
 
   #copyChangedLogs(): Promise<void> {
@@ -232,7 +232,9 @@ export class Copier {
     for await (const operations of readAhead(readInRounds(rooms.map((room) => endIfDenied(room, source.readOperations(room)))))) {
       await this.#logs.addOperations(operations)
     }
-    await this.#tables.markRoomsDenied([...deniedRoomIds])
+    // A history can be readable although the room was still denied when the lists were read.
+    const unlistedRoomIds = await this.#tables.selectUnlistedRooms(rooms.map(({ roomId }) => roomId))
+    await this.#tables.markRoomsDenied([...deniedRoomIds, ...unlistedRoomIds])
   }
 
   /** Writes only the differences, because retention makes a long-lived room stale every day. */

@@ -116,7 +116,7 @@ class SyncRun {
     printError(
       count === 0
         ? 'The tables are no longer incomplete because of an ACL.'
-        : `The tables are incomplete for ${formatCount(count, 'room')} that the service may not read. Correct the ACL of each stream that room-ledger doctor names. The next pass then copies the missing rows.`,
+        : `The tables are incomplete for ${formatCount(count, 'room')} that the service may not read. Correct the ACL of each stream that room-ledger doctor or GET /v1/status names. The next pass then copies the missing rows.`,
     )
   }
 

@@ -147,16 +147,26 @@ export class Tables {
     )
   }
 
-  /** Unmarks the rooms, and returns those that were marked as denied. */
-  async takeDeniedRooms(roomIds: readonly string[]): Promise<string[]> {
-    const sql = 'DELETE FROM sync_denied_rooms WHERE room_id = ANY ($1) RETURNING room_id'
-    return (await this.#database.query<{ room_id: string }>(sql, roomIds)).map((row) => row.room_id)
+  async unmarkDeniedRooms(roomIds: readonly string[]): Promise<void> {
+    await this.#database.query('DELETE FROM sync_denied_rooms WHERE room_id = ANY ($1)', roomIds)
   }
 
-  /** Returns the rooms that have a history, but no row in `rooms`. */
+  /**
+   * Returns the rooms whose latest fact is missing from `rooms` or `broadcasts`. Only the facts in `events` count, because those were read
+   * before the lists.
+   */
   async selectUnlistedRooms(roomIds: readonly string[]): Promise<string[]> {
-    const sql = 'SELECT room_id FROM room_history WHERE room_id = ANY ($1) EXCEPT SELECT room_id FROM rooms WHERE room_id = ANY ($1)'
-    return (await this.#database.query<{ room_id: string }>(sql, roomIds)).map((row) => row.room_id)
+    const rows = await this.#database.query<{ room_id: string }>(
+      `SELECT room_id FROM unnest($1::text[]) AS room (room_id), LATERAL (
+         SELECT revision, life FROM room_history AS entry
+         WHERE entry.room_id = room.room_id AND life > 0 AND EXISTS (SELECT FROM events WHERE id = entry.event_id COLLATE "C")
+         ORDER BY revision DESC LIMIT 1
+       ) AS latest
+       WHERE NOT EXISTS (SELECT FROM rooms WHERE rooms.room_id = room.room_id AND rooms.revision >= latest.revision)
+         OR NOT EXISTS (SELECT FROM broadcasts WHERE broadcasts.room_id = room.room_id AND broadcasts.life = latest.life)`,
+      roomIds,
+    )
+    return rows.map((row) => row.room_id)
   }
 
   async listDeniedRooms(): Promise<string[]> {
