@@ -174,6 +174,18 @@ describe('a takedown during an outage', () => {
     await expectFound('successor', 'brief')
   })
 
+  it('is found for a former owner without known time, who still has no row in the pay statement', async () => {
+    const steps = await open('untimed', 'untimed_host')
+    await steps.setFaults({ drop: 1 })
+    await steps.actAtVendor('transferOwner', 'untimed', { account: 'untimed_host', newOwner: 'staff_member' })
+    await steps.reconcile('untimed').expect(200)
+    await steps.destroy('untimed').query({ reason: 'Fraud' })
+
+    await expectFound('untimed_host', 'untimed')
+    expect(await list('/v1/broadcasts?owner=untimed_host')).toMatchObject([{ ownerSeconds: 0, ownerHasTotals: false }])
+    expect(await list('/v1/broadcasts/summary?by=owner-day&owner=untimed_host')).toEqual([])
+  })
+
   it('is found if another host reopens the room before the check', async () => {
     const steps = await open('reopened', 'first_host')
     await steps.setFaults({ drop: 1 })

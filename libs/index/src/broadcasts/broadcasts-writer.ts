@@ -20,7 +20,7 @@ import type { RoomChange } from '../common/room-change.js'
 /**
  * Writes the broadcast tables. A room has one broadcast for each time it was created. Every change inserts a new row into
  * `broadcast_figures`, so that a reader can load only the rows that have changed since its last read. Call `write` after the
- * room's view and actions are written.
+ * room's view, ownerships, and actions are written.
  */
 export const createBroadcastsWriter = (db: DatabaseSync) => {
   // A new broadcast reuses the number of a deleted one. Otherwise, the reader's arrays would grow whenever retention rewrites a room.
@@ -52,6 +52,11 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
     'SELECT latest_ms FROM broadcasts JOIN broadcast_figures ON broadcast = id WHERE broadcasts.room_id = ? AND broadcasts.life = ?',
   )
   const selectRoomRecordedAt = db.prepare('SELECT recorded_at FROM room_views WHERE room_id = ?')
+  const deleteUntimedOwners = db.prepare('DELETE FROM untimed_owners WHERE room_id = ? AND life BETWEEN ? AND ?')
+  const insertUntimedOwners = db.prepare(
+    `INSERT OR IGNORE INTO untimed_owners SELECT room_id, life, account FROM ownerships
+     WHERE room_id = ? AND life = ? AND account NOT IN (SELECT value FROM json_each(?))`,
+  )
   const onAirEvents = createOnAirEventTable(db)
   const replayer = createOnAirReplayer(db, onAirEvents)
 
@@ -126,10 +131,19 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
     replaceFigures.run(roomId, life, ...Object.values(figures))
   }
 
+  /** Stores the accounts of the owner trail that have no known time as owner. The list's `owner` filter finds them, and no total counts them. */
+  const writeUntimedOwners = (broadcast: StoredBroadcast): void => {
+    const { roomId, life } = broadcast
+    const timedOwners = new Set(getKnownOwnerPeriods(broadcast).flatMap(({ account }) => account ?? []))
+    deleteUntimedOwners.run(roomId, life, life)
+    insertUntimedOwners.run(roomId, life, JSON.stringify([...timedOwners]))
+  }
+
   /** Keeps the room's first `life` broadcasts and removes the rest. By default, removes all of them. */
   const remove = (roomId: string, life = 0): void => {
     markFiguresDeleted.run(roomId, life)
     deleteBroadcasts.run(roomId, life)
+    deleteUntimedOwners.run(roomId, life + 1, Infinity)
     replayer.remove(roomId, life)
   }
 
@@ -177,6 +191,7 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
       const rows = buildBroadcasts(roomId, state)
       for (const row of rows) {
         write(row)
+        writeUntimedOwners(row)
       }
       const lastLife = rows.at(-1)?.life ?? 0
       if (lastLife < (previous?.life?.life ?? 0)) {

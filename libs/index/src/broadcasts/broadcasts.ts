@@ -19,7 +19,7 @@ export interface BroadcastFilter extends EndingFilter {
   readonly from?: string | undefined
   /** Matches broadcasts that started before this time. */
   readonly to?: string | undefined
-  /** Matches broadcasts that this account owned at any point. */
+  /** Matches broadcasts that this account owned at any point, even if its time as owner is unknown. */
   readonly owner?: AnyOf | undefined
   readonly roomId?: AnyOf | undefined
   readonly cause?: string | undefined
@@ -39,6 +39,7 @@ export const createBroadcastReader = (db: DatabaseSync) => {
   const figures = createBroadcastColumns(db)
   const startTotals = createTotalsCalculator(figures)
   const selectView = db.prepare(`SELECT ${broadcastViewColumns} FROM broadcasts WHERE id = ?`)
+  const selectByUntimedOwner = db.prepare('SELECT id FROM untimed_owners JOIN broadcasts USING (room_id, life) WHERE account = ?')
   const loadChanges = (): void => {
     while (figures.loadNextBatch()) {
       // The loop body is empty because the call in the condition loads the next batch.
@@ -70,7 +71,9 @@ export const createBroadcastReader = (db: DatabaseSync) => {
         valueOf(broadcast) - Number(value) || compareStrings(roomIdOf(broadcast), roomId!) || life[broadcast]! - Number(lifeNumber),
       ) > 0
 
-    const matches = createMatcher(figures, filter, now)
+    const owners = filter.owner === undefined ? undefined : [filter.owner].flat()
+    const untimedBroadcasts = new Set(owners?.flatMap((owner) => selectByUntimedOwner.all(owner).map(({ id }) => Number(id))))
+    const matches = createMatcher(figures, filter, untimedBroadcasts, now)
     const range = toRange(filter)
     const scannedRange = getEndingRange(filter) ?? range
     const candidates = scannedRange && figures.findCandidates(scannedRange.from, scannedRange.to)
@@ -104,7 +107,6 @@ export const createBroadcastReader = (db: DatabaseSync) => {
     const page = results.slice(0, limit)
     const end = page.at(-1)
     const mergedGaps = mergeIntervals(gaps)
-    const owners = filter.owner === undefined ? undefined : [filter.owner].flat()
     return {
       items: page.map((broadcast) => toBroadcastView(parseBroadcast(selectView.get(broadcast)!), now, range, mergedGaps, owners)),
       nextCursor: end !== undefined && results.length > limit ? encodePageCursor(listName, [valueOf(end), roomIdOf(end), life[end]]) : null,
@@ -163,8 +165,16 @@ const toRange = ({ from, to }: BroadcastFilter): Interval | undefined => {
   return { from: from === undefined ? -Infinity : Date.parse(from), to: to === undefined ? Infinity : Date.parse(to) }
 }
 
-/** Creates a predicate that tests a broadcast against the filter. */
-const createMatcher = (figures: BroadcastColumns, filter: BroadcastFilter, now: number): ((broadcast: number) => boolean) => {
+/**
+ * Creates a predicate that tests a broadcast against the filter.
+ * @param untimedBroadcasts The broadcasts that one of the filter's owners has owned without any known time.
+ */
+const createMatcher = (
+  figures: BroadcastColumns,
+  filter: BroadcastFilter,
+  untimedBroadcasts: ReadonlySet<number>,
+  now: number,
+): ((broadcast: number) => boolean) => {
   const { columns, findStringIds, ownersOf } = figures
   const matchesEnding = createEndingMatcher(figures, filter)
   const { life, room, earliest, latest, leader, isShared, cause, recorded } = columns
@@ -173,6 +183,8 @@ const createMatcher = (figures: BroadcastColumns, filter: BroadcastFilter, now: 
     return Math.max(0, end - columns.from[broadcast]!) / 1000
   }
   const { minSeconds } = filter
+  // This spares most scans a lookup for each broadcast.
+  const hasUntimedBroadcasts = untimedBroadcasts.size > 0
   // A time that the filter omits becomes NaN. Every comparison with NaN is false, so the negated comparisons below match every broadcast.
   const [from, to, since] = [filter.from, filter.to, filter.recordedSince].map((time) => (time === undefined ? NaN : Date.parse(time)))
   const [roomIds, owners, causes] = [filter.roomId, filter.owner, filter.cause].map(findStringIds)
@@ -188,5 +200,6 @@ const createMatcher = (figures: BroadcastColumns, filter: BroadcastFilter, now: 
     (causes === undefined || causes.has(cause[broadcast]!)) &&
     (owners === undefined ||
       owners.has(leader[broadcast]!) ||
+      (hasUntimedBroadcasts && untimedBroadcasts.has(broadcast)) ||
       (isShared[broadcast] === 1 && ownersOf(broadcast)!.some(({ account }) => owners.has(account))))
 }

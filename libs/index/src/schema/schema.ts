@@ -92,6 +92,8 @@ const tables = `
     has_totals INTEGER, is_uncertain INTEGER, recorded_ms INTEGER, has_on_air_warnings INTEGER, ending TEXT, categories TEXT
   );
   CREATE INDEX deleted_broadcasts ON broadcast_figures (broadcast) WHERE life = 0;
+  CREATE TABLE untimed_owners (room_id TEXT, life INTEGER, account TEXT, PRIMARY KEY (room_id, life, account)) STRICT, WITHOUT ROWID;
+  CREATE INDEX untimed_owners_by_account ON untimed_owners (account);
   CREATE TABLE on_air_events (
     room_id TEXT, occurred_at ANY, event_id ANY, view BLOB NOT NULL, retry_key TEXT, PRIMARY KEY (room_id, occurred_at, event_id)
   ) STRICT, WITHOUT ROWID;
