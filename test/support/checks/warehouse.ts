@@ -111,6 +111,8 @@ export const openWarehouse = async ({ env }: Postgres, schema = `Ledger "${rando
   client.setTypeParser(types.builtins.INT8, Number)
   await client.connect()
   await client.query(`SET search_path = ${escapeIdentifier(schema)}`)
+  const warnings: string[] = []
+  client.on('notice', ({ severity, message }) => severity === 'WARNING' && warnings.push(message!))
   const query = async (sql: string, ...values: unknown[]) => (await client.query(sql, values)).rows
   const start = ({ url, secret }: ServiceAccess, flags: readonly string[] = [], build?: string) => {
     const keyFile = join(env.PGHOST, `${randomUUID()}.key`)
@@ -125,6 +127,8 @@ export const openWarehouse = async ({ env }: Postgres, schema = `Ledger "${rando
   }
   return {
     query,
+    /** Returns the warnings that PostgreSQL has sent since the last call. */
+    takeWarnings: (): string[] => warnings.splice(0),
     start,
     run,
     /** Returns the command's output. @throws Error if it fails */

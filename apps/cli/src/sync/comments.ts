@@ -191,6 +191,8 @@ const comments: Readonly<Record<string, TableComments>> = {
       position: 'Internal: where the next run continues. Set it to NULL to load everything again.',
       synced_at: 'When the tables were last up to date. NULL until the first load has finished.',
       coverage_since: 'When coverage was first recorded. Earlier time is unknown rather than covered.',
+      expired_before:
+        'Retention has emptied data from before this time, so figures for earlier periods may be too low. NULL if it has not.',
       lease_id: 'Internal: the run that may write the tables.',
       lease_pid: "Internal: the server process of that run's last transaction.",
       lease_until: 'Internal: when another run may take over.',

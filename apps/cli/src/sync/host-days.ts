@@ -1,6 +1,6 @@
 /**
  * Creates `host_days`, which follows the rules of the summary `by=owner-day` in libs/index/src/broadcasts/totals. After a change, add a migration
- * that runs it again. It reads only `broadcasts` and `on_air`, with the caller's privileges.
+ * that runs it again. It needs only `broadcasts` and `on_air`, and reads them with the caller's privileges.
  */
 export const createHostDays = String.raw`
   CREATE OR REPLACE FUNCTION host_days(zone text, first_day date = NULL, last_day date = NULL, min_seconds double precision = 0)
@@ -15,6 +15,7 @@ export const createHostDays = String.raw`
   #variable_conflict use_column
   DECLARE
     searched_span tstzrange;
+    cutoff timestamptz;
   BEGIN
     -- PostgreSQL reads +08:00 and UTC+8 as west of Greenwich, and an abbreviation such as CET as a fixed offset.
     IF zone ~ '^[+-]([01]\d|2[0-3])(:?[0-5]\d)?$' THEN
@@ -29,6 +30,13 @@ export const createHostDays = String.raw`
     END IF;
     IF EXISTS (SELECT FROM broadcasts WHERE seats_recorded IS NULL) THEN
       RAISE 'The tables are being migrated. Let room-ledger sync finish, and try again.';
+    END IF;
+    -- The API says this in a header. A new result column would mean dropping the function, with its grants and the views that use it.
+    IF has_table_privilege('sync_state', 'SELECT') THEN
+      SELECT expired_before INTO cutoff FROM sync_state;
+    END IF;
+    IF coalesce(sync_day_start(first_day, zone), '-infinity') < cutoff THEN
+      RAISE WARNING 'Broadcasts from before % may have expired under the retention policy, so the figures may be too low.', cutoff;
     END IF;
     -- A host's first seat can be dated a second before the broadcast.
     searched_span := tstzrange(sync_day_start(first_day, zone), sync_day_start(last_day + 1, zone) + interval '1 second', '[]');

@@ -62,10 +62,12 @@ export class Lease implements AsyncDisposable {
     await this.#database.inTransaction(async () => {
       await write()
       const updatedRows = await this.#database.query(
-        `UPDATE sync_state SET position = $1, ${renewal} WHERE lease_id = $2 AND position IS NOT DISTINCT FROM $3 RETURNING 1`,
+        `UPDATE sync_state SET position = $1, expired_before = $4, ${renewal}
+         WHERE lease_id = $2 AND position IS NOT DISTINCT FROM $3 RETURNING 1`,
         position,
         this.#id,
         this.#position,
+        position.status.expiredBefore,
       )
       if (updatedRows.length === 0) {
         throw new SyncError('--schema: another room-ledger sync has taken over, or the position was reset.', { isTemporary: true })

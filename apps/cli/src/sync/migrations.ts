@@ -131,6 +131,8 @@ export const migrations: readonly string[] = [
 
   CREATE TABLE sync_changed_rooms (room_id text PRIMARY KEY, since timestamptz NOT NULL, changes_life boolean NOT NULL);
   CREATE TABLE sync_denied_rooms (room_id text PRIMARY KEY);
+  ALTER TABLE sync_state ADD expired_before timestamptz;
+  ${createHostDays}
   INSERT INTO sync_changed_rooms SELECT DISTINCT subject, '-infinity'::timestamptz, true FROM events;
   UPDATE sync_state SET position = position || '{"changedSince": "${beginningOfTime}", "unfinishedPoll": null}';
   `,
