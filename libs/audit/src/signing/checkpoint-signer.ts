@@ -59,10 +59,6 @@ interface RestoreDeclaration {
 
 type SigningMode = 'if-due' | 'now'
 
-/** The number alone does not tell, because `restore` repeats a number if neither a sink nor the replaced ledger shows that it was used. */
-const isLaterRestore = (restore: RestoreRecord | undefined, known: RestoreRecord | undefined): boolean =>
-  restore !== undefined && (known === undefined || restore.number > known.number || restore.recordedAt > known.recordedAt)
-
 /** Signs checkpoints of the Merkle tree, and saves them to the event store and to external storage (the sink). */
 export type CheckpointSigner = ReturnType<typeof createCheckpointSigner>
 
@@ -93,12 +89,12 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
    */
   const loadLatestRestore = async (): Promise<RestoreRecord | undefined> => {
     const restore = (await readRestores(store)).at(-1)
-    if (restore?.number === guard.restore?.number && restore?.recordedAt === guard.restore?.recordedAt) {
+    if (restore?.number === guard.restore?.number) {
       return restore
     }
-    // Discard the cached checkpoint only for a later record. An earlier one means that the store was replaced with an older backup, and the
-    // cached checkpoint may be the only evidence of that.
-    if (isLaterRestore(restore, guard.restore)) {
+    // Discard the cached checkpoint only if the restore number increased. A lower number means that the store was replaced with an older
+    // backup, and the cached checkpoint may be the only evidence of that.
+    if ((restore?.number ?? 0) > (guard.restore?.number ?? 0)) {
       largest = undefined
     }
     publisher = createPublisher(restore)

@@ -5,7 +5,7 @@ import { createClock, type EventStore } from '#store'
 import { openEsdbStoreWithoutProjections } from '#store/eventstoredb'
 import { startDouble } from '../../../../test/double/index.js'
 import { registerSigningKey, verifyCheckpoint, openCheckpointStream, signRotationStatement } from '../../src/index.js'
-import { appendRestore } from '../../src/restores/restore-stream.js'
+import { appendRestore, readRestores } from '../../src/restores/restore-stream.js'
 import { noMissingEvents } from '../../src/restores/scan-log.js'
 import { registerTestKey, origin, appendToStreams, computeExpectedRoot } from '../support/ledger.js'
 import { createTestSigner, captureSigningError, readSignedCheckpoints, readCheckpointSizes } from '../support/checkpoint-signer.js'
@@ -182,7 +182,7 @@ describe('signers whose store was rolled back', () => {
     const rollBack = double.backUp()
     await appendToStreams(store, 'room-b', 'room-b')
     await first.checkpointNow()
-    return { store, key, now, first, rollBack }
+    return { store, key, now, first, rollBack, backUp: () => double.backUp() }
   }
 
   it('stop at once, even if the Merkle tree still has the lost events', async () => {
@@ -210,9 +210,10 @@ describe('signers whose store was rolled back', () => {
   /** Records a restore as the command does if it cannot read the replaced ledger: without knowing the lost checkpoint. */
   const recordRestore = async (store: EventStore, recordedAt: string): Promise<void> => {
     const head = await computeExpectedRoot(store)
+    const previous = (await readRestores(store)).at(-1)
     await appendRestore(
       store,
-      { head, intactSize: head.size, lostCheckpoints: [], missing: noMissingEvents, previous: undefined, lastNumberElsewhere: 0 },
+      { head, intactSize: head.size, lostCheckpoints: [], missing: noMissingEvents, previous, lastNumberElsewhere: 0 },
       { reason: 'Server lost', requestedBy: { kind: 'apiKey', id: 'admin' }, metadata: { recordedAt } },
     )
   }
@@ -229,17 +230,34 @@ describe('signers whose store was rolled back', () => {
     expect({ size, root }).toEqual(await computeExpectedRoot(store))
   })
 
-  it('resume after a second restore of the same backup, whose record repeats the number of the first', async () => {
+  it('stop at a restore record that repeats a number, until an administrator acknowledges the loss', async () => {
     const { store, first, rollBack } = await prepareRollback()
+    await recordRestore(store, earlierTime)
+    await appendToStreams(store, 'room-c')
+    const lost = await first.checkpointNow()
+    await rollBack()
+    // This may be a second restore of the same backup, or a snapshot of an earlier restore whose clock was ahead.
+    await recordRestore(store, laterTime)
+
+    expect(await captureSigningError(first)).toMatchObject({ kind: 'inconsistent' })
+
+    const restore = await first.acknowledgeRestore({ reason: 'Snapshot', requestedBy: { kind: 'apiKey', id: 'admin' }, metadata: {} })
+    expect(restore).toMatchObject({ number: 2, checkpoint: { note: lost.note } })
+    const { size, root } = await first.checkpointNow()
+    expect({ size, root }).toEqual(await computeExpectedRoot(store))
+  })
+
+  it('stop if the rollback undoes a restore, even if the record before it has a later time', async () => {
+    const { store, first, backUp } = await prepareRollback()
+    await recordRestore(store, laterTime)
+    await first.checkpointNow()
+    const rollBack = backUp()
     await recordRestore(store, earlierTime)
     await appendToStreams(store, 'room-c')
     await first.checkpointNow()
     await rollBack()
-    await recordRestore(store, laterTime)
 
-    const { size, root } = await first.checkpointNow()
-
-    expect({ size, root }).toEqual(await computeExpectedRoot(store))
+    expect(await captureSigningError(first)).toMatchObject({ kind: 'inconsistent' })
   })
 
   it('stop if the rollback brings back only an earlier restore record', async () => {
