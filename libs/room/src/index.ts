@@ -28,6 +28,7 @@ export * from './events/reviews.js'
 export * from './events/access.js'
 // Folding events into the state of a room.
 export * from './time/timeline.js'
+export { isCreateEventWithoutMilliseconds, maxEarlyFindingMs } from './time/estimated-times.js'
 export * from './state/room-state.js'
 export * from './state/fold.js'
 export * from './state/memory-use.js'

@@ -14,7 +14,7 @@ import { groupByRoomLife } from './state/life-spans.js'
 import { sumLargeDataBytes } from './state/memory-use.js'
 import type { Life, RoomState } from './state/room-state.js'
 import { getOwnerPeriodsInLife } from './state/value-periods.js'
-import { maxOkDelayMs } from './time/lost-lives.js'
+import { maxOkDelayMs } from './time/estimated-times.js'
 import {
   addMilliseconds,
   buildRoomTimeline,

@@ -13,16 +13,8 @@ import { buildRoomLifeState, findDestroyWithStatistics, selectStatistics } from 
 import { groupByRoomLife, type RoomLifeSpan } from '../state/life-spans.js'
 import type { Life, OwnerTime, RoomSnapshot, RoomState, TimeBounds } from '../state/room-state.js'
 import { getOwnerPeriodsInLife, type FieldValuePeriod } from '../state/value-periods.js'
-import {
-  addMilliseconds,
-  buildRoomTimeline,
-  isCreateEventWithoutMilliseconds,
-  isDestroyEventFromReconciliation,
-  maxEarlyFindingMs,
-  maxTimestamp,
-  summarizeFact,
-  type RoomTimelineEntry,
-} from '../time/timeline.js'
+import { isCreateEventWithoutMilliseconds, isDestroyEventFromReconciliation, maxEarlyFindingMs } from '../time/estimated-times.js'
+import { addMilliseconds, buildRoomTimeline, maxTimestamp, summarizeFact, type RoomTimelineEntry } from '../time/timeline.js'
 
 interface BroadcastFields {
   readonly roomId: string

@@ -9,14 +9,8 @@ import { isFact } from '../events/fact-types.js'
 import { getInitialLifecycle } from '../state/emptied-lives.js'
 import { FullHistoryRequiredError, type RoomState } from '../state/room-state.js'
 import { sameEndToleranceMs } from '../time/lost-lives.js'
-import {
-  addMilliseconds,
-  buildRoomTimeline,
-  isDestroyEventFromReconciliation,
-  summarizeFact,
-  type FactSummary,
-  type RoomTimelineEntry,
-} from '../time/timeline.js'
+import { isDestroyEventFromReconciliation } from '../time/estimated-times.js'
+import { addMilliseconds, buildRoomTimeline, summarizeFact, type FactSummary, type RoomTimelineEntry } from '../time/timeline.js'
 import { clockToleranceMs } from '../time/vendor-time.js'
 
 const isTimedDestroy = ({ type, source, timeSource }: FactSummary): boolean =>

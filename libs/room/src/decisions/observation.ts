@@ -22,12 +22,12 @@ import { matchesErasedValue } from '../events/erased-values.js'
 import type { Fact, RecordedFact, RoomInfo } from '../events/events.js'
 import { foldFacts } from '../state/fold.js'
 import { FullHistoryRequiredError, type Life, type RoomState } from '../state/room-state.js'
+import { maxEarlyFindingMs } from '../time/estimated-times.js'
 import {
   addMilliseconds,
   getReportedInfo,
   getReportedOwners,
   isPlausibleTime,
-  maxEarlyFindingMs,
   maxTimestamp,
   maxVendorClockLeadMs,
 } from '../time/timeline.js'

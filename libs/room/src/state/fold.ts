@@ -17,15 +17,17 @@ import {
   type RoomState,
 } from './room-state.js'
 import {
+  isCreateEventWithoutMilliseconds,
+  isDestroyEventFromReconciliation,
+  maxEarlyFindingMs,
+  mayMoveAfterCallback,
+} from '../time/estimated-times.js'
+import {
   compareFacts,
   getEarliestChangeTime,
   getFactSortKey,
   getReportedInfo,
-  isDestroyEventFromReconciliation,
   addMilliseconds,
-  maxEarlyFindingMs,
-  mayMoveAfterCallback,
-  isCreateEventWithoutMilliseconds,
   buildRoomTimeline,
   createNextTimelineEntry,
   summarizeFact,

@@ -1,7 +1,8 @@
 /** Groups a room's timeline by broadcast, and finds what is known about the start and the end of each. */
 import { isOkFinding } from '../events/ok-finding.js'
 import type { TimeBounds } from './room-state.js'
-import { getEarliestChangeTime, isDestroyEventFromReconciliation, type RoomTimelineEntry } from '../time/timeline.js'
+import { isDestroyEventFromReconciliation } from '../time/estimated-times.js'
+import { getEarliestChangeTime, type RoomTimelineEntry } from '../time/timeline.js'
 
 /** The events of one broadcast, from the room's creation to its destruction, and what is known about its start and end times. */
 export interface RoomLifeSpan<T> {

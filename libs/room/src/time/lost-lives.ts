@@ -1,22 +1,9 @@
 /** Detects that a room was re-created even though its create callback was lost. The evidence is a second destroy callback or an OK. */
-import type { RoomEventMetadata } from '../events/events.js'
 import { isOkFinding } from '../events/ok-finding.js'
-
-/** The fields of an event that show whether the room existed. */
-interface LifeEvidence extends Pick<RoomEventMetadata, 'occurredAt' | 'timeSource' | 'source' | 'operationId'> {
-  readonly type: string
-  readonly exists?: boolean | undefined
-  readonly to?: string | undefined
-}
+import { maxEarlyLifeStartMs, maxOkDelayMs, type DatedEntry, type DatedFact } from './estimated-times.js'
 
 /** Two reports that a room ended count as the same event if they are at most this far apart. The tolerance allows for clock skew. */
 export const sameEndToleranceMs = 60_000
-
-/** How long after its command's effect an OK can be dated: the vendor can take 3 s to respond, and its clock is known to 1.5 s. */
-export const maxOkDelayMs = 5_000
-
-/** An OK begins a life 1.5 s before its request, whose time on the vendor's clock can itself be 1.5 s too early. */
-export const maxEarlyLifeStartMs = 3_000
 
 const isMuchLater = (time: string, earlier: string, toleranceMs = sameEndToleranceMs): boolean =>
   Date.parse(time) - Date.parse(earlier) > toleranceMs
@@ -27,7 +14,7 @@ const isMuchLater = (time: string, earlier: string, toleranceMs = sameEndToleran
  * delayed report of the first destruction.
  * @param endedAt When the room was previously destroyed, or undefined if compaction has removed that event.
  */
-export const provesRoomWasRecreated = ({ type, source, timeSource, occurredAt }: LifeEvidence, endedAt: string | undefined): boolean => {
+export const provesRoomWasRecreated = ({ type, source, timeSource, occurredAt }: DatedFact, endedAt: string | undefined): boolean => {
   const isTimedDestroy = type === 'RoomDestroyed' && source === 'callback' && timeSource === 'eventTime'
   return isTimedDestroy && (endedAt === undefined || isMuchLater(occurredAt, endedAt))
 }
@@ -36,10 +23,8 @@ export const provesRoomWasRecreated = ({ type, source, timeSource, occurredAt }:
  * True if the event shows that a destroyed room exists again. A command's OK finding does not by itself, because it is dated by the
  * response, which can follow the room's end. See `isOkOfUnreportedLife`.
  */
-export const showsReopening = (evidence: LifeEvidence): boolean =>
+export const showsReopening = (evidence: DatedFact): boolean =>
   evidence.type === 'RoomObserved' && evidence.exists !== false && !(isOkFinding(evidence) && evidence.operationId !== undefined)
-
-type SortedFacts = readonly { readonly summary: LifeEvidence }[]
 
 /**
  * Finds the first event of a broadcast whose create callback was lost. A second destroy callback or an OK proves such a broadcast.
@@ -47,7 +32,11 @@ type SortedFacts = readonly { readonly summary: LifeEvidence }[]
  * @returns The event's index, or undefined if there is no proof. The search stops at a `RoomCreated` event, or at a
  * reconciliation check that found the room.
  */
-export const findStartOfUnreportedLife = (sorted: SortedFacts, start: number, endedAt: string | undefined): number | undefined => {
+export const findStartOfUnreportedLife = (
+  sorted: readonly DatedEntry[],
+  start: number,
+  endedAt: string | undefined,
+): number | undefined => {
   for (let index = start; index < sorted.length; index += 1) {
     const { summary } = sorted[index]!
     if (summary.type === 'RoomCreated' || showsReopening(summary)) {
@@ -67,7 +56,7 @@ export const findStartOfUnreportedLife = (sorted: SortedFacts, start: number, en
  * True for an OK finding that is too late for the destroyed room, and too early for the next create. Only a transfer counts. The verifier reads
  * no `RoomUpdated`, so it sees neither an edit's finding of that type, nor the callback that replaces an edit's `RoomObserved`.
  */
-const isOkOfUnreportedLife = (sorted: SortedFacts, index: number, endedAt: string | undefined): boolean => {
+const isOkOfUnreportedLife = (sorted: readonly DatedEntry[], index: number, endedAt: string | undefined): boolean => {
   const { summary } = sorted[index]!
   const isTransfer = isOkFinding(summary) && summary.to !== undefined
   if (!isTransfer || (endedAt !== undefined && !isMuchLater(summary.occurredAt, endedAt, maxOkDelayMs))) {
@@ -81,7 +70,7 @@ const isOkOfUnreportedLife = (sorted: SortedFacts, index: number, endedAt: strin
  * Returns the index of the first event of the room that an OK has shown. The callbacks since the room was last reported gone belong to that
  * room. An earlier OK cannot be the first event, because it may come from the destroyed room.
  */
-const findFirstFactBeforeOk = (sorted: SortedFacts, start: number, okIndex: number): number => {
+const findFirstFactBeforeOk = (sorted: readonly DatedEntry[], start: number, okIndex: number): number => {
   let first = okIndex
   for (let index = okIndex - 1; index >= start; index -= 1) {
     const { summary } = sorted[index]!
@@ -99,7 +88,7 @@ const findFirstFactBeforeOk = (sorted: SortedFacts, start: number, okIndex: numb
  * Returns the index of the first event of a re-created room. It scans backward from the second destroy callback, and stops at the last
  * event that shows that the room did not exist.
  */
-const findFirstFact = (sorted: SortedFacts, start: number, destroyIndex: number): number => {
+const findFirstFact = (sorted: readonly DatedEntry[], start: number, destroyIndex: number): number => {
   const destroyedAt = sorted[destroyIndex]!.summary.occurredAt
   let first = destroyIndex
   for (let index = destroyIndex - 1; index >= start; index -= 1) {

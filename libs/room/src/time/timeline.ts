@@ -5,7 +5,8 @@
 import type { Fact, RecordedFact, RoomEvent, RoomEventMetadata, RoomInfo } from '../events/events.js'
 import { getFactRank } from '../events/fact-types.js'
 import { isOkFinding } from '../events/ok-finding.js'
-import { findStartOfUnreportedLife, maxEarlyLifeStartMs, maxOkDelayMs, showsReopening } from './lost-lives.js'
+import { isCreateEventWithoutMilliseconds, isFollowedByCreate, setAsideReplacedFindings } from './estimated-times.js'
+import { findStartOfUnreportedLife, showsReopening } from './lost-lives.js'
 import { orderAsChain } from './owner-chain.js'
 
 /**
@@ -220,104 +221,6 @@ export function* iterateRoomTimeline<T>(facts: readonly Entry<T>[], initial = in
       lostLifeStart = findStartOfUnreportedLife(sorted, index + 1, occurredAt)
     }
   }
-}
-
-/**
- * True for a `RoomCreated` event whose timestamp is only precise to the second. This is inferred from a timestamp that ends in `.000`,
- * which is rare for a timestamp with millisecond precision.
- */
-export const isCreateEventWithoutMilliseconds = ({ type, timeSource, occurredAt }: FactSummary): boolean =>
-  type === 'RoomCreated' && timeSource === 'createTime' && occurredAt.endsWith('.000Z')
-
-/** True for a `RoomDestroyed` event that came from a reconciliation check rather than a callback. */
-export const isDestroyEventFromReconciliation = ({ type, source }: FactSummary): boolean =>
-  type === 'RoomDestroyed' && source === 'reconciliation'
-
-/** True if the event's time may be too early, so that it can move after a callback of the next few seconds. */
-export const mayMoveAfterCallback = (summary: FactSummary): boolean =>
-  isCreateEventWithoutMilliseconds(summary) || isDestroyEventFromReconciliation(summary) || isOkFinding(summary)
-
-/** True for the `RoomDestroyed` event that a check dates just before the next life's `CreateTime`. It can be up to a second too early. */
-const isDestroyBeforeWholeSecond = (summary: FactSummary): boolean =>
-  isDestroyEventFromReconciliation(summary) && summary.occurredAt.endsWith('.999Z')
-
-/** Removes each finding that a nearby callback replaces. `replacedFindings` has it under that callback. */
-const setAsideReplacedFindings = <T>(entries: readonly Entry<T>[]) => {
-  const sorted: Entry<T>[] = []
-  const replacedFindings = new Map<Entry<T>, readonly Entry<T>[]>()
-  for (const [index, entry] of entries.entries()) {
-    const callback = entry.summary.source === 'reconciliation' ? findReplacingCallback(entries, index) : undefined
-    if (callback) {
-      replacedFindings.set(callback, [...(replacedFindings.get(callback) ?? []), entry])
-    } else {
-      sorted.push(entry)
-    }
-  }
-  return { sorted, replacedFindings }
-}
-
-const findReplacingCallback = <T>(sorted: readonly Entry<T>[], index: number): Entry<T> | undefined => {
-  const { summary } = sorted[index]!
-  if (isOkFinding(summary)) {
-    return summary.operationId === undefined ? undefined : findOwnCallback(sorted, index)
-  }
-  return summary.type === 'RoomDestroyed' ? findDestroyCallbackAfter(sorted, index) : undefined
-}
-
-/**
- * Returns the nearby callback of the command whose OK finding is at `index`. The finding's time is an estimate, so it can be on either side
- * of that callback, and even in a neighboring life.
- */
-const findOwnCallback = <T>(sorted: readonly Entry<T>[], index: number): Entry<T> | undefined => {
-  const finding = sorted[index]!.summary
-  const earliest = addMilliseconds(finding.occurredAt, -maxOkDelayMs)
-  const latest = addMilliseconds(finding.occurredAt, maxEarlyFindingMs)
-  let first = index
-  while (first > 0 && sorted[first - 1]!.summary.occurredAt >= earliest) {
-    first -= 1
-  }
-  for (let next = first; sorted[next] && sorted[next]!.summary.occurredAt <= latest; next += 1) {
-    const { type, source, timeSource, operationId } = sorted[next]!.summary
-    if (source === 'callback' && operationId === finding.operationId && timeSource === 'eventTime' && type !== 'RoomCreated') {
-      return sorted[next]
-    }
-  }
-  return undefined
-}
-
-/** True if only other OK findings lie between the one at `index` and a create that may have preceded its command. */
-const isFollowedByCreate = <T>(sorted: readonly Entry<T>[], index: number): boolean => {
-  const limit = addMilliseconds(sorted[index]!.summary.occurredAt, maxEarlyLifeStartMs)
-  for (let next = index + 1; sorted[next] && sorted[next]!.summary.occurredAt <= limit; next += 1) {
-    const { summary } = sorted[next]!
-    if (!isOkFinding(summary)) {
-      return summary.type === 'RoomCreated'
-    }
-  }
-  return false
-}
-
-/** How much too early a check can date a destroy or an OK: the vendor can take 3 s to respond, and its clock is known to about a second. */
-export const maxEarlyFindingMs = 4_000
-
-/** Returns the destroy callback that closely follows a check's destroy at `index`, unless the next life is known to have begun first. */
-const findDestroyCallbackAfter = <T>(sorted: readonly Entry<T>[], index: number): Entry<T> | undefined => {
-  const finding = sorted[index]!.summary
-  const isBeforeCreateTime = isDestroyBeforeWholeSecond(finding)
-  const limit = addMilliseconds(finding.occurredAt, isBeforeCreateTime ? 1000 : maxEarlyFindingMs)
-  for (let next = index + 1; sorted[next] && sorted[next]!.summary.occurredAt <= limit; next += 1) {
-    const { summary } = sorted[next]!
-    if (summary.type === 'RoomDestroyed') {
-      const isExact = !isDestroyEventFromReconciliation(summary) && (isBeforeCreateTime || summary.timeSource !== 'received')
-      return isExact ? sorted[next] : undefined
-    }
-    // Neither a create without milliseconds nor an OK tells where in the second of `CreateTime` the next life began.
-    const mayFollowDestroy = isBeforeCreateTime && (isCreateEventWithoutMilliseconds(summary) || isOkFinding(summary))
-    if ((summary.exists === true || summary.type === 'RoomCreated') && !mayFollowDestroy) {
-      return undefined
-    }
-  }
-  return undefined
 }
 
 /**

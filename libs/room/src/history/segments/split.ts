@@ -12,15 +12,8 @@ import {
   type TimelineSegment,
 } from './segment.js'
 import { hasExactChangeTime } from '../../state/value-periods.js'
-import { maxOkDelayMs } from '../../time/lost-lives.js'
-import {
-  addMilliseconds,
-  isCreateEventWithoutMilliseconds,
-  maxEarlyFindingMs,
-  maxVendorClockLeadMs,
-  mayMoveAfterCallback,
-  type FactSummary,
-} from '../../time/timeline.js'
+import { isCreateEventWithoutMilliseconds, maxEarlyFindingMs, maxOkDelayMs, mayMoveAfterCallback } from '../../time/estimated-times.js'
+import { addMilliseconds, maxVendorClockLeadMs, type FactSummary } from '../../time/timeline.js'
 
 /** The events after the last complete segment. */
 export interface TimelineTail extends SegmentEvents {
