@@ -1,0 +1,134 @@
+import { describe, expect, it } from 'vitest'
+import { computeRoomFlags, decideLivesBetweenDestroys, evolveRoom, findRoomAnomalies, foldRoom } from '../../src/index.js'
+import { append, at, created, destroyed, observed, ownerChanged, updated } from '../support/fixtures.js'
+import { start, transfer, rename, resolve, receive, receiveAll, listBroadcasts, listOwners, exact } from '../support/ok-findings.js'
+
+describe('an OK near the start or the end of a life, whose callbacks arrive after the check', () => {
+  const firstLife = () => [start(), destroyed().at(2_000)]
+  const liveRoom = { owner: 'ben', createdAt: at(10_000) }
+
+  it.each([
+    ['is live', liveRoom, 0, [], undefined],
+    ['has ended', { exists: false }, 0, [[destroyed(), 20_000]], 20_000],
+    ["is live, and the vendor's clock is ahead", liveRoom, 400, [], undefined],
+  ])('adds no broadcast before the create if the room %s', (_, read, leadMs, end, endedAt) => {
+    const checked = resolve(foldRoom([...firstLife(), ...transfer('op', 'ben', 10_500)]), 'op', read)
+    const state = receiveAll(checked, [[created('anna'), 10_400 + leadMs], [ownerChanged('anna', 'ben'), 10_550 + leadMs], ...end])
+
+    expect(listBroadcasts(state)).toEqual([exact(0, 2_000), exact(10_400 + leadMs, endedAt)])
+    expect(listOwners(state)).toEqual(['1 anna', '2 anna', '2 ben'])
+  })
+
+  it("adds no broadcast before a room's first create", () => {
+    const checked = resolve(foldRoom(transfer('op', 'ben', 10_500)), 'op', { exists: false })
+    const state = receiveAll(checked, [
+      [created('anna'), 10_800],
+      [ownerChanged('anna', 'ben'), 10_950],
+      [destroyed(), 20_000],
+    ])
+
+    expect(listBroadcasts(state)).toEqual([exact(10_800, 20_000)])
+  })
+
+  it('adds no broadcast if the create is the newest fact when it arrives', () => {
+    const lifeStart = observed(true).at(9_000, { source: 'reconciliation', timeSource: 'received' })
+
+    expect(receive(foldRoom([...firstLife(), lifeStart]), created('anna'), 10_400, { ours: false }).life.life).toBe(2)
+  })
+
+  it('keeps a broadcast that the next create follows later', () => {
+    const checked = resolve(foldRoom([...firstLife(), ...transfer('op', 'ben', 10_500)]), 'op', { exists: false })
+
+    expect(listOwners(receive(checked, created('anna'), 12_100))).toEqual(['1 anna', '2 ben', '3 anna'])
+  })
+
+  it('adds no broadcast if the room was ended and opened again within one second', () => {
+    const checked = resolve(foldRoom([start(), ...transfer('op', 'ben', 11_200)]), 'op', { ...liveRoom, recordedCreateTime: at(0) })
+    const state = receiveAll(checked, [
+      [destroyed(), 10_200],
+      [created('anna'), 10_700],
+      [ownerChanged('anna', 'ben'), 11_250],
+    ])
+
+    expect(listBroadcasts(state)).toEqual([exact(0, 10_200), exact(10_700)])
+    expect(listOwners(state)).toEqual(['1 anna', '2 anna', '2 ben'])
+  })
+
+  it('adds no broadcast and no anomaly if the room ended before the response came', () => {
+    const checked = resolve(foldRoom(transfer('op', 'ben', 10_500)), 'op', { exists: false })
+    const state = receiveAll(checked, [
+      [created('anna'), 0],
+      [ownerChanged('anna', 'ben'), 10_520],
+      [destroyed(), 10_560],
+    ])
+
+    expect(listBroadcasts(state)).toEqual([exact(0, 10_560)])
+    expect(findRoomAnomalies('r', state, { lateMs: Infinity }).map(({ kind }) => kind)).not.toContain('changed-after-destroy')
+    expect(computeRoomFlags(state)).not.toContain('anomaly')
+  })
+})
+
+describe('an OK from a reopened room, if the end of the earlier life arrives after the check', () => {
+  const check = (events) => resolve(foldRoom([...events, ...transfer('op', 'ben', 10_000)]), 'op', { exists: false })
+
+  it.each([
+    ['had the earlier life as open', () => check([start()])],
+    ['did not know the room', () => receive(check([]), created('anna'), 0)],
+  ])('shows its broadcast if the ledger %s', (_, getChecked) => {
+    const state = receive(getChecked(), destroyed(), 2_000)
+
+    expect(listBroadcasts(state)).toEqual([exact(0, 2_000), [null, null, true]])
+    expect(listOwners(state)).toEqual(['1 anna', '2 ben'])
+  })
+
+  it('adds no broadcast before a create that closely follows', () => {
+    const state = receiveAll(check([start()]), [
+      [destroyed(), 2_000],
+      [created('anna'), 10_400],
+      [destroyed(), 20_000],
+    ])
+
+    expect(listBroadcasts(state)).toEqual([exact(0, 2_000), exact(10_400, 20_000)])
+  })
+
+  it('keeps the earlier callbacks of its broadcast', () => {
+    const events = [start(), ownerChanged('anna', 'carla').at(12_000), ...transfer('op', 'ben', 100_000), destroyed().at(105_000)]
+    const state = receive(resolve(foldRoom(events), 'op', { exists: false }, 130_000), destroyed(), 2_000)
+
+    expect(listOwners(state)).toEqual(['1 anna', '2 anna', '2 carla', '2 ben'])
+  })
+
+  it.each([
+    ['an OK from the earlier life', () => [ownerChanged('anna', 'carla').at(2_100, { source: 'reconciliation', timeSource: 'received' })]],
+    ['a callback that precedes a check without a room', () => [ownerChanged('anna', 'carla').at(2_100), observed(false).at(3_000)]],
+  ])('does not take over %s', (_, listEarlierFacts) => {
+    const state = evolveRoom(check([start()]), [destroyed().at(2_000), ...listEarlierFacts()])
+
+    expect(listOwners(state)).toEqual(['1 anna', '2 ben'])
+  })
+
+  it('numbers the lives as the verifier does, which reads no update callback', () => {
+    const checked = resolve(foldRoom(rename('op', 'b', 10_000)), 'op', { exists: false })
+    const { facts } = receiveAll(checked, [
+      [created('anna'), 0],
+      [destroyed(), 2_000],
+      [updated({ roomName: 'b' }), 10_050],
+      [created('ben'), 60_000],
+    ])
+
+    expect(listOwners({ facts: facts.filter(({ type }) => type !== 'RoomUpdated') })).toEqual(listOwners({ facts }))
+  })
+
+  it('does not hide the life between two destroys', () => {
+    const state = receiveAll(check([]), [
+      [created('anna'), 0],
+      [destroyed(), 8_000],
+    ])
+    const { type, data } = destroyed()
+    const metadata = { occurredAt: at(20_000), timeSource: 'eventTime', source: 'callback' }
+    const events = [{ id: 'second destroy', event: { type, data }, metadata }]
+    const lifeStarts = decideLivesBetweenDestroys(state, events, () => 'life start')
+
+    expect(listBroadcasts(append(state, [...lifeStarts, ...events], 100_000))).toEqual([exact(0, 8_000), [null, at(20_000), true]])
+  })
+})
