@@ -77,7 +77,7 @@ export const compactRoom = (state: RoomState, { min, max } = defaultLimits): Roo
   }
   const retained = findFactsToRetain(oldFacts)
   const { foundOwners, ...flags } = computeFlagsFromVendorEvents(oldState)
-  const from = retained[0] ? getLifecycleBefore(retained[0]) : getInitialLifecycle(state)
+  const from = retained[0] && retained[0] !== oldFacts[0] ? getLifecycleBefore(retained[0]) : getInitialLifecycle(state)
   if (endsInTie(oldFacts) || !isPlacementStable(retained, from) || (foundOwners.length > 0 && operations.some(isOperationOpen))) {
     return state
   }

@@ -205,10 +205,12 @@ export function* iterateRoomTimeline<T>(facts: readonly Entry<T>[], initial = in
       findingsBeforeCreate.push(next)
       continue
     }
-    const placed = place(next, occurredAt, index === lostLifeStart)
+    // Retention may have removed the destroy that a create without milliseconds follows.
+    const at = isCreateEventWithoutMilliseconds(next.summary) ? maxTimestamp(occurredAt, initial.endedAt ?? '') : occurredAt
+    const placed = place(next, at, index === lostLifeStart)
     yield placed
     for (const finding of type === 'RoomCreated' ? findingsBeforeCreate.splice(0) : (replacedFindings.get(next) ?? [])) {
-      yield place(finding, occurredAt)
+      yield place(finding, at)
     }
     if (type !== 'RoomDestroyed') {
       continue

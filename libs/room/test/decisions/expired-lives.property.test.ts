@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest'
 import {
   buildBroadcasts,
   buildRoomTimeline,
+  compactRoom,
   emptiedEventType,
   evolveRoom,
   findExpiredRoomLives,
@@ -44,6 +45,7 @@ describe('removing the expired broadcasts of a room', () => {
           life === before.life?.life || (endedAt ?? endedWithin!.by) >= cutoffs.at(-1)!
         const remainingLives = buildBroadcasts('r', before).filter(isRemaining)
         expect(buildBroadcasts('r', after).map(({ life }) => life)).toEqual(remainingLives.map(({ life }) => life))
+        expect(buildBroadcasts('r', after).map(({ startedAt }) => startedAt)).toEqual(remainingLives.map(({ startedAt }) => startedAt))
         expect([after.life?.owner, after.life?.status]).toEqual([before.life?.owner, before.life?.status])
         expect(getOpenOperations(after).map(({ operationId }) => operationId)).toEqual(
           getOpenOperations(before).map(({ operationId }) => operationId),
@@ -94,5 +96,24 @@ describe('removing the expired broadcasts of a room', () => {
     expect(buildBroadcasts('r', room)).toMatchObject([{ life: 2 }])
     expect(getRoomStateAsOf(room, { at: at(20_000) }).state.life).toBeUndefined()
     expect(() => findRoomAnomalies('r', room, { lateMs: 0 })).not.toThrow()
+  })
+})
+
+describe('a broadcast whose create has no milliseconds, and lies in the second in which a removed broadcast ended', () => {
+  const foldEmptiedRoom = () => {
+    const edits = [20_000, 30_000, 40_000].map((ms) => updated({ roomName: `Title ${ms}` }).at(ms))
+    const events = [created('anna').at(0), destroyed().at(10_620), created('ben').at(10_000, { timeSource: 'createTime' }), ...edits]
+    return foldRoom(emptyLives(events, at(15_000)))
+  }
+
+  it('keeps its start', () => {
+    expect(buildBroadcasts('r', foldEmptiedRoom())).toMatchObject([{ life: 2, startedAt: at(10_620) }])
+  })
+
+  it('keeps its start in a compacted room', () => {
+    const room = compactRoom(foldEmptiedRoom(), { min: 1, max: 2 })
+
+    expect(room.snapshot).toBeDefined()
+    expect(buildBroadcasts('r', room)).toMatchObject([{ life: 2, startedAt: at(10_620) }])
   })
 })
