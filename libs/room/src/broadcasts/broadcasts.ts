@@ -322,7 +322,8 @@ const buildOwnerTimes = (
     const isPredecessor = owner.link === 'inferred' && owner.reportedBy.summary.type === 'OwnerChanged'
     const isKnownFromFirstFact = coveredUntil === null && knownSince === span.placed[0]!.at && !isPredecessor
     if (!isKnownFromFirstFact) {
-      addPeriod(null, coveredUntil, knownSince)
+      // An OK that was moved after a create has the time of that create. The empty period shows that the time of the change is unknown.
+      addPeriod(null, coveredUntil, knownSince, isOkFinding(owner.reportedBy.summary))
     }
     const from = isKnownFromFirstFact ? since : knownSince
     coveredUntil = getLastKnownTime(owner)

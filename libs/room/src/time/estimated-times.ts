@@ -19,8 +19,11 @@ export const maxEarlyFindingMs = 4_000
 /** How long after its command's effect an OK can be dated: the vendor can take 3 s to respond, and its clock is known to 1.5 s. */
 export const maxOkDelayMs = 5_000
 
-/** An OK begins a life 1.5 s before its request, whose time on the vendor's clock can itself be 1.5 s too early. */
-export const maxEarlyLifeStartMs = 3_000
+/** How long before its room's create an OK can be dated, because the estimate of the vendor's clock can be too early. */
+const maxEarlyOkMs = 1_500
+
+/** The start of a life is stored 1.5 s before the request of the OK that shows it. It is the only OK finding without an operation. */
+const maxEarlyLifeStartMs = 1_500 + maxEarlyOkMs
 
 const getDelayMs = (earlier: DatedFact, later: DatedFact): number => Date.parse(later.occurredAt) - Date.parse(earlier.occurredAt)
 
@@ -88,7 +91,8 @@ const findOwnCallback = <Entry extends DatedEntry>(sorted: readonly Entry[], ind
 /** True if only other OK findings lie between the one at `index` and a create that may have preceded its command. */
 export const isFollowedByCreate = (sorted: readonly DatedEntry[], index: number): boolean => {
   const finding = sorted[index]!.summary
-  for (let next = index + 1; sorted[next] && getDelayMs(finding, sorted[next]!.summary) <= maxEarlyLifeStartMs; next += 1) {
+  const maxDelayMs = finding.operationId === undefined ? maxEarlyLifeStartMs : maxEarlyOkMs
+  for (let next = index + 1; sorted[next] && getDelayMs(finding, sorted[next]!.summary) <= maxDelayMs; next += 1) {
     const { summary } = sorted[next]!
     if (!isOkFinding(summary)) {
       return summary.type === 'RoomCreated'

@@ -1,6 +1,6 @@
 /** Detects that a room was re-created even though its create callback was lost. The evidence is a second destroy callback or an OK. */
 import { isOkFinding } from '../events/ok-finding.js'
-import { maxEarlyLifeStartMs, maxOkDelayMs, type DatedEntry, type DatedFact } from './estimated-times.js'
+import { isFollowedByCreate, maxOkDelayMs, type DatedEntry, type DatedFact } from './estimated-times.js'
 
 /** Two reports that a room ended count as the same event if they are at most this far apart. The tolerance allows for clock skew. */
 export const sameEndToleranceMs = 60_000
@@ -39,11 +39,12 @@ export const findStartOfUnreportedLife = (
 ): number | undefined => {
   for (let index = start; index < sorted.length; index += 1) {
     const { summary } = sorted[index]!
+    if (isOkOfUnreportedLife(summary, endedAt)) {
+      // An OK that may belong to the next create proves nothing about the earlier callbacks.
+      return isFollowedByCreate(sorted, index) ? index : findFirstFactBeforeOk(sorted, start, index)
+    }
     if (summary.type === 'RoomCreated' || showsReopening(summary)) {
       return undefined
-    }
-    if (isOkOfUnreportedLife(sorted, index, endedAt)) {
-      return findFirstFactBeforeOk(sorted, start, index)
     }
     if (provesRoomWasRecreated(summary, endedAt)) {
       return findFirstFact(sorted, start, index)
@@ -53,18 +54,16 @@ export const findStartOfUnreportedLife = (
 }
 
 /**
- * True for an OK finding that is too late for the destroyed room, and too early for the next create. Only a transfer counts. The verifier reads
- * no `RoomUpdated`, so it sees neither an edit's finding of that type, nor the callback that replaces an edit's `RoomObserved`.
+ * True for the start of a life that a check has stored for an OK, and for a transfer's OK that is too late for the destroyed room. An edit's
+ * OK does not count, because the verifier reads no `RoomUpdated`. It sees neither a finding of that type, nor the callback that replaces an
+ * edit's `RoomObserved`.
  */
-const isOkOfUnreportedLife = (sorted: readonly DatedEntry[], index: number, endedAt: string | undefined): boolean => {
-  const { summary } = sorted[index]!
-  const isTransfer = isOkFinding(summary) && summary.to !== undefined
-  if (!isTransfer || (endedAt !== undefined && !isMuchLater(summary.occurredAt, endedAt, maxOkDelayMs))) {
-    return false
-  }
-  const nextCreate = sorted.find((entry, next) => next > index && entry.summary.type === 'RoomCreated')
-  return !nextCreate || isMuchLater(nextCreate.summary.occurredAt, summary.occurredAt, maxEarlyLifeStartMs)
-}
+const isOkOfUnreportedLife = (fact: DatedFact, endedAt: string | undefined): boolean =>
+  isOkFinding(fact) && (showsReopening(fact) || (fact.to !== undefined && isTooLateForEndedLife(fact, endedAt)))
+
+/** True if an OK finding cannot come from the room that ended at `endedAt`. That time is undefined if compaction has removed the end. */
+export const isTooLateForEndedLife = ({ occurredAt }: DatedFact, endedAt: string | undefined): boolean =>
+  endedAt === undefined || isMuchLater(occurredAt, endedAt, maxOkDelayMs)
 
 /**
  * Returns the index of the first event of the room that an OK has shown. The callbacks since the room was last reported gone belong to that

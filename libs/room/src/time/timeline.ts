@@ -6,7 +6,7 @@ import type { Fact, RecordedFact, RoomEvent, RoomEventMetadata, RoomInfo } from 
 import { getFactRank } from '../events/fact-types.js'
 import { isOkFinding } from '../events/ok-finding.js'
 import { isCreateEventWithoutMilliseconds, isFollowedByCreate, setAsideReplacedFindings } from './estimated-times.js'
-import { findStartOfUnreportedLife, showsReopening } from './lost-lives.js'
+import { findStartOfUnreportedLife, isTooLateForEndedLife, showsReopening } from './lost-lives.js'
 import { orderAsChain } from './owner-chain.js'
 
 /**
@@ -153,7 +153,7 @@ type Entry<T> = Pick<RoomTimelineEntry<T>, 'fact' | 'summary'>
  * - A check dates its own `RoomDestroyed` as early as possible, such as 10:00:04.999 if the room was re-created at 10:00:05. If the
  *   callback then reports 10:00:05.300, the check's event is moved after the callback's, so that the exact time ends the broadcast.
  * - The time of an OK finding is an estimate. If the command's own callback arrives after all, the finding is placed right after it.
- *   A finding that would begin a life just before a create callback is moved after that create.
+ *   A finding that lies just before a create callback, and is from no earlier life, is moved after that create.
  * - If a room is destroyed a second time long after the first, a create callback was lost. The events in between belong to the re-created
  *   room. An OK finding long after the first destroy also proves such a broadcast.
  *
@@ -174,8 +174,8 @@ export function* iterateRoomTimeline<T>(facts: readonly Entry<T>[], initial = in
   const deferredCreates: Entry<T>[] = []
   const findingsBeforeCreate: Entry<T>[] = []
   let lifecycle = initial
-  let { owner } = initial
-  let lostLifeStart = initial.life > 0 && !initial.isOpen ? findStartOfUnreportedLife(sorted, 0, initial.endedAt) : undefined
+  let { owner, endedAt } = initial
+  let lostLifeStart = initial.life > 0 && !initial.isOpen ? findStartOfUnreportedLife(sorted, 0, endedAt) : undefined
   const place = ({ fact, summary }: Entry<T>, at: string, beginsLostLife = false): RoomTimelineEntry<T> => {
     const next = beginsLostLife
       ? { fact, summary, at, life: lifecycle.life + 1, beginsLife: true, afterDestroy: false }
@@ -187,11 +187,15 @@ export function* iterateRoomTimeline<T>(facts: readonly Entry<T>[], initial = in
     return next
   }
   const mustDefer = (index: number, create: Entry<T>): boolean => lifecycle.isOpen && isDestroyedWithinSecond(sorted, index, create.summary)
-  /** True for an OK finding that would begin a life, or that adds values to such a life. */
-  const isEarlyFinding = ({ fact, summary }: Entry<T>): boolean =>
-    isOkFinding(summary) &&
-    summary.exists !== false &&
-    (findingsBeforeCreate.length > 0 || createNextTimelineEntry(lifecycle, fact, summary).beginsLife)
+  /** True for an OK finding that is from no earlier life, and may be from the life of the next create. */
+  const belongsToNextCreate = (index: number, { fact, summary }: Entry<T>): boolean => {
+    if (!isOkFinding(summary) || summary.exists === false) {
+      return false
+    }
+    const { beginsLife, afterDestroy } = createNextTimelineEntry(lifecycle, fact, summary)
+    const isOfNewLife = beginsLife || (afterDestroy && isTooLateForEndedLife(summary, endedAt))
+    return findingsBeforeCreate.length > 0 || (isOfNewLife && isFollowedByCreate(sorted, index))
+  }
 
   for (let index = 0; index < sorted.length; index += 1) {
     reorderTiedOwnerChanges(sorted, index, owner, lifecycle)
@@ -201,7 +205,7 @@ export function* iterateRoomTimeline<T>(facts: readonly Entry<T>[], initial = in
       deferredCreates.push(next)
       continue
     }
-    if (isEarlyFinding(next) && isFollowedByCreate(sorted, index)) {
+    if (belongsToNextCreate(index, next)) {
       findingsBeforeCreate.push(next)
       continue
     }
@@ -220,7 +224,8 @@ export function* iterateRoomTimeline<T>(facts: readonly Entry<T>[], initial = in
     }
     const hasEndedLife = !lifecycle.isOpen && !placed.afterDestroy
     if (hasEndedLife) {
-      lostLifeStart = findStartOfUnreportedLife(sorted, index + 1, occurredAt)
+      endedAt = occurredAt
+      lostLifeStart = findStartOfUnreportedLife(sorted, index + 1, endedAt)
     }
   }
 }

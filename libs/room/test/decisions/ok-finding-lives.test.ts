@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { computeRoomFlags, decideLivesBetweenDestroys, evolveRoom, findRoomAnomalies, foldRoom } from '../../src/index.js'
+import { buildBroadcasts, computeRoomFlags, decideLivesBetweenDestroys, evolveRoom, findRoomAnomalies, foldRoom } from '../../src/index.js'
 import { append, at, created, destroyed, observed, ownerChanged, updated } from '../support/fixtures.js'
 import { start, transfer, rename, resolve, receive, receiveAll, listBroadcasts, listOwners, exact } from '../support/ok-findings.js'
 
@@ -40,6 +40,23 @@ describe('an OK near the start or the end of a life, whose callbacks arrive afte
     const checked = resolve(foldRoom([...firstLife(), ...transfer('op', 'ben', 10_500)]), 'op', { exists: false })
 
     expect(listOwners(receive(checked, created('anna'), 12_100))).toEqual(['1 anna', '2 ben', '3 anna'])
+  })
+
+  it('takes the earlier callbacks into its broadcast', () => {
+    const checked = resolve(foldRoom([...firstLife(), ...transfer('op', 'ben', 80_000)]), 'op', { exists: false }, 90_000)
+    const state = evolveRoom(checked, [ownerChanged('anna', 'carla').at(6_000), destroyed().at(85_000)])
+
+    expect(listOwners(state)).toEqual(['1 anna', '2 anna', '2 carla', '2 ben'])
+  })
+
+  it('begins no broadcast at an earlier callback if a create closely follows', () => {
+    const checked = resolve(
+      foldRoom([...firstLife(), updated({ roomName: 'b' }).at(2_100), ...transfer('op', 'ben', 10_500)]),
+      'op',
+      liveRoom,
+    )
+
+    expect(listOwners(receive(checked, created('anna'), 10_400))).toEqual(['1 anna', '2 anna', '2 ben'])
   })
 
   it('adds no broadcast if the room was ended and opened again within one second', () => {
@@ -88,7 +105,26 @@ describe('an OK from a reopened room, if the end of the earlier life arrives aft
       [destroyed(), 20_000],
     ])
 
-    expect(listBroadcasts(state)).toEqual([exact(0, 2_000), exact(10_400, 20_000)])
+    expect(listBroadcasts(state)).toEqual([exact(0, 2_000), [at(10_400), at(20_000), true]])
+  })
+
+  it.each([
+    [
+      'joins the broadcast of a create that follows within 1.5 s, which becomes uncertain',
+      11_600,
+      ['1 anna', '2 carla', '2 ben'],
+      [false, true],
+    ],
+    ['keeps its broadcast if the create follows later', 11_601, ['1 anna', '2 ben', '3 carla'], [false, true, false]],
+  ])('%s', (_, createdMs, owners, marks) => {
+    const state = receiveAll(check([start()]), [
+      [destroyed(), 2_000],
+      [created('carla'), createdMs],
+      [destroyed(), 20_000],
+    ])
+
+    expect(listOwners(state)).toEqual(owners)
+    expect(buildBroadcasts('r', state).map(({ uncertain }) => uncertain)).toEqual(marks)
   })
 
   it('keeps the earlier callbacks of its broadcast', () => {
