@@ -73,10 +73,9 @@ export const decideOkFindings = (
     })
   }
   // The start of a life is linked to no operation, because it is not the command's work.
-  const lifeStart =
-    roomAtOk.life?.status === 'destroyed'
-      ? decide('life before', { type: 'RoomObserved', data: { roomId, exists: true } }, dateLifeStart(roomAtOk, operation, observation))
-      : []
+  const lifeStart = hadEndedBeforeCall(roomAtOk, operation)
+    ? decide('life before', { type: 'RoomObserved', data: { roomId, exists: true } }, dateLifeStart(roomAtOk, operation, observation))
+    : []
   const fact =
     operation.kind === 'destroy-room'
       ? findBreak(state, operation, occurredAt, roomAtOk.life !== undefined, observation)
@@ -90,6 +89,10 @@ const findConcurrentCallbacks = ({ facts }: RoomState, operation: Operation): re
     ({ metadata }) =>
       metadata.source === 'callback' && metadata.recordedAt > operation.requestedAt && wasCallInProgress(operation, metadata),
   )
+
+/** True if the OK shows a new life. If the room's end may have followed the command's effect, the OK can be from the ended life. */
+const hadEndedBeforeCall = (roomAtOk: RoomState, operation: Operation): boolean =>
+  roomAtOk.life?.status === 'destroyed' && !findConcurrentCallbacks(roomAtOk, operation).some(({ type }) => type === 'RoomDestroyed')
 
 /**
  * Returns the time of the response on the vendor's clock. That is an estimate, so the facts near it correct it: the OK follows every fact

@@ -71,6 +71,18 @@ describe('an OK near the start or the end of a life, whose callbacks arrive afte
     expect(listOwners(state)).toEqual(['1 anna', '2 anna', '2 ben'])
   })
 
+  it("adds no broadcast after a destroy that followed the command, if the vendor's clock is behind", () => {
+    const events = [start(), ...transfer('first', 'ben', 10_000), ...transfer('second', 'carla', 10_200)]
+    const ended = foldRoom([...events, destroyed().at(9_600, { recordedAt: at(10_500) })])
+    const state = receiveAll(resolve(resolve(ended, 'first', { exists: false }), 'second', { exists: false }, 41_000), [
+      [ownerChanged('anna', 'ben'), 9_150],
+      [ownerChanged('ben', 'carla'), 9_350],
+    ])
+
+    expect(listBroadcasts(state)).toEqual([exact(0, 9_600)])
+    expect(listOwners(state)).toEqual(['1 anna', '1 ben', '1 carla'])
+  })
+
   it('adds no broadcast and no anomaly if the room ended before the response came', () => {
     const checked = resolve(foldRoom(transfer('op', 'ben', 10_500)), 'op', { exists: false })
     const state = receiveAll(checked, [
