@@ -101,6 +101,15 @@ export const isFollowedByCreate = (sorted: readonly DatedEntry[], index: number)
   return false
 }
 
+/**
+ * True if the fact proves that the next life had begun at this point in the second of its `CreateTime`. That takes a create with milliseconds,
+ * or a read, which names the owner. The time of an OK is an estimate, and so is that of a stored start of a life.
+ */
+const datesNextLife = (fact: DatedFact): boolean =>
+  fact.type === 'RoomCreated'
+    ? !isCreateEventWithoutMilliseconds(fact)
+    : fact.exists === true && fact.to !== undefined && !isOkFinding(fact)
+
 /** Returns the destroy callback that closely follows a check's destroy at `index`, unless the next life is known to have begun first. */
 const findDestroyCallbackAfter = <Entry extends DatedEntry>(sorted: readonly Entry[], index: number): Entry | undefined => {
   const finding = sorted[index]!.summary
@@ -112,9 +121,8 @@ const findDestroyCallbackAfter = <Entry extends DatedEntry>(sorted: readonly Ent
       const isExact = !isDestroyEventFromReconciliation(summary) && (isBeforeCreateTime || summary.timeSource !== 'received')
       return isExact ? sorted[next] : undefined
     }
-    // Neither a create without milliseconds nor an OK tells where in the second of `CreateTime` the next life began.
-    const mayFollowDestroy = isBeforeCreateTime && (isCreateEventWithoutMilliseconds(summary) || isOkFinding(summary))
-    if ((summary.exists === true || summary.type === 'RoomCreated') && !mayFollowDestroy) {
+    const showsNextLife = isBeforeCreateTime ? datesNextLife(summary) : summary.exists === true || summary.type === 'RoomCreated'
+    if (showsNextLife) {
       return undefined
     }
   }

@@ -41,6 +41,18 @@ describe("a reconciliation check that finds a later CreateTime than the open lif
     ])
   })
 
+  it('gives a fact in the second of CreateTime back to the earlier life if its destroy follows', () => {
+    const checked = room.and(ownerChanged('anna', 'cy').at(600_100)).when(decideCheck(response))
+    const { state } = checked
+      .records(destroyed(null), observed(true), ownerChanged('cy', 'ben'), observed(true, 'ben'))
+      .and(destroyed().at(600_300), created('ben').at(600_700))
+
+    expect(buildBroadcasts('r', state)).toMatchObject([
+      { endedAt: at(600_300), owners: [{ account: 'anna' }, { account: 'cy' }], uncertain: false },
+      { startedAt: at(600_700), owners: [{ account: 'ben' }], uncertain: false },
+    ])
+  })
+
   it.each([
     ['proves a destroy that was requested up to the second of CreateTime', 600_999, true],
     ['does not prove a destroy that was requested later', 601_000, false],

@@ -58,7 +58,7 @@ const movesAfterDestroy = (fact: RecordedFact, following: readonly RecordedFact[
 
 /**
  * A check's destroy moves after a destroy callback with an exact time that comes at most 4 s later. One in the last millisecond of a second
- * moves after any destroy callback that comes at most a second later.
+ * moves after any destroy callback that comes at most a second later, unless an exact create or a read of the owner comes first.
  */
 const findReplacingCallback = (fact: RecordedFact, following: readonly RecordedFact[]): RecordedFact | undefined => {
   const time = Date.parse(getEffectiveTime(fact))
@@ -66,7 +66,7 @@ const findReplacingCallback = (fact: RecordedFact, following: readonly RecordedF
   const next = following.find(
     (other) =>
       other.type === 'RoomDestroyed' ||
-      (other.type === 'RoomObserved' && other.data.exists) ||
+      (other.type === 'RoomObserved' && other.data.exists && !(isRounded && other.data.owner === undefined)) ||
       (other.type === 'RoomCreated' && !(isRounded && hasSecondPrecision(other))),
   )
   const isFromCheck = fact.type === 'RoomDestroyed' && fact.metadata.source === 'reconciliation'
