@@ -6,6 +6,7 @@
 import { decideVendorEvent, ledgerActor, toProvisionalFact, type UncommittedRoomEvent } from './decide-vendor-event.js'
 import { isImported, type RecordedFact } from '../events/events.js'
 import { isFact } from '../events/fact-types.js'
+import { isOkFinding } from '../events/ok-finding.js'
 import { getInitialLifecycle } from '../state/emptied-lives.js'
 import { FullHistoryRequiredError, type RoomState } from '../state/room-state.js'
 import { sameEndToleranceMs } from '../time/lost-lives.js'
@@ -77,9 +78,10 @@ const findFirstFacts = (timeline: readonly Entry[], newFacts: ReadonlySet<Record
   for (const entry of timeline) {
     const { fact, summary, afterDestroy } = entry
     if (end && isTimedDestroy(summary) && isShortLife(end, entry)) {
-      const [first = entry] = factsSinceEnd
-      const hasLaterStart = factsSinceEnd.some((other) => isLifeStart(other.fact)) && newFacts.has(first.fact)
-      const needsStart = hasLaterStart || newFacts.has(end.fact) || newFacts.has(fact)
+      // An OK is dated by an estimate, so a start before it could precede the late create, and add a life.
+      const first = factsSinceEnd.find((other) => !isOkFinding(other.summary) || isLifeStart(other.fact)) ?? entry
+      const wasShownAsLife = factsSinceEnd.some((other) => isLifeStart(other.fact) || isOkFinding(other.summary))
+      const needsStart = (wasShownAsLife && newFacts.has(first.fact)) || newFacts.has(end.fact) || newFacts.has(fact)
       if (needsStart && first.afterDestroy && addMilliseconds(first.at, -1) > end.at) {
         firstFacts.push({ first, endedAt: end.at })
       }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { buildRoomTimeline, decideLivesBetweenDestroys, decideVendorEvents, foldRoom, summarizeFact } from '../../src/index.js'
-import { append, at, created, destroyed, updated } from '../support/fixtures.js'
+import { accepted, append, at, created, destroyed, ownerChanged, requested, updated } from '../support/fixtures.js'
 
 let idCount = 0
 const receive = (state, ...callbacks) => {
@@ -53,6 +53,21 @@ describe('two destroy callbacks without a create between them', () => {
 
   it('leave no further life if the create arrives after all', () => {
     expect(listLives(receiveInTurn([end, edit, secondEnd, [created('ben'), 12_000]]))).toEqual([1, 1, 2, 2, 2])
+  })
+
+  it('leave no further life before the create if an OK of the earlier life is dated between them', () => {
+    const ok = updated({ roomName: 'b' }).at(10_050, { source: 'reconciliation', timeSource: 'received', operationId: 'op' })
+    const enclosed = receive(foldRoom([created('anna').at(0), ok]), end, secondEnd)
+
+    expect(listLives(receive(enclosed, [created('ben'), 12_000]))).toEqual([1, 1, 2, 2])
+  })
+
+  it('keep the life that an OK has shown when its callback replaces that OK', () => {
+    const calls = [requested('OwnerChangeRequested', 'op', { newOwner: 'ben' }, 16_000), accepted('op', 16_100)]
+    const ok = ownerChanged('anna', 'ben').at(16_100, { source: 'reconciliation', timeSource: 'received', operationId: 'op' })
+    const enclosed = receive(foldRoom([created('anna').at(0), ...calls, ok]), end, secondEnd)
+
+    expect(listLives(receive(enclosed, [ownerChanged('anna', 'ben'), 16_050, { ours: true }]))).toEqual([1, 1, 2, 2])
   })
 
   it('keep their numbers if both were stored without a life', () => {
