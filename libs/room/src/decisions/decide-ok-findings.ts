@@ -72,15 +72,20 @@ export const decideOkFindings = (
       ...details,
     })
   }
-  // The start of a life is linked to no operation, because it is not the command's work.
-  const lifeStart = hadEndedBeforeCall(roomAtOk, operation)
-    ? decide('life before', { type: 'RoomObserved', data: { roomId, exists: true } }, dateLifeStart(roomAtOk, operation, observation))
-    : []
   const fact =
     operation.kind === 'destroy-room'
       ? findBreak(state, operation, occurredAt, roomAtOk.life !== undefined, observation)
       : findAcceptedValues(roomAtOk, operation, withoutConcurrentValues(state, operation), observation, isContradicted)
-  return [...lifeStart, ...(fact ? decide('OK', fact, { occurredAt, operationId }) : [])]
+  const decideOk = (time: string) => (fact ? decide('OK', fact, { occurredAt: time, operationId }) : [])
+  if (!hadEndedBeforeCall(roomAtOk, operation)) {
+    return decideOk(occurredAt)
+  }
+  // The start of a life is linked to no operation, because it is not the command's work.
+  const lifeStart = dateLifeStart(roomAtOk, operation, observation)
+  return [
+    ...decide('life before', { type: 'RoomObserved', data: { roomId, exists: true } }, lifeStart),
+    ...decideOk(maxTimestamp(occurredAt, addMilliseconds(lifeStart.occurredAt, 1))),
+  ]
 }
 
 /** Returns the callbacks that may have occurred either before or after the command's effect. */

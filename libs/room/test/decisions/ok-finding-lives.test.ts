@@ -42,6 +42,14 @@ describe('an OK near the start or the end of a life, whose callbacks arrive afte
     expect(listOwners(receive(checked, created('anna'), 12_100))).toEqual(['1 anna', '2 ben', '3 anna'])
   })
 
+  it("follows the start of its life if the vendor's clock is ahead, also for the verifier, which reads no update callback", () => {
+    const events = [start(), destroyed().at(8_000), updated({ roomName: 'b' }).at(10_900, { recordedAt: at(10_100) })]
+    const { facts } = resolve(foldRoom([...events, ...transfer('op', 'ben', 10_200)]), 'op', { exists: false })
+
+    expect(listOwners({ facts })).toEqual(['1 anna', '2 ben'])
+    expect(listOwners({ facts: facts.filter(({ type }) => type !== 'RoomUpdated') })).toEqual(['1 anna', '2 ben'])
+  })
+
   it('takes the earlier callbacks into its broadcast', () => {
     const checked = resolve(foldRoom([...firstLife(), ...transfer('op', 'ben', 80_000)]), 'op', { exists: false }, 90_000)
     const state = evolveRoom(checked, [ownerChanged('anna', 'carla').at(6_000), destroyed().at(85_000)])
