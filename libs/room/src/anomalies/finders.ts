@@ -1,13 +1,12 @@
-import { isChangeAfterDestroy } from './change-after-destroy.js'
+import { listChangesAfterDestroy } from './change-after-destroy.js'
 import { findFirstTimeOperators } from './operators-new-to-room.js'
 import { getAnomalyTimes, type AnomalySearchInput } from './search-input.js'
 import { findReconciledOwnerChanges } from './unreported-changes.js'
 import { lacksCallback, wasOwnerChangeRequested } from '../attribution/certainty.js'
 import { notAppliedRejectionCause } from '../attribution/operation.js'
-import type { RecordedFact } from '../events/events.js'
 import { readOwnerTrail, toOwnerTrailEntry } from '../history/owner-trail.js'
 import { getInitialLifecycle } from '../state/emptied-lives.js'
-import { maxTimestamp, type RoomTimelineEntry } from '../time/timeline.js'
+import { maxTimestamp } from '../time/timeline.js'
 
 export interface AnomalyOptions {
   /** A callback is late if it arrives more than this many milliseconds after the event that it reports. */
@@ -61,18 +60,9 @@ const findLateCallbacks = ({ placed }: AnomalySearchInput, { lateMs }: AnomalyOp
  * A second `RoomDestroyed` event is not an anomaly, because a check and a callback may both report the same destruction. In each result,
  * `life` is the number of the broadcast that had ended.
  */
-const findChangesAfterDestroy = ({ placed }: AnomalySearchInput) => {
-  let lastDestroy: RoomTimelineEntry<RecordedFact> | undefined
-  return placed.flatMap((next) => {
-    const { fact, beginsLife, afterDestroy } = next
-    const destroy = lastDestroy
-    if (beginsLife) {
-      lastDestroy = undefined
-    }
-    if (fact.type === 'RoomDestroyed' && !afterDestroy) {
-      lastDestroy = next
-    }
-    if (!destroy || !isChangeAfterDestroy(next)) {
+const findChangesAfterDestroy = ({ placed }: AnomalySearchInput) =>
+  listChangesAfterDestroy(placed).flatMap(({ change: { fact }, destroy }) => {
+    if (!destroy) {
       return []
     }
     const destroyedAt = destroy.fact.metadata.occurredAt
@@ -88,7 +78,6 @@ const findChangesAfterDestroy = ({ placed }: AnomalySearchInput) => {
       },
     ]
   })
-}
 
 /**
  * Finds operations that were confirmed by reconciliation because no callback had arrived. `unverified` lists the fields that

@@ -1,5 +1,5 @@
 /** Computes the warning flags that are shown in room lists. The room index stores them. */
-import { isChangeAfterDestroy } from './change-after-destroy.js'
+import { listChangesAfterDestroy } from './change-after-destroy.js'
 import { findReconciledOwnerChanges } from './unreported-changes.js'
 import { isAnomalousOperation, wasOwnerChangeRequested } from '../attribution/certainty.js'
 import { needsReconciliation } from '../decisions/reconciliation-needs.js'
@@ -47,7 +47,8 @@ export const computeFlagsFromVendorEvents = ({ facts, snapshot, emptied }: Pick<
       (snapshot?.life !== undefined && trackAndCheckLate(snapshot.life.life, snapshot.lifeRevision)),
     anomaly:
       snapshot?.flags.anomaly === true ||
-      recentFacts.some((entry) => isChangeAfterDestroy(entry) || entry.fact.metadata.claimedAt !== undefined),
+      listChangesAfterDestroy(placed).some(({ change }) => isAfterSnapshot(change.at)) ||
+      recentFacts.some(({ fact }) => fact.metadata.claimedAt !== undefined),
     foundOwners: findReconciledOwnerChanges(placed).filter(({ occurredAt }) => isAfterSnapshot(occurredAt)),
   }
 }

@@ -163,6 +163,19 @@ describe('an OK from a reopened room, if the end of the earlier life arrives aft
     expect(listOwners(state)).toEqual(['1 anna', '2 ben'])
   })
 
+  it.each([
+    ['is missing', [], 'reconciliation'],
+    ['has arrived', [[updated({ roomName: 'b' }), 10_050]], 'callback'],
+  ])('raises one anomaly for an edit whose callback %s', (_, callbacks, source) => {
+    const checked = resolve(foldRoom([start(), ...rename('op', 'b', 10_000)]), 'op', { exists: false })
+    const state = receiveAll(checked, [[destroyed(), 2_000], ...callbacks])
+    const edit = state.facts.find(({ type, metadata }) => type === 'RoomUpdated' && metadata.source === source)
+    const anomalies = findRoomAnomalies('r', state, { lateMs: Infinity }).filter(({ kind }) => kind === 'changed-after-destroy')
+
+    expect(anomalies).toMatchObject([{ life: 1, eventIds: ['callback 2000', edit.id] }])
+    expect(computeRoomFlags(state)).toContain('anomaly')
+  })
+
   it('numbers the lives as the verifier does, which reads no update callback', () => {
     const checked = resolve(foldRoom(rename('op', 'b', 10_000)), 'op', { exists: false })
     const { facts } = receiveAll(checked, [
