@@ -1798,13 +1798,85 @@ var findEventRules = (type) => rulesByType.get(type);
 var accountFieldsByFactType = new Map(factTypes.map((type) => [type, Object.entries(findEventRules(type)).flatMap(([name, { kind }]) => kind === "account" ? [name] : [])]));
 /** Lists the accounts at the top level of a fact's data. The data need not be valid, and other events have no such accounts. */
 var listAccountsOfFact = ({ type, data }) => (accountFieldsByFactType.get(type) ?? []).flatMap((name) => isObject$1(data) ? data[name] : []).filter((value) => typeof value === "string");
+// libs/room/src/time/estimated-times.ts
+/** How much too early a check can date a destroy or an OK: the vendor can take 3 s to respond, and its clock is known to about a second. */
+var maxEarlyFindingMs = 4e3;
+/** How long before its room's create an OK can be dated, because the estimate of the vendor's clock can be too early. */
+var maxEarlyOkMs = 1500;
+/** The start of a life is stored 1.5 s before the request of the OK that shows it. It is the only OK finding without an operation. */
+var maxEarlyLifeStartMs = 3e3;
+var getDelayMs = (earlier, later) => Date.parse(later.occurredAt) - Date.parse(earlier.occurredAt);
+/**
+* True for a `RoomCreated` event whose timestamp is only precise to the second. This is inferred from a timestamp that ends in `.000`,
+* which is rare for a timestamp with millisecond precision.
+*/
+var isCreateEventWithoutMilliseconds = ({ type, timeSource, occurredAt }) => type === "RoomCreated" && timeSource === "createTime" && occurredAt.endsWith(".000Z");
+/** True for a `RoomDestroyed` event that came from a reconciliation check rather than a callback. */
+var isDestroyEventFromReconciliation = ({ type, source }) => type === "RoomDestroyed" && source === "reconciliation";
+/** True for the `RoomDestroyed` event that a check dates just before the next life's `CreateTime`. It can be up to a second too early. */
+var isDestroyBeforeWholeSecond = (summary) => isDestroyEventFromReconciliation(summary) && summary.occurredAt.endsWith(".999Z");
+/** Removes each finding that a nearby callback replaces. `replacedFindings` has it under that callback. */
+var setAsideReplacedFindings = (entries) => {
+	const sorted = [];
+	const replacedFindings = /* @__PURE__ */ new Map();
+	for (const [index, entry] of entries.entries()) {
+		const callback = entry.summary.source === "reconciliation" ? findReplacingCallback(entries, index) : void 0;
+		if (callback) replacedFindings.set(callback, [...replacedFindings.get(callback) ?? [], entry]);
+		else sorted.push(entry);
+	}
+	return {
+		sorted,
+		replacedFindings
+	};
+};
+var findReplacingCallback = (sorted, index) => {
+	const { summary } = sorted[index];
+	if (isOkFinding(summary)) return summary.operationId === void 0 ? void 0 : findOwnCallback(sorted, index);
+	return summary.type === "RoomDestroyed" ? findDestroyCallbackAfter(sorted, index) : void 0;
+};
+/**
+* Returns the nearby callback of the command whose OK finding is at `index`. The finding's time is an estimate, so it can be on either side
+* of that callback, and even in a neighboring life.
+*/
+var findOwnCallback = (sorted, index) => {
+	const finding = sorted[index].summary;
+	let first = index;
+	while (first > 0 && getDelayMs(sorted[first - 1].summary, finding) <= 5e3) first -= 1;
+	for (let next = first; sorted[next] && getDelayMs(finding, sorted[next].summary) <= 4e3; next += 1) {
+		const { type, source, timeSource, operationId } = sorted[next].summary;
+		if (source === "callback" && operationId === finding.operationId && timeSource === "eventTime" && type !== "RoomCreated") return sorted[next];
+	}
+};
+/** True if only other OK findings lie between the one at `index` and a create that may have preceded its command. */
+var isFollowedByCreate = (sorted, index) => {
+	const finding = sorted[index].summary;
+	const maxDelayMs = finding.operationId === void 0 ? maxEarlyLifeStartMs : maxEarlyOkMs;
+	for (let next = index + 1; sorted[next] && getDelayMs(finding, sorted[next].summary) <= maxDelayMs; next += 1) {
+		const { summary } = sorted[next];
+		if (!isOkFinding(summary)) return summary.type === "RoomCreated";
+	}
+	return false;
+};
+/**
+* True if the fact proves that the next life had begun at this point in the second of its `CreateTime`. That takes a create with milliseconds,
+* or a read, which names the owner. The time of an OK is an estimate, and so is that of a stored start of a life.
+*/
+var datesNextLife = (fact) => fact.type === "RoomCreated" ? !isCreateEventWithoutMilliseconds(fact) : fact.exists === true && fact.to !== void 0 && !isOkFinding(fact);
+/** Returns the destroy callback that closely follows a check's destroy at `index`, unless the next life is known to have begun first. */
+var findDestroyCallbackAfter = (sorted, index) => {
+	const finding = sorted[index].summary;
+	const isBeforeCreateTime = isDestroyBeforeWholeSecond(finding);
+	const maxDelayMs = isBeforeCreateTime ? 1e3 : maxEarlyFindingMs;
+	for (let next = index + 1; sorted[next] && getDelayMs(finding, sorted[next].summary) <= maxDelayMs; next += 1) {
+		const { summary } = sorted[next];
+		if (summary.type === "RoomDestroyed") return !isDestroyEventFromReconciliation(summary) && (isBeforeCreateTime || summary.timeSource !== "received") ? sorted[next] : void 0;
+		if (isBeforeCreateTime ? datesNextLife(summary) : summary.exists === true || summary.type === "RoomCreated") return;
+	}
+};
 // libs/room/src/time/lost-lives.ts
+/** Detects that a room was re-created even though its create callback was lost. The evidence is a second destroy callback or an OK. */
 /** Two reports that a room ended count as the same event if they are at most this far apart. The tolerance allows for clock skew. */
 var sameEndToleranceMs = 6e4;
-/** How long after its command's effect an OK can be dated: the vendor can take 3 s to respond, and its clock is known to 1.5 s. */
-var maxOkDelayMs = 5e3;
-/** An OK begins a life 1.5 s before its request, whose time on the vendor's clock can itself be 1.5 s too early. */
-var maxEarlyLifeStartMs = 3e3;
 var isMuchLater = (time, earlier, toleranceMs = sameEndToleranceMs) => Date.parse(time) - Date.parse(earlier) > toleranceMs;
 /**
 * True if this event is a second destroy callback, and therefore proves that the room was re-created. For example, a room that is destroyed
@@ -1829,21 +1901,19 @@ var showsReopening = (evidence) => evidence.type === "RoomObserved" && evidence.
 var findStartOfUnreportedLife = (sorted, start, endedAt) => {
 	for (let index = start; index < sorted.length; index += 1) {
 		const { summary } = sorted[index];
+		if (isOkOfUnreportedLife(summary, endedAt)) return isFollowedByCreate(sorted, index) ? index : findFirstFactBeforeOk(sorted, start, index);
 		if (summary.type === "RoomCreated" || showsReopening(summary)) return;
-		if (isOkOfUnreportedLife(sorted, index, endedAt)) return findFirstFactBeforeOk(sorted, start, index);
 		if (provesRoomWasRecreated(summary, endedAt)) return findFirstFact(sorted, start, index);
 	}
 };
 /**
-* True for an OK finding that is too late for the destroyed room, and too early for the next create. Only a transfer counts. The verifier reads
-* no `RoomUpdated`, so it sees neither an edit's finding of that type, nor the callback that replaces an edit's `RoomObserved`.
+* True for the start of a life that a check has stored for an OK, and for a transfer's OK that is too late for the destroyed room. An edit's
+* OK does not count, because the verifier reads no `RoomUpdated`. It sees neither a finding of that type, nor the callback that replaces an
+* edit's `RoomObserved`.
 */
-var isOkOfUnreportedLife = (sorted, index, endedAt) => {
-	const { summary } = sorted[index];
-	if (!(isOkFinding(summary) && summary.to !== void 0) || endedAt !== void 0 && !isMuchLater(summary.occurredAt, endedAt, 5e3)) return false;
-	const nextCreate = sorted.find((entry, next) => next > index && entry.summary.type === "RoomCreated");
-	return !nextCreate || isMuchLater(nextCreate.summary.occurredAt, summary.occurredAt, 3e3);
-};
+var isOkOfUnreportedLife = (fact, endedAt) => isOkFinding(fact) && (showsReopening(fact) || fact.to !== void 0 && isTooLateForEndedLife(fact, endedAt));
+/** True if an OK finding cannot come from the room that ended at `endedAt`. That time is undefined if compaction has removed the end. */
+var isTooLateForEndedLife = ({ occurredAt }, endedAt) => endedAt === void 0 || isMuchLater(occurredAt, endedAt, 5e3);
 /**
 * Returns the index of the first event of the room that an OK has shown. The callbacks since the room was last reported gone belong to that
 * room. An earlier OK cannot be the first event, because it may come from the destroyed room.
@@ -2010,7 +2080,7 @@ var createNextTimelineEntry = ({ life, isOpen }, fact, summary, at = summary.occ
 * - A check dates its own `RoomDestroyed` as early as possible, such as 10:00:04.999 if the room was re-created at 10:00:05. If the
 *   callback then reports 10:00:05.300, the check's event is moved after the callback's, so that the exact time ends the broadcast.
 * - The time of an OK finding is an estimate. If the command's own callback arrives after all, the finding is placed right after it.
-*   A finding that would begin a life just before a create callback is moved after that create.
+*   A finding that lies just before a create callback, and is from no earlier life, is moved after that create.
 * - If a room is destroyed a second time long after the first, a create callback was lost. The events in between belong to the re-created
 *   room. An OK finding long after the first destroy also proves such a broadcast.
 *
@@ -2028,8 +2098,8 @@ function* iterateRoomTimeline(facts, initial = initialLifecycle) {
 	const deferredCreates = [];
 	const findingsBeforeCreate = [];
 	let lifecycle = initial;
-	let { owner } = initial;
-	let lostLifeStart = initial.life > 0 && !initial.isOpen ? findStartOfUnreportedLife(sorted, 0, initial.endedAt) : void 0;
+	let { owner, endedAt } = initial;
+	let lostLifeStart = initial.life > 0 && !initial.isOpen ? findStartOfUnreportedLife(sorted, 0, endedAt) : void 0;
 	const place = ({ fact, summary }, at, beginsLostLife = false) => {
 		const next = beginsLostLife ? {
 			fact,
@@ -2049,8 +2119,13 @@ function* iterateRoomTimeline(facts, initial = initialLifecycle) {
 		return next;
 	};
 	const mustDefer = (index, create) => lifecycle.isOpen && isDestroyedWithinSecond(sorted, index, create.summary);
-	/** True for an OK finding that would begin a life, or that adds values to such a life. */
-	const isEarlyFinding = ({ fact, summary }) => isOkFinding(summary) && summary.exists !== false && (findingsBeforeCreate.length > 0 || createNextTimelineEntry(lifecycle, fact, summary).beginsLife);
+	/** True for an OK finding that is from no earlier life, and may be from the life of the next create. */
+	const belongsToNextCreate = (index, { fact, summary }) => {
+		if (!isOkFinding(summary) || summary.exists === false) return false;
+		const { beginsLife, afterDestroy } = createNextTimelineEntry(lifecycle, fact, summary);
+		const isOfNewLife = beginsLife || afterDestroy && isTooLateForEndedLife(summary, endedAt);
+		return findingsBeforeCreate.length > 0 || isOfNewLife && isFollowedByCreate(sorted, index);
+	};
 	for (let index = 0; index < sorted.length; index += 1) {
 		reorderTiedOwnerChanges(sorted, index, owner, lifecycle);
 		const next = sorted[index];
@@ -2059,84 +2134,22 @@ function* iterateRoomTimeline(facts, initial = initialLifecycle) {
 			deferredCreates.push(next);
 			continue;
 		}
-		if (isEarlyFinding(next) && isFollowedByCreate(sorted, index)) {
+		if (belongsToNextCreate(index, next)) {
 			findingsBeforeCreate.push(next);
 			continue;
 		}
-		const placed = place(next, occurredAt, index === lostLifeStart);
+		const at = isCreateEventWithoutMilliseconds(next.summary) ? maxTimestamp(occurredAt, initial.endedAt ?? "") : occurredAt;
+		const placed = place(next, at, index === lostLifeStart);
 		yield placed;
-		for (const finding of type === "RoomCreated" ? findingsBeforeCreate.splice(0) : replacedFindings.get(next) ?? []) yield place(finding, occurredAt);
+		for (const finding of type === "RoomCreated" ? findingsBeforeCreate.splice(0) : replacedFindings.get(next) ?? []) yield place(finding, at);
 		if (type !== "RoomDestroyed") continue;
 		while (deferredCreates[0] && !mustDefer(index, deferredCreates[0])) yield place(deferredCreates.shift(), occurredAt);
-		if (!lifecycle.isOpen && !placed.afterDestroy) lostLifeStart = findStartOfUnreportedLife(sorted, index + 1, occurredAt);
+		if (!lifecycle.isOpen && !placed.afterDestroy) {
+			endedAt = occurredAt;
+			lostLifeStart = findStartOfUnreportedLife(sorted, index + 1, endedAt);
+		}
 	}
 }
-/**
-* True for a `RoomCreated` event whose timestamp is only precise to the second. This is inferred from a timestamp that ends in `.000`,
-* which is rare for a timestamp with millisecond precision.
-*/
-var isCreateEventWithoutMilliseconds = ({ type, timeSource, occurredAt }) => type === "RoomCreated" && timeSource === "createTime" && occurredAt.endsWith(".000Z");
-/** True for a `RoomDestroyed` event that came from a reconciliation check rather than a callback. */
-var isDestroyEventFromReconciliation = ({ type, source }) => type === "RoomDestroyed" && source === "reconciliation";
-/** True for the `RoomDestroyed` event that a check dates just before the next life's `CreateTime`. It can be up to a second too early. */
-var isDestroyBeforeWholeSecond = (summary) => isDestroyEventFromReconciliation(summary) && summary.occurredAt.endsWith(".999Z");
-/** Removes each finding that a nearby callback replaces. `replacedFindings` has it under that callback. */
-var setAsideReplacedFindings = (entries) => {
-	const sorted = [];
-	const replacedFindings = /* @__PURE__ */ new Map();
-	for (const [index, entry] of entries.entries()) {
-		const callback = entry.summary.source === "reconciliation" ? findReplacingCallback(entries, index) : void 0;
-		if (callback) replacedFindings.set(callback, [...replacedFindings.get(callback) ?? [], entry]);
-		else sorted.push(entry);
-	}
-	return {
-		sorted,
-		replacedFindings
-	};
-};
-var findReplacingCallback = (sorted, index) => {
-	const { summary } = sorted[index];
-	if (isOkFinding(summary)) return summary.operationId === void 0 ? void 0 : findOwnCallback(sorted, index);
-	return summary.type === "RoomDestroyed" ? findDestroyCallbackAfter(sorted, index) : void 0;
-};
-/**
-* Returns the nearby callback of the command whose OK finding is at `index`. The finding's time is an estimate, so it can be on either side
-* of that callback, and even in a neighboring life.
-*/
-var findOwnCallback = (sorted, index) => {
-	const finding = sorted[index].summary;
-	const earliest = addMilliseconds(finding.occurredAt, -maxOkDelayMs);
-	const latest = addMilliseconds(finding.occurredAt, maxEarlyFindingMs);
-	let first = index;
-	while (first > 0 && sorted[first - 1].summary.occurredAt >= earliest) first -= 1;
-	for (let next = first; sorted[next] && sorted[next].summary.occurredAt <= latest; next += 1) {
-		const { type, source, timeSource, operationId } = sorted[next].summary;
-		if (source === "callback" && operationId === finding.operationId && timeSource === "eventTime" && type !== "RoomCreated") return sorted[next];
-	}
-};
-/** True if only other OK findings lie between the one at `index` and a create that may have preceded its command. */
-var isFollowedByCreate = (sorted, index) => {
-	const limit = addMilliseconds(sorted[index].summary.occurredAt, maxEarlyLifeStartMs);
-	for (let next = index + 1; sorted[next] && sorted[next].summary.occurredAt <= limit; next += 1) {
-		const { summary } = sorted[next];
-		if (!isOkFinding(summary)) return summary.type === "RoomCreated";
-	}
-	return false;
-};
-/** How much too early a check can date a destroy or an OK: the vendor can take 3 s to respond, and its clock is known to about a second. */
-var maxEarlyFindingMs = 4e3;
-/** Returns the destroy callback that closely follows a check's destroy at `index`, unless the next life is known to have begun first. */
-var findDestroyCallbackAfter = (sorted, index) => {
-	const finding = sorted[index].summary;
-	const isBeforeCreateTime = isDestroyBeforeWholeSecond(finding);
-	const limit = addMilliseconds(finding.occurredAt, isBeforeCreateTime ? 1e3 : maxEarlyFindingMs);
-	for (let next = index + 1; sorted[next] && sorted[next].summary.occurredAt <= limit; next += 1) {
-		const { summary } = sorted[next];
-		if (summary.type === "RoomDestroyed") return !isDestroyEventFromReconciliation(summary) && (isBeforeCreateTime || summary.timeSource !== "received") ? sorted[next] : void 0;
-		const mayFollowDestroy = isBeforeCreateTime && (isCreateEventWithoutMilliseconds(summary) || isOkFinding(summary));
-		if ((summary.exists === true || summary.type === "RoomCreated") && !mayFollowDestroy) return;
-	}
-};
 /**
 * Returns the earliest possible time of a change, which is the last time at which the old value was known to be current. For example, if a
 * callback set the old value at 10:00 and a reconciliation check still saw it at 10:30, the result is 10:30.
