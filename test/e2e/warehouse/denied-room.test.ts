@@ -138,4 +138,25 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'sync, while an ACL denies 
 
     expect(await readAllRows()).not.toContain('expired-host')
   })
+
+  it('does not warn about a room whose newest fact belongs to an expired broadcast', async () => {
+    const { server, world, warehouse, recordBroadcast } = await setUp()
+    const startedAt = Date.now() - 40 * dayMs
+    await recordBroadcast('hall', 'anna', startedAt)
+    await server.create('hall')
+    await world.restart({ RETENTION_DAYS: '30', RETENTION_SCOPE: 'all' })
+    await expect.poll(async () => (await server.get('/v1/broadcasts')).items).toMatchObject([{ life: 2 }])
+    // With retention on, such an old callback is recorded only if it arrives during a retention run.
+    await world.restart()
+    await sendCallbacks(world, {
+      CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo',
+      RoomInfo: { RoomId: 'hall', RoomName: 'Late' },
+      EventTime: startedAt + 2_000,
+    })
+
+    const output = await warehouse.sync(world)
+
+    expect(await warehouse.query('SELECT life FROM room_history ORDER BY revision')).toEqual([{ life: 2 }, { life: 1 }])
+    expect(output).not.toContain('incomplete')
+  })
 })

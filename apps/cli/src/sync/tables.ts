@@ -153,7 +153,7 @@ export class Tables {
 
   /**
    * Returns the rooms whose latest fact is missing from `rooms` or `broadcasts`. Only the facts in `events` count, because those were read
-   * before the lists.
+   * before the lists. A later broadcast is enough, because a late fact can belong to one that has expired.
    */
   async selectUnlistedRooms(roomIds: readonly string[]): Promise<string[]> {
     const rows = await this.#database.query<{ room_id: string }>(
@@ -163,7 +163,7 @@ export class Tables {
          ORDER BY revision DESC LIMIT 1
        ) AS latest
        WHERE NOT EXISTS (SELECT FROM rooms WHERE rooms.room_id = room.room_id AND rooms.revision >= latest.revision)
-         OR NOT EXISTS (SELECT FROM broadcasts WHERE broadcasts.room_id = room.room_id AND broadcasts.life = latest.life)`,
+         OR NOT EXISTS (SELECT FROM broadcasts WHERE broadcasts.room_id = room.room_id AND broadcasts.life >= latest.life)`,
       roomIds,
     )
     return rows.map((row) => row.room_id)
