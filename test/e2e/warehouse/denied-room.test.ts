@@ -1,3 +1,4 @@
+import { jsonEvent } from '@eventstore/db-client'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { openWarehouse, readExpectedTables, syncAndReadTables } from '../../support/checks/warehouse.js'
 import { withRequiredPrograms } from '../../support/runner/required-programs.js'
@@ -157,6 +158,20 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'sync, while an ACL denies 
     const output = await warehouse.sync(world)
 
     expect(await warehouse.query('SELECT life FROM room_history ORDER BY revision')).toEqual([{ life: 2 }, { life: 1 }])
+    expect(output).not.toContain('incomplete')
+  })
+
+  it("copies a room whose stream ends with another program's event, and does not warn about it", async () => {
+    const { server, world, warehouse } = await setUp()
+    await server.create('hall')
+    await server.expectOwner('hall', 'anna')
+    await server.admin.appendToStream('room-hall', jsonEvent({ type: 'RoomCleaned', data: {} }))
+    await server.expectProblems('hall', ['foreign-events'])
+    await server.waitForReadModels()
+
+    const output = await warehouse.sync(world)
+
+    expect(await warehouse.query('SELECT room_id FROM rooms')).toEqual([{ room_id: 'hall' }])
     expect(output).not.toContain('incomplete')
   })
 })

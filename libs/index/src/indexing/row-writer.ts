@@ -83,9 +83,10 @@ const createRoomsWriter = (db: DatabaseSync): TableWriter => {
   const updateDetails = db.prepare(
     `UPDATE rooms SET (${detailColumns}) = (?, ?, ?, ?, ?) WHERE status = ? AND room_id = ? AND +owner IS ? AND +created_at = ?`,
   )
+  // Another program's event has an empty `recordedAt`, which would hide the room from every poll with `recordedSince`.
   const upsertView = db.prepare(
     `INSERT INTO room_views (room_id, recorded_at, view)
-     VALUES (?, ?, ?) ON CONFLICT DO UPDATE SET recorded_at = excluded.recorded_at, view = excluded.view`,
+     VALUES (?, ?, ?) ON CONFLICT DO UPDATE SET recorded_at = max(recorded_at, excluded.recorded_at), view = excluded.view`,
   )
   return ({ roomId, state, previous, recordedAt }) => {
     const room = toRoomView(roomId, state)
