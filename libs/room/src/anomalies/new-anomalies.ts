@@ -1,5 +1,6 @@
 import type { RecordedFact, RoomEvent } from '../events/events.js'
 import { ownerFactTypes } from '../events/fact-types.js'
+import { isOkFinding } from '../events/ok-finding.js'
 import { isAnomalousOperation } from '../attribution/certainty.js'
 import { isRequest } from '../attribution/operation.js'
 import type { RoomState } from '../state/room-state.js'
@@ -46,7 +47,7 @@ export const findNewAnomalies = (
     const { actor, operationId } = fact.metadata
     const confirmsOperation = operationId !== undefined && state.operations.some((operation) => operation.operationId === operationId)
     const hasKnownActor = confirmsOperation || actor.kind === 'system' || hasActedBefore(earlierFacts, fact, snapshotActors)
-    if (!hasKnownActor || !continuesOwnerChain(fact, owner, newest)) {
+    if (!hasKnownActor || !continuesOwnerChain(fact, owner, newest) || mayMoveOkFinding(fact, earlierFacts)) {
       return undefined
     }
     if (fact.type === 'OwnerChanged') {
@@ -88,6 +89,10 @@ const continuesOwnerChain = (fact: RecordedFact, owner: string | null, { metadat
   const { from, to } = fact.data
   return from === owner && to !== owner && fact.metadata.source === 'callback' && fact.metadata.occurredAt > occurredAt
 }
+
+/** True if the fact's command has an OK finding, which the timeline may then move after that fact. */
+const mayMoveOkFinding = ({ metadata: { operationId } }: RecordedFact, earlierFacts: readonly RecordedFact[]): boolean =>
+  operationId !== undefined && earlierFacts.some(({ metadata }) => metadata.operationId === operationId && isOkFinding(metadata))
 
 /**
  * True if the changes to a room's operations could add or remove an anomaly. There are two such cases:

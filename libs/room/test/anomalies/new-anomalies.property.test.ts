@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { findNewAnomalies, findRoomAnomalies, evolveRoom, initialRoomState } from '../../src/index.js'
+import { findNewAnomalies, findRoomAnomalies, evolveRoom, foldRoom, initialRoomState } from '../../src/index.js'
+import { created, ownerChanged, requested } from '../support/fixtures.js'
 import { arbitraryRecordedRooms } from '../support/recorded-rooms.js'
 import { scaleCaseCount } from '../../../../test/support/runner/random-cases.js'
 
@@ -26,6 +27,18 @@ describe('findNewAnomalies', () => {
       { numRuns: scaleCaseCount(2000) },
     )
     expect(incrementalSearches).toBeGreaterThan(scaleCaseCount(2000))
+  })
+
+  it("asks for a full search if a callback moves its command's OK finding", () => {
+    const events = [
+      created('anna').at(0),
+      ownerChanged(undefined, 'ben').at(1_000, { source: 'reconciliation', timeSource: 'received', operationId: 'op' }),
+      requested('OwnerChangeRequested', 'op', { newOwner: 'carla' }, 200_000),
+      ownerChanged('ben', 'anna').at(2_000, { operationId: 'op' }),
+    ].map((event, revision) => ({ ...event, revision }))
+    const room = foldRoom(events.slice(0, -1))
+
+    expect(findNewAnomalies('r', room, evolveRoom(room, events.slice(-1)), { lateMs })).toBeUndefined()
   })
 })
 
