@@ -2,6 +2,7 @@ import fc from 'fast-check'
 import {
   findRoomAnomalies,
   foldRoom,
+  isOkFinding,
   type Actor,
   type Anomaly,
   type AnomalyKind,
@@ -32,10 +33,12 @@ export const arbitraryFactsWithActors: fc.Arbitrary<RecordedFact[]> = arbitraryF
 const withDelay = (
   fact: RecordedFact,
   { delayMs, ...overrides }: { actor: Actor; delayMs: number; source: RoomEventMetadata['source'] },
-) => ({
-  ...fact,
-  metadata: { ...fact.metadata, ...overrides, recordedAt: addMilliseconds(fact.metadata.occurredAt, delayMs) },
-})
+) => {
+  const metadata = { ...fact.metadata, ...overrides, recordedAt: addMilliseconds(fact.metadata.occurredAt, delayMs) }
+  // The ledger never stores an OK as a create or a destroy.
+  const isImpossibleOk = isOkFinding(metadata) && (fact.type === 'RoomCreated' || fact.type === 'RoomDestroyed')
+  return { ...fact, metadata: isImpossibleOk ? { ...metadata, timeSource: 'observed' as const } : metadata }
+}
 
 export const addMilliseconds = (time: string, ms: number): string => new Date(Date.parse(time) + ms).toISOString()
 
