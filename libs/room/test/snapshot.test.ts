@@ -8,7 +8,7 @@ import {
   foldRoom,
   FullHistoryRequiredError,
 } from '../src/index.js'
-import { at, created, destroyed, metadataSet, updated } from './support/fixtures.js'
+import { at, created, destroyed, metadataSet, observed, ownerChanged, updated } from './support/fixtures.js'
 
 const scoreEvent = (revision: number, ms = revision * 100) => metadataSet({ score: String(revision) }).at(ms, {}, { revision })
 const largeEvent = (revision: number, ms: number) => metadataSet({ value: String(revision).padEnd(16_000, '.') }).at(ms, {}, { revision })
@@ -75,4 +75,15 @@ it('keeps the callback that says who ended a broadcast, between a check and a re
 
   expect(room.snapshot).toBeDefined()
   expect(buildBroadcasts('r', room)[0]!.ending).toEqual({ kind: 'owner', ...byAccount('anna') })
+})
+
+it('leaves an ended broadcast unchanged once an OK has proven the next one, because compaction may have removed it', () => {
+  const proven = [
+    destroyed().at(0),
+    ownerChanged('anna', 'ben').at(60_000),
+    observed(true).at(61_000, { source: 'reconciliation', timeSource: 'received' }),
+  ]
+  const buildFirstBroadcast = (events) => buildBroadcasts('r', foldRoom(events.map((event, revision) => ({ ...event, revision }))))[0]
+
+  expect(buildFirstBroadcast([...proven, ownerChanged('ben', 'carla').at(3_600_000)])).toEqual(buildFirstBroadcast(proven))
 })

@@ -181,9 +181,10 @@ const findBoundaryFacts = (spans: readonly RoomLifeSpan<RecordedFact>[], next: n
   if (!start) {
     return []
   }
-  if (start.summary.type !== 'RoomCreated' && start.summary.type !== 'RoomObserved' && !isOkFinding(start.summary)) {
-    // Only its destroy callback reveals the next broadcast. Until that arrived, its events belonged to this one.
-    return spans[next]!.placed
+  if (start.provenBy) {
+    // Until the proof of the next broadcast arrived, the events before it belonged to this one.
+    const { placed } = spans[next]!
+    return placed.slice(0, placed.findIndex(({ fact }) => fact.id === start.provenBy) + 1)
   }
   const starts = [start]
   if (isCreateEventWithoutMilliseconds(start.summary)) {

@@ -26,28 +26,36 @@ export const provesRoomWasRecreated = ({ type, source, timeSource, occurredAt }:
 export const showsReopening = (evidence: DatedFact): boolean =>
   evidence.type === 'RoomObserved' && evidence.exists !== false && !(isOkFinding(evidence) && evidence.operationId !== undefined)
 
+/** A broadcast whose create callback was lost. */
+export interface UnreportedLife<Entry> {
+  /** The index of its first event. */
+  readonly start: number
+  /** The second destroy callback or the OK that proves it. */
+  readonly proof: Entry
+}
+
 /**
- * Finds the first event of a broadcast whose create callback was lost. A second destroy callback or an OK proves such a broadcast.
+ * Finds the next broadcast whose create callback was lost.
  * @param start The index of the first event after the room was previously destroyed.
- * @returns The event's index, or undefined if there is no proof. The search stops at a `RoomCreated` event, or at a
- * reconciliation check that found the room.
+ * @returns Undefined if there is no proof. The search stops at a `RoomCreated` event, or at a reconciliation check that found the room.
  */
-export const findStartOfUnreportedLife = (
-  sorted: readonly DatedEntry[],
+export const findUnreportedLife = <Entry extends DatedEntry>(
+  sorted: readonly Entry[],
   start: number,
   endedAt: string | undefined,
-): number | undefined => {
+): UnreportedLife<Entry> | undefined => {
   for (let index = start; index < sorted.length; index += 1) {
-    const { summary } = sorted[index]!
+    const entry = sorted[index]!
+    const { summary } = entry
     if (isOkOfUnreportedLife(summary, endedAt)) {
       // An OK that may belong to the next create proves nothing about the earlier callbacks.
-      return isFollowedByCreate(sorted, index) ? index : findFirstFactBeforeOk(sorted, start, index)
+      return { start: isFollowedByCreate(sorted, index) ? index : findFirstFactBeforeOk(sorted, start, index), proof: entry }
     }
     if (summary.type === 'RoomCreated' || showsReopening(summary)) {
       return undefined
     }
     if (provesRoomWasRecreated(summary, endedAt)) {
-      return findFirstFact(sorted, start, index)
+      return { start: findFirstFact(sorted, start, index), proof: entry }
     }
   }
   return undefined

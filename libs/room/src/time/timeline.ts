@@ -6,7 +6,7 @@ import type { Fact, RecordedFact, RoomEvent, RoomEventMetadata, RoomInfo } from 
 import { getFactRank } from '../events/fact-types.js'
 import { isOkFinding } from '../events/ok-finding.js'
 import { isCreateEventWithoutMilliseconds, isFollowedByCreate, setAsideReplacedFindings } from './estimated-times.js'
-import { findStartOfUnreportedLife, isTooLateForEndedLife, showsReopening } from './lost-lives.js'
+import { findUnreportedLife, isTooLateForEndedLife, showsReopening } from './lost-lives.js'
 import { orderAsChain } from './owner-chain.js'
 
 /**
@@ -46,6 +46,8 @@ export interface RoomTimelineEntry<T> {
   readonly beginsLife: boolean
   /** Whether the room had already been destroyed. If so, the event is stored and shown, but has no effect. */
   readonly afterDestroy: boolean
+  /** Set if the event begins a broadcast whose create callback was lost. It is the ID of the event that proves that broadcast. */
+  readonly provenBy?: string
 }
 
 /** How far the vendor's time of a fact may be ahead of ours. Unlike the tolerance for signatures, it decides how stored facts are ordered. */
@@ -175,10 +177,10 @@ export function* iterateRoomTimeline<T>(facts: readonly Entry<T>[], initial = in
   const findingsBeforeCreate: Entry<T>[] = []
   let lifecycle = initial
   let { owner, endedAt } = initial
-  let lostLifeStart = initial.life > 0 && !initial.isOpen ? findStartOfUnreportedLife(sorted, 0, endedAt) : undefined
-  const place = ({ fact, summary }: Entry<T>, at: string, beginsLostLife = false): RoomTimelineEntry<T> => {
-    const next = beginsLostLife
-      ? { fact, summary, at, life: lifecycle.life + 1, beginsLife: true, afterDestroy: false }
+  let lostLife = initial.life > 0 && !initial.isOpen ? findUnreportedLife(sorted, 0, endedAt) : undefined
+  const place = ({ fact, summary }: Entry<T>, at: string, proof?: Entry<T>): RoomTimelineEntry<T> => {
+    const next = proof
+      ? { fact, summary, at, life: lifecycle.life + 1, beginsLife: true, afterDestroy: false, provenBy: proof.summary.eventId }
       : createNextTimelineEntry(lifecycle, fact, summary, at)
     const isOpen = (next.beginsLife || lifecycle.isOpen) && summary.type !== 'RoomDestroyed'
     const previousOwner = next.beginsLife ? undefined : owner
@@ -211,7 +213,7 @@ export function* iterateRoomTimeline<T>(facts: readonly Entry<T>[], initial = in
     }
     // Retention may have removed the destroy that a create without milliseconds follows.
     const at = isCreateEventWithoutMilliseconds(next.summary) ? maxTimestamp(occurredAt, initial.endedAt ?? '') : occurredAt
-    const placed = place(next, at, index === lostLifeStart)
+    const placed = place(next, at, index === lostLife?.start ? lostLife.proof : undefined)
     yield placed
     for (const finding of type === 'RoomCreated' ? findingsBeforeCreate.splice(0) : (replacedFindings.get(next) ?? [])) {
       yield place(finding, at)
@@ -225,7 +227,7 @@ export function* iterateRoomTimeline<T>(facts: readonly Entry<T>[], initial = in
     const hasEndedLife = !lifecycle.isOpen && !placed.afterDestroy
     if (hasEndedLife) {
       endedAt = occurredAt
-      lostLifeStart = findStartOfUnreportedLife(sorted, index + 1, endedAt)
+      lostLife = findUnreportedLife(sorted, index + 1, endedAt)
     }
   }
 }
