@@ -8,7 +8,7 @@ import {
   foldRoom,
   FullHistoryRequiredError,
 } from '../src/index.js'
-import { at, created, destroyed, metadataSet, observed, ownerChanged, updated } from './support/fixtures.js'
+import { at, created, destroyed, metadataSet, observed, ownerChanged, recorded, requested, updated } from './support/fixtures.js'
 
 const scoreEvent = (revision: number, ms = revision * 100) => metadataSet({ score: String(revision) }).at(ms, {}, { revision })
 const largeEvent = (revision: number, ms: number) => metadataSet({ value: String(revision).padEnd(16_000, '.') }).at(ms, {}, { revision })
@@ -86,4 +86,20 @@ it('leaves an ended broadcast unchanged once an OK has proven the next one, beca
   const buildFirstBroadcast = (events) => buildBroadcasts('r', foldRoom(events.map((event, revision) => ({ ...event, revision }))))[0]
 
   expect(buildFirstBroadcast([...proven, ownerChanged('ben', 'carla').at(3_600_000)])).toEqual(buildFirstBroadcast(proven))
+})
+
+it('requires the full history for the callback of a rejected command whose events compaction has removed', () => {
+  const rejection = { operationId: 'edit', vendor: { errorCode: 0 }, cause: 'accepted-but-not-done' }
+  const events = [
+    created('anna').at(0),
+    requested('OwnerChangeRequested', 'still-open', { newOwner: 'ben' }, 500),
+    requested('RoomUpdateRequested', 'edit', { roomName: 'New' }, 1_000),
+    recorded({ type: 'RequestRejected', data: rejection }, { source: 'command', occurredAt: at(20_000), recordedAt: at(20_000) }),
+    ...[100, 101, 102].map((second) => updated({ activityStatus: second }).at(second * 1_000)),
+    updated({ roomName: 'New' }).at(200_000, { timeSource: 'received', operationId: 'edit' }),
+  ].map((event, revision) => ({ ...event, revision }))
+  const room = compactRoom(foldRoom(events.slice(0, -1)), { min: 1, max: 2 })
+
+  expect(room.operations.map(({ status }) => status)).toEqual(['requested', 'rejected'])
+  expect(() => evolveRoom(room, events.slice(-1))).toThrow(FullHistoryRequiredError)
 })

@@ -93,16 +93,21 @@ const dropRepeatedEvents = ({ facts, calls }: RoomState, events: readonly RoomEv
   return events.filter((event) => !(isFact(event) || isRequestOrOutcome(event)) || newIds.delete(event.id))
 }
 
-/** True if an event occurred in the period that the snapshot covers, or refers to an operation that compaction removed. */
+/**
+ * True if an event occurred in the period that the snapshot covers, or refers to an ended operation whose request compaction has removed.
+ * The anomalies of such an operation cannot be found without the removed events.
+ */
 const affectsCompactedHistory = (
-  { snapshot, operations }: RoomState,
+  { snapshot, operations, calls }: RoomState,
   events: readonly RoomEvent[],
   facts: readonly RecordedFact[],
 ): boolean => {
   if (facts.some(({ metadata }) => metadata.occurredAt <= snapshot!.until)) {
     return true
   }
-  const knownOperationIds = new Set(operations.map(({ operationId }) => operationId))
+  const requestIds = new Set(calls.map(({ id }) => id))
+  const knownOperations = operations.filter((operation) => isOperationOpen(operation) || requestIds.has(operation.requestEventId))
+  const knownOperationIds = new Set(knownOperations.map(({ operationId }) => operationId))
   return events.some((event) => {
     const operationId = getOperationId(event)
     if (isRequest(event)) {
