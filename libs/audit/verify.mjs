@@ -1893,17 +1893,23 @@ var provesRoomWasRecreated = ({ type, source, timeSource, occurredAt }, endedAt)
 */
 var showsReopening = (evidence) => evidence.type === "RoomObserved" && evidence.exists !== false && !(isOkFinding(evidence) && evidence.operationId !== void 0);
 /**
-* Finds the first event of a broadcast whose create callback was lost. A second destroy callback or an OK proves such a broadcast.
+* Finds the next broadcast whose create callback was lost.
 * @param start The index of the first event after the room was previously destroyed.
-* @returns The event's index, or undefined if there is no proof. The search stops at a `RoomCreated` event, or at a
-* reconciliation check that found the room.
+* @returns Undefined if there is no proof. The search stops at a `RoomCreated` event, or at a reconciliation check that found the room.
 */
-var findStartOfUnreportedLife = (sorted, start, endedAt) => {
+var findUnreportedLife = (sorted, start, endedAt) => {
 	for (let index = start; index < sorted.length; index += 1) {
-		const { summary } = sorted[index];
-		if (isOkOfUnreportedLife(summary, endedAt)) return isFollowedByCreate(sorted, index) ? index : findFirstFactBeforeOk(sorted, start, index);
+		const entry = sorted[index];
+		const { summary } = entry;
+		if (isOkOfUnreportedLife(summary, endedAt)) return {
+			start: isFollowedByCreate(sorted, index) ? index : findFirstFactBeforeOk(sorted, start, index),
+			proof: entry
+		};
 		if (summary.type === "RoomCreated" || showsReopening(summary)) return;
-		if (provesRoomWasRecreated(summary, endedAt)) return findFirstFact(sorted, start, index);
+		if (provesRoomWasRecreated(summary, endedAt)) return {
+			start: findFirstFact(sorted, start, index),
+			proof: entry
+		};
 	}
 };
 /**
@@ -2099,15 +2105,16 @@ function* iterateRoomTimeline(facts, initial = initialLifecycle) {
 	const findingsBeforeCreate = [];
 	let lifecycle = initial;
 	let { owner, endedAt } = initial;
-	let lostLifeStart = initial.life > 0 && !initial.isOpen ? findStartOfUnreportedLife(sorted, 0, endedAt) : void 0;
-	const place = ({ fact, summary }, at, beginsLostLife = false) => {
-		const next = beginsLostLife ? {
+	let lostLife = initial.life > 0 && !initial.isOpen ? findUnreportedLife(sorted, 0, endedAt) : void 0;
+	const place = ({ fact, summary }, at, proof) => {
+		const next = proof ? {
 			fact,
 			summary,
 			at,
 			life: lifecycle.life + 1,
 			beginsLife: true,
-			afterDestroy: false
+			afterDestroy: false,
+			provenBy: proof.summary.eventId
 		} : createNextTimelineEntry(lifecycle, fact, summary, at);
 		const isOpen = (next.beginsLife || lifecycle.isOpen) && summary.type !== "RoomDestroyed";
 		const previousOwner = next.beginsLife ? void 0 : owner;
@@ -2139,14 +2146,14 @@ function* iterateRoomTimeline(facts, initial = initialLifecycle) {
 			continue;
 		}
 		const at = isCreateEventWithoutMilliseconds(next.summary) ? maxTimestamp(occurredAt, initial.endedAt ?? "") : occurredAt;
-		const placed = place(next, at, index === lostLifeStart);
+		const placed = place(next, at, index === lostLife?.start ? lostLife.proof : void 0);
 		yield placed;
 		for (const finding of type === "RoomCreated" ? findingsBeforeCreate.splice(0) : replacedFindings.get(next) ?? []) yield place(finding, at);
 		if (type !== "RoomDestroyed") continue;
 		while (deferredCreates[0] && !mustDefer(index, deferredCreates[0])) yield place(deferredCreates.shift(), occurredAt);
 		if (!lifecycle.isOpen && !placed.afterDestroy) {
 			endedAt = occurredAt;
-			lostLifeStart = findStartOfUnreportedLife(sorted, index + 1, endedAt);
+			lostLife = findUnreportedLife(sorted, index + 1, endedAt);
 		}
 	}
 }
