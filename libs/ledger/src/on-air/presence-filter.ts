@@ -158,7 +158,7 @@ export class PresenceFilter {
   }
 
   private async recordBuffered(roomId: string, accounts: readonly string[]): Promise<void> {
-    const reports = accounts.flatMap((account) => this.buffer.find(roomId, account))
+    const reports = this.buffer.isEmpty ? [] : accounts.flatMap((account) => this.buffer.find(roomId, account))
     if (reports.length > 0) {
       await this.deps.record(reports.map(({ callback }) => callback))
       this.buffer.remove(reports)
