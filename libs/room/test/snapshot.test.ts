@@ -8,7 +8,7 @@ import {
   foldRoom,
   FullHistoryRequiredError,
 } from '../src/index.js'
-import { at, created, destroyed, metadataSet, observed, ownerChanged, recorded, requested, updated } from './support/fixtures.js'
+import { accepted, at, created, destroyed, metadataSet, observed, ownerChanged, recorded, requested, updated } from './support/fixtures.js'
 
 const scoreEvent = (revision: number, ms = revision * 100) => metadataSet({ score: String(revision) }).at(ms, {}, { revision })
 const largeEvent = (revision: number, ms: number) => metadataSet({ value: String(revision).padEnd(16_000, '.') }).at(ms, {}, { revision })
@@ -102,4 +102,18 @@ it('requires the full history for the callback of a rejected command whose event
 
   expect(room.operations.map(({ status }) => status)).toEqual(['requested', 'rejected'])
   expect(() => evolveRoom(room, events.slice(-1))).toThrow(FullHistoryRequiredError)
+})
+
+it("applies the vendor's response without the full history if compaction has removed only the request", () => {
+  const events = [
+    created('anna').at(0),
+    requested('RoomUpdateRequested', 'edit', { roomName: 'New' }, 900),
+    updated({ roomName: 'New' }).at(1_100, { operationId: 'edit' }),
+    updated({ activityStatus: 1 }).at(1_200),
+    accepted('edit', 1_300),
+  ].map((event, revision) => ({ ...event, revision }))
+  const room = compactRoom(foldRoom(events.slice(0, -1)), { min: 1, max: 2 })
+
+  expect(room.calls).toEqual([])
+  expect(evolveRoom(room, events.slice(-1)).operations).toMatchObject([{ status: 'confirmed', vendor: { errorCode: 0 } }])
 })

@@ -5,7 +5,14 @@ import { isFact } from '../events/fact-types.js'
 import { isOkFinding } from '../events/ok-finding.js'
 import { provesRoomWasRecreated } from '../time/lost-lives.js'
 import { buildOperations, evolveOperations } from '../attribution/fold-operations.js'
-import { getOperationId, isOperationOpen, isRequest, isRequestOrOutcome, type Operation } from '../attribution/operation.js'
+import {
+  getOperationId,
+  isOperationOpen,
+  isRequest,
+  isRequestOrOutcome,
+  notAppliedRejectionCause,
+  type Operation,
+} from '../attribution/operation.js'
 import { extractReviews } from '../events/reviews.js'
 import { measureLargeData } from './memory-use.js'
 import {
@@ -94,8 +101,8 @@ const dropRepeatedEvents = ({ facts, calls }: RoomState, events: readonly RoomEv
 }
 
 /**
- * True if an event occurred in the period that the snapshot covers, or refers to an ended operation whose request compaction has removed.
- * The anomalies of such an operation cannot be found without the removed events.
+ * True if an event occurred in the period that the snapshot covers, or refers to an operation that compaction removed. An operation that
+ * was accepted but not done counts as removed once its request is, because its anomaly cannot be found without its events.
  */
 const affectsCompactedHistory = (
   { snapshot, operations, calls }: RoomState,
@@ -106,7 +113,9 @@ const affectsCompactedHistory = (
     return true
   }
   const requestIds = new Set(calls.map(({ id }) => id))
-  const knownOperations = operations.filter((operation) => isOperationOpen(operation) || requestIds.has(operation.requestEventId))
+  const knownOperations = operations.filter(
+    ({ cause, requestEventId }) => cause !== notAppliedRejectionCause || requestIds.has(requestEventId),
+  )
   const knownOperationIds = new Set(knownOperations.map(({ operationId }) => operationId))
   return events.some((event) => {
     const operationId = getOperationId(event)
