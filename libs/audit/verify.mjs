@@ -2126,7 +2126,7 @@ function* iterateRoomTimeline(facts, initial = initialLifecycle) {
 		return next;
 	};
 	const mustDefer = (index, create) => lifecycle.isOpen && isDestroyedWithinSecond(sorted, index, create.summary);
-	/** True for an OK finding that is from no earlier life, and may be from the life of the next create. */
+	/** True for an OK finding that must move after the next create: no earlier life can contain it, and that create follows closely. */
 	const belongsToNextCreate = (index, { fact, summary }) => {
 		if (!isOkFinding(summary) || summary.exists === false) return false;
 		const { beginsLife, afterDestroy } = createNextTimelineEntry(lifecycle, fact, summary);

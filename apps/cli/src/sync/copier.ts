@@ -67,7 +67,7 @@ export class Copier {
         // New rooms come first, so that the tables are never empty even if all the old rooms are gone.
         await this.#reloadStaleRooms()
         await this.#copyChangedLogs()
-        // This comes last, so that it also covers a room whose ACL was corrected during this pass.
+        // Denied rooms are tried again last, so that a room whose ACL was corrected during this pass is reloaded too.
         await this.#markReadableRoomsStale()
         await this.#reloadStaleRooms()
         await this.#commit({}, async () => {

@@ -38,7 +38,7 @@ export const isCreateEventWithoutMilliseconds = ({ type, timeSource, occurredAt 
 export const isDestroyEventFromReconciliation = ({ type, source }: DatedFact): boolean =>
   type === 'RoomDestroyed' && source === 'reconciliation'
 
-/** True if the event's time may be too early, so that it can move after a callback of the next few seconds. */
+/** True if the event's time is rounded or estimated. The timeline may then place it after a callback that is dated a few seconds later. */
 export const mayMoveAfterCallback = (summary: DatedFact): boolean =>
   isCreateEventWithoutMilliseconds(summary) || isDestroyEventFromReconciliation(summary) || isOkFinding(summary)
 

@@ -189,7 +189,7 @@ export function* iterateRoomTimeline<T>(facts: readonly Entry<T>[], initial = in
     return next
   }
   const mustDefer = (index: number, create: Entry<T>): boolean => lifecycle.isOpen && isDestroyedWithinSecond(sorted, index, create.summary)
-  /** True for an OK finding that is from no earlier life, and may be from the life of the next create. */
+  /** True for an OK finding that must move after the next create: no earlier life can contain it, and that create follows closely. */
   const belongsToNextCreate = (index: number, { fact, summary }: Entry<T>): boolean => {
     if (!isOkFinding(summary) || summary.exists === false) {
       return false

@@ -59,7 +59,7 @@ export const createRewritableStore = async (store: ServerStore, logger?: Logger,
       if (!(error instanceof StreamAccessDeniedError)) {
         throw error
       }
-      // The message ends with the name of the server stream.
+      // The message ends with the stream's name on the server. Replace it with the name that the caller used.
       const message = error.message.endsWith(segment.stream) ? error.message.slice(0, -segment.stream.length) + stream : error.message
       throw new StreamAccessDeniedError(stream, message, { cause: error.cause })
     }
