@@ -49,8 +49,8 @@ const sizeExemptMs = 10_000
  * The snapshot always ends on a second boundary, because some creation times are only precise to the second. For example, a room with the
  * creation time 10:00:05 may have been created as late as 10:00:05.999.
  *
- * Compaction is skipped while the room needs a reconciliation check. It is also skipped shortly after a check has found a change, because
- * the callback for that change may still arrive.
+ * Compaction is skipped while the room needs a reconciliation check, or has an open destroy command. It is also skipped shortly after a
+ * check has found a change, because the callback for that change may still arrive.
  */
 export const compactRoom = (state: RoomState, { min, max } = defaultLimits): RoomState => {
   const { facts, snapshot, operations, calls } = state
@@ -58,7 +58,7 @@ export const compactRoom = (state: RoomState, { min, max } = defaultLimits): Roo
   if (start < 0 || (facts.length - start < max && sumLargeDataBytes(facts.slice(start)) < maxRecentDataBytes)) {
     return state
   }
-  if (needsReconciliation(state)) {
+  if (needsReconciliation(state) || operations.some(isOpenDestroy)) {
     return state
   }
   const retainedCount = Math.min(countRecentFactsToRetain(state, min), countRecentFactsWithin(facts, maxRecentDataBytes / 2))
@@ -114,6 +114,9 @@ export const compactRoom = (state: RoomState, { min, max } = defaultLimits): Roo
   }
   return needsReconciliation(compacted) ? state : compacted
 }
+
+/** The result of a destroy command changes the ending of its broadcast, which a snapshot of a later broadcast could not rebuild. */
+const isOpenDestroy = (operation: Operation): boolean => operation.kind === 'destroy-room' && isOperationOpen(operation)
 
 /**
  * Compaction limits for rooms with a long history. Reloading such a room is expensive, and is required if a late event predates the

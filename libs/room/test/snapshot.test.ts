@@ -117,3 +117,18 @@ it("applies the vendor's response without the full history if compaction has rem
   expect(room.calls).toEqual([])
   expect(evolveRoom(room, events.slice(-1)).operations).toMatchObject([{ status: 'confirmed', vendor: { errorCode: 0 } }])
 })
+
+it('can still update a broadcast whose destroy command is resolved after the room was opened again', () => {
+  const check = { source: 'reconciliation', timeSource: 'observed', operationId: 'end', attribution: 'ambiguous' }
+  const events = [
+    created('anna').at(0),
+    requested('RoomDestructionRequested', 'end', {}, 10_000),
+    accepted('end', 10_100),
+    created('ben').at(12_000),
+    ...[13, 14, 15].map((second) => updated({ activityStatus: second }).at(second * 1_000)),
+    observed(true, 'ben').at(40_000, check),
+  ].map((event, revision) => ({ ...event, revision }))
+  const room = compactRoom(foldRoom(events.slice(0, -1)), { min: 1, max: 2 })
+
+  expect(buildBroadcasts('r', evolveRoom(room, events.slice(-1)))).toEqual(buildBroadcasts('r', foldRoom(events)))
+})
