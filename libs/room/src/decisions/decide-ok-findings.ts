@@ -106,8 +106,10 @@ const hadEndedBeforeCall = (roomAtOk: RoomState, operation: Operation): boolean 
 const findOkTime = (state: RoomState, operation: Operation, observation: Observation): string => {
   const concurrentCallbacks = findConcurrentCallbacks(state, operation)
   const undoneFields = getContradictedFields({ ...operation, evidence: [] }, observation)
-  const undoing = concurrentCallbacks.find(
-    (fact) => fact.type === 'RoomDestroyed' || undoneFields.some((field) => field in getReportedParameters(fact)),
+  const undoing = concurrentCallbacks.find((fact) =>
+    fact.type === 'RoomDestroyed'
+      ? !isTransferOfNextLife(operation, fact, observation)
+      : undoneFields.some((field) => field in getReportedParameters(fact)),
   )
   const respondedAt = toVendorTime(operation, operation.answeredAt!)
   const estimate = undoing && undoing.metadata.occurredAt <= respondedAt ? addMilliseconds(undoing.metadata.occurredAt, -1) : respondedAt
@@ -118,6 +120,10 @@ const findOkTime = (state: RoomState, operation: Operation, observation: Observa
   })
   return lastEarlierFact ? maxTimestamp(estimate, addMilliseconds(lastEarlierFact.metadata.occurredAt, 1)) : estimate
 }
+
+/** True if the room ended with another owner than the requested one, and has that owner now that it is open again. */
+const isTransferOfNextLife = ({ parameters: { newOwner } }: Operation, destroy: Fact, { owner }: Observation): boolean =>
+  newOwner !== undefined && owner === newOwner && (getReportedOwners(destroy).to ?? newOwner) !== newOwner
 
 /** Returns the values that a fact reports, under the names that a command has for them. */
 const getReportedParameters = (fact: Fact): OperationParameters => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { buildBroadcasts, computeRoomFlags, decideLivesBetweenDestroys, evolveRoom, findRoomAnomalies, foldRoom } from '../../src/index.js'
-import { append, at, created, destroyed, observed, ownerChanged, updated } from '../support/fixtures.js'
+import { append, at, created, destroyed, fact, observed, ownerChanged, updated } from '../support/fixtures.js'
 import { start, transfer, rename, resolve, receive, receiveAll, listBroadcasts, listOwners, exact } from '../support/ok-findings.js'
 
 describe('an OK near the start or the end of a life, whose callbacks arrive after the check', () => {
@@ -199,5 +199,26 @@ describe('an OK from a reopened room, if the end of the earlier life arrives aft
     const lifeStarts = decideLivesBetweenDestroys(state, events, () => 'life start')
 
     expect(listBroadcasts(append(state, [...lifeStarts, ...events], 100_000))).toEqual([exact(0, 8_000), [null, at(20_000), true]])
+  })
+})
+
+describe("a transfer just after a destroy whose callback arrives during the command's check", () => {
+  const endWith = (owner) => ({ type: 'RoomDestroyed', data: { roomId: 'r', cause: 'DestroyByUser', lastInfo: { owner } } })
+  const buildRoom = (lastOwner) =>
+    foldRoom([start(), ...transfer('op', 'ben', 10_600), fact(endWith(lastOwner), 10_000, { recordedAt: at(12_000) })].map(withRevision))
+  const withRevision = (event, revision) => ({ ...event, revision })
+
+  it('leaves the ended broadcast to its owner if the reopened room has the new one', () => {
+    const state = resolve(buildRoom('anna'), 'op', { owner: 'ben', createdAt: at(10_000), recordedCreateTime: at(0) })
+
+    expect(listOwners(state)).toEqual(['1 anna', '2 ben'])
+    expect(listBroadcasts(state)[0]).toEqual(exact(0, 10_000))
+  })
+
+  it.each([
+    ['it ended with the new owner, who then opened it again', 'ben', { owner: 'ben', createdAt: at(10_000), recordedCreateTime: at(0) }],
+    ['it changed hands again, and stayed closed', 'carla', { exists: false }],
+  ])('belongs to the ended broadcast if %s', (_, lastOwner, read) => {
+    expect(listOwners(resolve(buildRoom(lastOwner), 'op', read)).slice(0, 2)).toEqual(['1 anna', '1 ben'])
   })
 })
