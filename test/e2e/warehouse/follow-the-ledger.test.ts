@@ -11,6 +11,7 @@ import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../
 import { startPostgres, type Postgres } from '../../support/servers/postgres.js'
 import { startRequestHook } from '../../support/servers/request-hook.js'
 import { withRequiredPrograms } from '../../support/runner/required-programs.js'
+import { adminAccount } from '../../support/service/test-settings.js'
 import { startRestorableWorld } from '../../support/steps/restore-steps.js'
 import { openWarehouse, readExpectedTables } from '../../support/checks/warehouse.js'
 
@@ -65,6 +66,26 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'sync through changes of th
     await syncAndCompare()
 
     expect(await warehouse.query(`SELECT count(*) FROM broadcasts WHERE room_id = 'r'`)).toEqual([{ count: 2 }])
+  })
+
+  it('corrects an earlier broadcast when the callback of its destroy command turns out to end the next one', async () => {
+    const { world, warehouse, rooms, recordOldBroadcast, syncAndCompare } = await setUp()
+    const readEndings = () => warehouse.query(`SELECT ending ->> 'kind' AS kind FROM broadcasts WHERE room_id = 'r' ORDER BY life`)
+    await rooms.prepare('destroy-room', 'r')
+    // The failing reads keep the command open.
+    await rooms.setFaults({ callbacks: { drop: 1 }, rest: { http502: 1, commands: ['get_room_info'] } })
+    await rooms.destroy('r').expect(202)
+    await sendCallbacks(world, buildCreateCallback('r', 'ben', Date.now()))
+    await recordOldBroadcast('other', 'ben')
+    await syncAndCompare()
+    expect(await readEndings()).toEqual([{ kind: 'command' }, { kind: null }])
+
+    const destroy = { ...buildDestroyCallback('r', Date.now()), Operator_Account: adminAccount }
+    await world.callback(destroy, { query: { OptPlatform: 'RESTAPI' } }).expect(200)
+    await warehouse.sync(world)
+
+    expect(await readEndings()).toEqual([{ kind: 'unknown' }, { kind: 'command' }])
+    await syncAndCompare()
   })
 
   it('resumes a killed first load after the last committed page', async () => {

@@ -112,7 +112,7 @@ const applyLinkedFact = (operation: Operation, fact: RecordedFact, operations: r
 }
 
 const evolveOperation = (previous: Operation, event: RoomEvent, operations: readonly Operation[]): Operation => {
-  const operation = { ...previous, revision: event.revision }
+  const operation = { ...previous, revision: event.revision, updatedAt: event.metadata.recordedAt }
   if (isFact(event)) {
     return applyLinkedFact(operation, event, operations)
   }

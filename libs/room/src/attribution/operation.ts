@@ -84,6 +84,8 @@ export interface Operation {
   readonly requestEventId: string
   /** The revision of the last event that belongs to this operation. */
   readonly revision: number
+  /** When that event was recorded. Omitted while the request is the only event. */
+  readonly updatedAt?: string
 }
 
 export const requestTypes: Readonly<Record<OperationKind, Request['type']>> = {

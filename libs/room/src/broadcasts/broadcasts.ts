@@ -1,7 +1,7 @@
 /** Builds a room's broadcasts. Each runs from creation to destruction, and has a duration, owners, and the vendor's statistics. */
 import { precedesRequest } from '../attribution/call-times.js'
 import type { Operation } from '../attribution/operation.js'
-import { findEndings, type Ending } from './endings.js'
+import { findEndings, isDuringLife, type Ending } from './endings.js'
 import type { RecordedFact, Statistics } from '../events/events.js'
 import { selectFactTypes } from '../events/fact-types.js'
 import { isOkFinding } from '../events/ok-finding.js'
@@ -110,6 +110,20 @@ export const buildBroadcasts = (
   const lives = spans.map((span) => buildRoomLifeState(factsByLife.get(span.life)!, getLifeSnapshot(span))!)
   const destroys = findDestroysWithStatistics(spans, lives, operations)
   const endings = findEndings(spans, factsByLife, operations)
+  const destroyCommands = operations.filter(({ kind }) => kind === 'destroy-room')
+  /**
+   * Returns the later of `since` and the last event of each destroy command that concerns a broadcast. Any such event can make the command
+   * the source of the broadcast's ending or statistics, or stop it from being that source.
+   */
+  const findLastCommandTime = (index: number, since: string): string => {
+    const linkedIds = new Set(factsByLife.get(spans[index]!.life)!.map(({ summary }) => summary.operationId))
+    const isConcerned = (command: Operation): boolean =>
+      linkedIds.has(command.operationId) || command === destroys[index] || isDuringLife(command, spans, index, operations)
+    return destroyCommands.reduce((latest, command) => {
+      const { updatedAt = '' } = command
+      return updatedAt > latest && isConcerned(command) ? updatedAt : latest
+    }, since)
+  }
   return spans.map((span, index) => {
     const lifeFacts = factsByLife.get(span.life)!
     const laterFacts = [
@@ -127,8 +141,6 @@ export const buildBroadcasts = (
     const start = getStart(span)
     const end = getEnd(span)
     const owners = buildOwnerTimes(span, getLifeSnapshot(span))
-    // The response to a destroy command can bring the statistics after the callback.
-    const statisticsRecordedAt = destroys[index]?.answeredAt
     return {
       roomId,
       life: span.life,
@@ -147,7 +159,7 @@ export const buildBroadcasts = (
         'endedWithin' in end ||
         span.possibleBreaks.length > 0 ||
         owners.some(({ account, since }) => account === null || since === null),
-      recordedAt: [statisticsRecordedAt ?? '', endings[index]?.outcomeRecordedAt ?? ''].reduce(maxTimestamp, recordedAt),
+      recordedAt: span.end ? findLastCommandTime(index, recordedAt) : recordedAt,
     }
   })
 }
@@ -163,12 +175,13 @@ const findDestroysWithStatistics = (
 ): readonly (Operation | undefined)[] => {
   const destroys = operations.filter(({ status, vendor }) => vendor?.statistics && status !== 'rejected')
   const linkedDestroys = lives.map((life) => findDestroyWithStatistics(life, destroys))
-  const beganBefore = (index: number, destroy: Operation): boolean => precedesRequest(spans[index]!.placed[0]!.fact, destroy, operations)
+  const wasOpenAtRequest = (index: number, destroy: Operation): boolean =>
+    precedesRequest(spans[index]!.placed[0]!.fact, destroy, operations) && isDuringLife(destroy, spans, index, operations)
   return linkedDestroys.map((linked, index) => {
     if (linked || lives[index]!.statistics || index === lives.length - 1) {
       return linked
     }
-    return destroys.find((destroy) => beganBefore(index, destroy) && !beganBefore(index + 1, destroy) && !linkedDestroys.includes(destroy))
+    return destroys.find((destroy) => wasOpenAtRequest(index, destroy) && !linkedDestroys.includes(destroy))
   })
 }
 

@@ -39,8 +39,6 @@ export interface FoundEnding {
   readonly ending: Ending
   /** The callback or the finding that ended the broadcast, if there is one. */
   readonly fact: RecordedFact | undefined
-  /** When an outcome that decides the ending was recorded, or `''` if the facts alone decide it. */
-  readonly outcomeRecordedAt: string
 }
 
 type Span = RoomLifeSpan<RecordedFact>
@@ -64,15 +62,11 @@ export const findEndings = (
     if (callback) {
       return describeReportedEnd(callback, span, destroys)
     }
-    const finding = ends[0]?.fact
-    const isDuringLife = (destroy: Operation): boolean =>
-      hadBegun(span, destroy, operations) && !hadBegun(spans[index + 1], destroy, operations)
-    const candidates = destroys.filter((destroy) => mayHaveEndedUnreported(destroy) && isDuringLife(destroy))
+    const candidates = destroys.filter((destroy) => mayHaveEndedUnreported(destroy) && isDuringLife(destroy, spans, index, operations))
     const command = candidates.findLast(({ vendor }) => vendor?.errorCode === 0) ?? candidates[0]
     return {
       ending: command ? toCommandEnding(command, unknownActor, 'ambiguous') : { kind: 'unknown', actor: unknownActor },
-      fact: finding,
-      outcomeRecordedAt: maxTimestamp(command?.answeredAt ?? '', command?.confirmation?.recordedAt ?? ''),
+      fact: ends[0]?.fact,
     }
   })
 }
@@ -110,6 +104,10 @@ export const hadBegun = (span: Span | undefined, operation: Operation, operation
   )
 }
 
+/** True if the operation was requested after the life at `index` had begun, and before the next one began. */
+export const isDuringLife = (operation: Operation, spans: readonly Span[], index: number, operations: readonly Operation[]): boolean =>
+  hadBegun(spans[index], operation, operations) && !hadBegun(spans[index + 1], operation, operations)
+
 const mayHaveEndedUnreported = ({ status, confirmation, hasCallback }: Operation): boolean =>
   (status === 'accepted' || confirmation?.source === 'reconciliation') && !hasCallback
 
@@ -119,10 +117,10 @@ const describeReportedEnd = (callback: RecordedFact, { placed }: Span, destroys:
   if (operationId !== undefined && command?.status !== 'rejected') {
     // An export can have the callback without its request.
     const ending = command ? toCommandEnding(command, actor, attribution) : ({ kind: 'command', actor, operationId, attribution } as const)
-    return { ending, fact: callback, outcomeRecordedAt: '' }
+    return { ending, fact: callback }
   }
   const owner = getReportedOwners(callback).to ?? placed.findLast(({ summary }) => summary.to !== undefined)?.summary.to
-  return { ending: { kind: classifyActor(callback, owner), actor }, fact: callback, outcomeRecordedAt: command?.answeredAt ?? '' }
+  return { ending: { kind: classifyActor(callback, owner), actor }, fact: callback }
 }
 
 const classifyActor = ({ data, metadata: { actor } }: RecordedFact, owner: string | undefined): EndingKind => {
