@@ -48,6 +48,8 @@ export interface CallbackOptions {
 
 /** Tests list what they have just written. On a busy machine, the index can take longer than the service's default wait. */
 const ownWritesWaitMs = maxCatchUpWaitMs
+/** A slow start would forward the inbox before it knows what a replaced URL has already received. */
+const forwardingDelayMs = 300_000
 
 /** Starts the real service with a test store and the vendor sandbox. */
 export const createWorld = async (
@@ -76,7 +78,7 @@ export const createWorld = async (
       ...settings,
       ...overrides,
     }
-    service = await startService(env, { ownWritesWaitMs })
+    service = await startService(env, { ownWritesWaitMs, forwardingDelayMs })
     const path = settings['LIVE_CALLBACK_PATH_SECRET'] ? `/${settings['LIVE_CALLBACK_PATH_SECRET']}` : ''
     sandbox.setCallback(`${service.url}/callbacks/live${path}`, token)
   }

@@ -42,13 +42,14 @@ export interface StartOptions {
    * It waits at least as long for the writes of other instances.
    */
   readonly ownWritesWaitMs?: number
+  /** The store may have older callbacks to forward, so the inbox gives it this long to open before it forwards by itself. Default: 3,000. */
+  readonly forwardingDelayMs?: number
 }
 
 /** Loading Nest takes about a second, so it is imported while the store opens and the worker thread starts. */
 const importApp = () => import('./create-app.js')
 
-/** The store may have older callbacks to forward, so the inbox gives it this long to open before it forwards by itself. */
-const forwardingDelayMs = 3_000
+const defaultForwardingDelayMs = 3_000
 /** Long enough for a before-hook. */
 const callbacksTimeoutMs = 2_500
 
@@ -124,7 +125,7 @@ const startLedger = async (context: StartContext, cleanup: AsyncDisposableStack,
         logger.info(`accepting callbacks at ${url} while the store opens`)
         port.gateway.startForwarding()
       }
-      untilStarted.use(setTimeout(continueWithoutStore, forwardingDelayMs))
+      untilStarted.use(setTimeout(continueWithoutStore, options.forwardingDelayMs ?? defaultForwardingDelayMs))
       options.onAcceptingCallbacks?.(() => closePort(port))
     }
     const { lifecycle, http } = await createApp({ ...context, resources: await opening, ownWritesWaitMs: options.ownWritesWaitMs }, port)
