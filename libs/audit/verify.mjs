@@ -2708,7 +2708,8 @@ var applyLinkedFact = (operation, fact, operations) => {
 var evolveOperation = (previous, event, operations) => {
 	const operation = {
 		...previous,
-		revision: event.revision
+		revision: event.revision,
+		updatedAt: event.metadata.recordedAt
 	};
 	if (isFact(event)) return applyLinkedFact(operation, event, operations);
 	const responded = {
@@ -3177,17 +3178,14 @@ var findEndings = (spans, factsByLife, operations) => {
 		const ends = factsByLife.get(span.life).filter(({ summary }) => summary.type === "RoomDestroyed");
 		const callback = ends.find(({ summary }) => summary.source === "callback")?.fact;
 		if (callback) return describeReportedEnd(callback, span, destroys);
-		const finding = ends[0]?.fact;
-		const isDuringLife = (destroy) => hadBegun(span, destroy, operations) && !hadBegun(spans[index + 1], destroy, operations);
-		const candidates = destroys.filter((destroy) => mayHaveEndedUnreported(destroy) && isDuringLife(destroy));
+		const candidates = destroys.filter((destroy) => mayHaveEndedUnreported(destroy) && isDuringLife(destroy, spans, index, operations));
 		const command = candidates.findLast(({ vendor }) => vendor?.errorCode === 0) ?? candidates[0];
 		return {
 			ending: command ? toCommandEnding(command, unknownActor, "ambiguous") : {
 				kind: "unknown",
 				actor: unknownActor
 			},
-			fact: finding,
-			outcomeRecordedAt: maxTimestamp(command?.answeredAt ?? "", command?.confirmation?.recordedAt ?? "")
+			fact: ends[0]?.fact
 		};
 	});
 };
@@ -3213,6 +3211,8 @@ var hadBegun = (span, operation, operations) => {
 	const { fact, at } = span.placed[0];
 	return span.life === 1 && fact.type !== "RoomCreated" || precedesRequest(fact, operation, operations) || isOkFinding(fact.metadata) && at <= getVendorRequestTime(operation);
 };
+/** True if the operation was requested after the life at `index` had begun, and before the next one began. */
+var isDuringLife = (operation, spans, index, operations) => hadBegun(spans[index], operation, operations) && !hadBegun(spans[index + 1], operation, operations);
 var mayHaveEndedUnreported = ({ status, confirmation, hasCallback }) => (status === "accepted" || confirmation?.source === "reconciliation") && !hasCallback;
 var describeReportedEnd = (callback, { placed }, destroys) => {
 	const { actor, operationId, attribution = "unique" } = callback.metadata;
@@ -3224,16 +3224,14 @@ var describeReportedEnd = (callback, { placed }, destroys) => {
 			operationId,
 			attribution
 		},
-		fact: callback,
-		outcomeRecordedAt: ""
+		fact: callback
 	};
 	return {
 		ending: {
 			kind: classifyActor(callback, getReportedOwners(callback).to ?? placed.findLast(({ summary }) => summary.to !== void 0)?.summary.to),
 			actor
 		},
-		fact: callback,
-		outcomeRecordedAt: command?.answeredAt ?? ""
+		fact: callback
 	};
 };
 var classifyActor = ({ data, metadata: { actor } }, owner) => {
