@@ -101,8 +101,9 @@ const dropRepeatedEvents = ({ facts, calls }: RoomState, events: readonly RoomEv
 }
 
 /**
- * True if an event occurred in the period that the snapshot covers, or refers to an operation that compaction removed. An operation that
- * was accepted but not done counts as removed once its request is, because its anomaly cannot be found without its events.
+ * True if an event occurred in the period that the snapshot covers, or refers to an operation that compaction removed. Some operations
+ * count as removed once their request is: a destroy can change a broadcast that the snapshot has passed, and the anomaly of a command that
+ * was accepted but not done cannot be found without its events.
  */
 const affectsCompactedHistory = (
   { snapshot, operations, calls }: RoomState,
@@ -114,7 +115,7 @@ const affectsCompactedHistory = (
   }
   const requestIds = new Set(calls.map(({ id }) => id))
   const knownOperations = operations.filter(
-    ({ cause, requestEventId }) => cause !== notAppliedRejectionCause || requestIds.has(requestEventId),
+    ({ kind, cause, requestEventId }) => (kind !== 'destroy-room' && cause !== notAppliedRejectionCause) || requestIds.has(requestEventId),
   )
   const knownOperationIds = new Set(knownOperations.map(({ operationId }) => operationId))
   return events.some((event) => {
