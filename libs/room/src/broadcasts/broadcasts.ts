@@ -93,7 +93,7 @@ export interface Broadcast extends BroadcastFields, BroadcastOnAirSummary {
   readonly ownerHasTotals?: boolean
 }
 
-/** Builds one broadcast for each time the room was created. The running time is proportional to the number of events. */
+/** Builds one broadcast for each time the room was created. */
 export const buildBroadcasts = (
   roomId: string,
   { facts, operations, snapshot, emptied }: Pick<RoomState, 'facts' | 'operations' | 'snapshot' | 'emptied'>,
@@ -111,18 +111,18 @@ export const buildBroadcasts = (
   const destroys = findDestroysWithStatistics(spans, lives, operations)
   const endings = findEndings(spans, factsByLife, operations)
   const destroyCommands = operations.filter(({ kind }) => kind === 'destroy-room')
+  const destroysById = new Map(destroyCommands.map((command) => [command.operationId, command]))
   /**
    * Returns the later of `since` and the last event of each destroy command that concerns a broadcast. Any such event can make the command
    * the source of the broadcast's ending or statistics, or stop it from being that source.
    */
   const findLastCommandTime = (index: number, since: string): string => {
-    const linkedIds = new Set(factsByLife.get(spans[index]!.life)!.map(({ summary }) => summary.operationId))
-    const isConcerned = (command: Operation): boolean =>
-      linkedIds.has(command.operationId) || command === destroys[index] || isDuringLife(command, spans, index, operations)
-    return destroyCommands.reduce((latest, command) => {
-      const { updatedAt = '' } = command
-      return updatedAt > latest && isConcerned(command) ? updatedAt : latest
-    }, since)
+    const linked = factsByLife.get(spans[index]!.life)!.flatMap(({ summary }) => destroysById.get(summary.operationId ?? '') ?? [])
+    // A callback with statistics leaves nothing for another command to decide.
+    const unlinked = lives[index]!.statistics
+      ? []
+      : destroyCommands.filter((command) => (command.updatedAt ?? '') > since && isDuringLife(command, spans, index, operations))
+    return [destroys[index], ...linked, ...unlinked].map((command) => command?.updatedAt ?? '').reduce(maxTimestamp, since)
   }
   return spans.map((span, index) => {
     const lifeFacts = factsByLife.get(span.life)!

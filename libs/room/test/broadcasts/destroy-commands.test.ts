@@ -2,6 +2,7 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { buildBroadcasts, foldRoom } from '../../src/index.js'
 import { accepted, at, created, destroyed, observed, recorded, requested } from '../support/fixtures.js'
+import { withStatistics } from '../support/ledgers.js'
 import { arbitraryLongRooms } from '../support/recorded-rooms.js'
 import { scaleCaseCount } from '../../../../test/support/runner/random-cases.js'
 
@@ -50,7 +51,7 @@ it("advances recordedAt whenever an event changes a broadcast's ending or statis
   const describeEnd = ({ life, ending, statistics }) => ({ life, ending, statistics })
   fc.assert(
     fc.property(arbitraryLongRooms, (generated) => {
-      const events = generated.map(toDestroyEvent)
+      const events = generated.map(withStatistics).map(toDestroyEvent)
       let before = []
       for (const [index, { metadata }] of events.entries()) {
         const rows = buildRows(events.slice(0, index + 1))
