@@ -30,7 +30,8 @@ export default defineConfig({
     outDir: 'libs/audit',
     emptyOutDir: false,
     rolldownOptions: {
-      treeshake: { moduleSideEffects: false },
+      // The entry point of safe-stable-stringify reads a global that another of its modules sets.
+      treeshake: { moduleSideEffects: (id) => id.includes('/safe-stable-stringify/') },
       output: {
         entryFileNames: 'verify.mjs',
         banner,

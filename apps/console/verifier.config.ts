@@ -42,7 +42,8 @@ export default defineConfig({
     emptyOutDir: false,
     copyPublicDir: false,
     rolldownOptions: {
-      treeshake: { moduleSideEffects: false },
+      // The entry point of safe-stable-stringify reads a global that another of its modules sets.
+      treeshake: { moduleSideEffects: (id) => id.includes('/safe-stable-stringify/') },
       input: join(source, 'page.ts'),
       output: { format: 'iife', entryFileNames: 'verify.js', footer: `/*\nThis file bundles the following packages.\n\n${licenses}*/\n` },
     },

@@ -60,7 +60,7 @@ export const startProjectorThread = async (spawn: () => ProjectorThread, logger:
       throw new Error('The read-model worker thread is restarting.')
     }
     lastRequestId += 1
-    thread.port.postMessage({ ...request, id: lastRequestId })
+    thread.port.postMessage({ ...request, id: lastRequestId }, [])
     return waitForResponse(lastRequestId) as Promise<Result>
   }
   // A failed wake-up request can be ignored, because the worker thread reads all new events when it restarts.
