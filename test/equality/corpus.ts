@@ -102,8 +102,11 @@ const event = fc.oneof(
 const namespace = '5a0f6c0e-6a53-5f0c-8f0e-2b7f3d1c9e44'
 
 /** Generates the corpus. A seed always yields the same events and the same IDs, because IDs break ties between equal timestamps. */
-export const generateCorpus = (seed = 20_260_326): CorpusRoom[] => {
-  const randomHistories = fc.sample(fc.array(event, { minLength: 20, maxLength: 40, size: 'max' }), { seed, numRuns: randomRoomCount })
+export const generateCorpus = async (seed = 20_260_326): Promise<CorpusRoom[]> => {
+  const randomHistories = await fc.sample(fc.array(event, { minLength: 20, maxLength: 40, size: 'max' }), {
+    seed,
+    numRuns: randomRoomCount,
+  })
   const rooms: EdgeCaseRoom[] = [...randomHistories.map((events, n) => ({ what: `random events ${n}`, events })), ...edgeCaseRooms]
   return rooms.map((room, n) => {
     const id = room.id ?? `r${n}`

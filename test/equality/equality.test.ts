@@ -9,7 +9,7 @@ import { generateCorpus } from './corpus.js'
 import { runOnEmbeddedEngine } from './run-on-embedded-engine.js'
 import { runOnKurrentEngine } from './kurrent-engine.js'
 
-const rooms = generateCorpus()
+const rooms = await generateCorpus()
 const eventCount = rooms.reduce((sum, room) => sum + room.events.length, 0)
 const cases = projectionDefinitions.map((definition) => [definition.name, definition] as const)
 const countEntries = ({ emitted }: ProjectionOutput): number => Object.values(emitted).reduce((sum, entries) => sum + entries.length, 0)
@@ -18,10 +18,10 @@ const countEntries = ({ emitted }: ProjectionOutput): number => Object.values(em
 const groupByRoom = ({ getOutputStream }: ReturnType<typeof createRoomScenario>, { emitted }: ProjectionOutput) =>
   rooms.map(({ what, id }) => ({ what, entries: emitted[getOutputStream(id)] }))
 
-it('the generated test data set is deterministic and has at least 200 rooms and 5,000 events', () => {
+it('the generated test data set is deterministic and has at least 200 rooms and 5,000 events', async () => {
   expect(rooms.length).toBeGreaterThanOrEqual(200)
   expect(eventCount).toBeGreaterThanOrEqual(5_000)
-  expect(generateCorpus()).toEqual(rooms)
+  expect(await generateCorpus()).toEqual(rooms)
   expect(new Set(rooms.flatMap((room) => room.events.map(({ id }) => id))).size).toBe(eventCount)
 })
 

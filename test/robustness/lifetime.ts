@@ -1,6 +1,6 @@
 import { setImmediate as nextIteration } from 'node:timers/promises'
 import { inspect } from 'node:util'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { checkDuringFault, checkEnd, checkSettled } from './checks.js'
 import { countDecisions, type DecisionCounts } from './decision-counts.js'
 import { ensure, type Violation } from './model/invariants.js'
@@ -142,10 +142,10 @@ const toCommands = (name: string, step: Step, { afterStep }: LifetimeOptions): f
  */
 export const runLifetime = async (options: LifetimeOptions): Promise<void> => {
   const { seed, engine = 'sqlite', maxShrinks = 0, atEnd } = options
-  const parameters = { seed, numRuns: 1, unbiased: true }
+  const parameters = { seed, numRuns: 1, plugins: [fc.unbiased()] }
   const anyProfile = fc.record({ groups: fc.subarray(stepGroups, { minLength: 3, maxLength: 8 }), scope: fc.constantFrom('rooms', 'all') })
-  const [{ groups, scope }] = fc.sample(anyProfile, parameters)
-  const [drawnTiming] = fc.sample(anyTiming, parameters)
+  const [{ groups, scope }] = await fc.sample(anyProfile, parameters)
+  const [drawnTiming] = await fc.sample(anyTiming, parameters)
   const timing = { ...drawnTiming, clockOffsetMs: options.clockOffsetMs ?? drawnTiming.clockOffsetMs }
   const steps: Record<string, Step> = Object.assign(
     { broadcast },
@@ -194,7 +194,7 @@ export const runLifetime = async (options: LifetimeOptions): Promise<void> => {
   const anyCommands = fc
     .commands([fc.oneof(...weightedCommands)], { maxCommands: stepCount.max, size: 'max' })
     .filter((commands) => failure !== undefined || [...commands].length >= stepCount.min)
-  const property = fc.asyncProperty(anyCommands, async (commands) => {
+  const property = fc.property(anyCommands, async (commands) => {
     runCount += 1
     const trace: string[] = []
     const error = runCount > maxShrinks + 1 ? undefined : await live(commands, trace).catch((thrown: Violation) => thrown)
@@ -205,7 +205,7 @@ export const runLifetime = async (options: LifetimeOptions): Promise<void> => {
     failure = { error, trace }
     return false
   })
-  await fc.check(property, parameters)
+  await fc.assert(property, { ...parameters, noDefaultPlugins: true })
   if (failure) {
     throw new Error(`Seed ${seed} on ${engine}: ${failure.error.message}\n\n${failure.trace.join('\n')}`, { cause: failure.error })
   }

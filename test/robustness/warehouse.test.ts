@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { startPostgres, type Postgres } from '../support/servers/postgres.js'
 import { startRequestHook } from '../support/servers/request-hook.js'
@@ -23,7 +23,7 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'sync in random lifetimes',
       action: fc.constantFrom('rest', 'rest', 'kill', 'kill', 'finish'),
       requests: fc.integer({ min: 3, max: 24 }),
     })
-    const turns = fc.sample(anyTurn, { seed, numRuns: 100, unbiased: true })
+    const turns = await fc.sample(anyTurn, { seed, numRuns: 100, plugins: [fc.unbiased()] })
 
     /** Half of the requests are sent from inside a transaction. */
     const killAfter = async (requests: number, { url, apiKey }: LifetimeView) => {

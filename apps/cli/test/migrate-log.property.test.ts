@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { StoreUnavailableError, type EventStore } from '#store'
 import { createMemoryStore } from '../../../libs/store/test/support/memory-store.js'
@@ -45,7 +45,7 @@ const kills = fc.array(fc.record({ appends: fc.nat(12), written: fc.boolean() })
 
 it('copies any log exactly, even if the migration crashes repeatedly and the target contains unrelated streams', async () => {
   await fc.assert(
-    fc.asyncProperty(logs, kills, async (log, kills) => {
+    fc.property(logs, kills, async (log, kills) => {
       const [source, target] = [createMemoryStore(), createMemoryStore()]
       const ids = new Set<string>()
       for (const { stream, events } of log) {

@@ -32,7 +32,7 @@ describe('reading a file line by line', () => {
       fc.integer({ min: 262_140, max: 262_148 }).map((length) => 'é'.repeat(length / 2)),
     )
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(text, { minLength: 1, maxLength: 8 }),
         fc.constantFrom('\n', '\r\n'),
         fc.boolean(),

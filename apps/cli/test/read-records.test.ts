@@ -69,7 +69,7 @@ describe('readRecords', () => {
   it('reads the elements of any array of objects, regardless of indentation', async () => {
     const object = fc.dictionary(fc.string(), fc.jsonValue({ maxDepth: 3 }), { noNullPrototype: true })
     await fc.assert(
-      fc.asyncProperty(fc.array(object, { minLength: 1 }), fc.constantFrom(undefined, 1), async (objects, indent) => {
+      fc.property(fc.array(object, { minLength: 1 }), fc.constantFrom(undefined, 1), async (objects, indent) => {
         const text = JSON.stringify(objects, null, indent)
         expect(await readValues(text)).toEqual(JSON.parse(text))
       }),

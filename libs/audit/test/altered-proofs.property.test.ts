@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { hashLeaf, buildInclusionProof, computeRoot } from '../src/index.js'
 import { hashNode } from '../src/merkle/tree.js'
@@ -60,8 +60,8 @@ const buildAlteredProofs = (proof: readonly Buffer[], bit: number, place: number
 }
 
 describe('proof verification', () => {
-  it('rejects an inclusion proof if any part is altered', () => {
-    fc.assert(
+  it('rejects an inclusion proof if any part is altered', async () => {
+    await fc.assert(
       fc.property(trees, ({ size, index, bit, place, other }) => {
         const claim = {
           index,
@@ -96,8 +96,8 @@ describe('proof verification', () => {
     )
   })
 
-  it('rejects a consistency proof if any part is altered', () => {
-    fc.assert(
+  it('rejects a consistency proof if any part is altered', async () => {
+    await fc.assert(
       fc.property(trees, ({ size: to, from, bit, place }) => {
         const claim = {
           from,
@@ -146,8 +146,8 @@ describe('proof verification', () => {
     expect(verifyInclusion({ index: 1, size: 2, leafHash: b, root: hashNode(c, ab), proof: [a, c] })).toBe(false)
   })
 
-  it('rejects every consistency proof if events covered by the earlier checkpoint were rewritten', () => {
-    fc.assert(
+  it('rejects every consistency proof if events covered by the earlier checkpoint were rewritten', async () => {
+    await fc.assert(
       fc.property(trees, ({ size, from, place }) => {
         const leaves = allLeaves.slice(0, size)
         const before = computeRoot(from, readNode)

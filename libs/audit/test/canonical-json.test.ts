@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { toCanonicalJson } from '../src/index.js'
 import { toCanonicalJsonIteratively } from '../src/canonical-json.js'
@@ -122,8 +122,8 @@ describe('canonical JSON', () => {
     expect(toCanonicalJson(parse('[1e999]'))).toBe('[null]')
   })
 
-  it('matches the reference implementation, whether it is generated recursively or iteratively', () => {
-    fc.assert(
+  it('matches the reference implementation, whether it is generated recursively or iteratively', async () => {
+    await fc.assert(
       fc.property(json, (value) => {
         expect(toCanonicalJson(value)).toBe(referenceCanonicalJson(value))
         expect(toCanonicalJsonIteratively(value)).toBe(referenceCanonicalJson(value))
@@ -132,8 +132,8 @@ describe('canonical JSON', () => {
     )
   })
 
-  it('preserves the value and is idempotent', () => {
-    fc.assert(
+  it('preserves the value and is idempotent', async () => {
+    await fc.assert(
       fc.property(json, (value) => {
         const text = toCanonicalJson(value)
         expect(parse(text)).toEqual(parse(JSON.stringify(value)))

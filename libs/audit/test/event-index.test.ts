@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { LedgerAlteredError, writeCsv } from '../src/export/index.js'
 import { createMemoryEventIndex } from './support/memory-event-index.js'
@@ -47,7 +47,7 @@ describe('the event index', () => {
       metadata.occurredAt < to &&
       (eventIds?.includes(id) ?? true)
     await fc.assert(
-      fc.asyncProperty(queryLists, fc.constantFrom(-1n, 700n, 2_550n), async (queries, after) => {
+      fc.property(queryLists, fc.constantFrom(-1n, 700n, 2_550n), async (queries, after) => {
         const expected = events.filter((event) => event.position > after && queries.some((query) => matches(event, query)))
         expect(await listIds(index.readEvents(queries, { after }))).toEqual(await listIds(expected))
       }),

@@ -1,6 +1,6 @@
 import { createPublicKey, generateKeyPairSync } from 'node:crypto'
 import { Verifier, type SignedEntity } from '@sigstore/verify'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { formatCheckpoint, buildInclusionProof, computeRoot, signNote, createNoteVerifier } from '../src/index.js'
 import { buildTree } from './fixtures.js'
@@ -98,16 +98,16 @@ const buildClaim = ({ leaves, index, size }: { leaves: readonly Uint8Array[]; in
 }
 
 describe("Sigstore's verifier", () => {
-  it('accepts our inclusion proofs, roots, and signed checkpoints', () => {
-    fc.assert(
+  it('accepts our inclusion proofs, roots, and signed checkpoints', async () => {
+    await fc.assert(
       fc.property(logs, (log) => {
         expect(isAcceptedBySigstore(buildClaim(log))).toBe(true)
       }),
     )
   })
 
-  it('rejects an altered leaf, index, proof, or checkpoint', () => {
-    fc.assert(
+  it('rejects an altered leaf, index, proof, or checkpoint', async () => {
+    await fc.assert(
       fc.property(logs, (log) => {
         const claim = buildClaim(log)
         const unknownKey = generateKeyPairSync('ed25519').privateKey

@@ -1,7 +1,7 @@
 import { copyFileSync, existsSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { createMemoryStore } from '../../store/test/support/memory-store.js'
 import { openAuditLog } from './support/open-audit-log.js'
@@ -156,7 +156,7 @@ describe('a reopened audit log', () => {
       { weight: 2, arbitrary: fc.record({ kind: fc.constantFrom('stop' as const, 'kill' as const, 'rebuild' as const) }) },
     )
     await fc.assert(
-      fc.asyncProperty(fc.array(stepArbitrary, { maxLength: 12 }), fc.integer({ min: 1, max: 40 }), async (steps, batchSize) => {
+      fc.property(fc.array(stepArbitrary, { maxLength: 12 }), fc.integer({ min: 1, max: 40 }), async (steps, batchSize) => {
         const store = createMemoryStore()
         let file = join(createTestDirectory(), 'audit.db')
         let auditLog = await openAuditLog({ store, file, streams, batchSize })

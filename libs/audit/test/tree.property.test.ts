@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { createIncrementalTree, emptyRoot, hashLeaf, buildInclusionProof, computeRoot } from '../src/index.js'
 import { buildConsistencyProof, verifyConsistencyProof } from '../src/merkle/proofs.js'
@@ -36,10 +36,10 @@ describe('the incremental Merkle tree', () => {
     }
   })
 
-  it('has the same root hash as the reference implementation for large random trees', () => {
+  it('has the same root hash as the reference implementation for large random trees', async () => {
     const allLeaves = buildLeaves(6000)
     const { readNode } = buildTree(allLeaves)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 301, max: allLeaves.length }), (size) => {
         expect(computeRoot(size, readNode)).toEqual(reference.referenceTreeHash(allLeaves.slice(0, size)))
       }),
@@ -47,8 +47,8 @@ describe('the incremental Merkle tree', () => {
     )
   })
 
-  it('produces the same nodes when it is reloaded partway through', () => {
-    fc.assert(
+  it('produces the same nodes when it is reloaded partway through', async () => {
+    await fc.assert(
       fc.property(leaves, leaves, (before, after) => {
         const stored = buildTree(before)
         const restarted = createIncrementalTree(before.length, stored.readNode)
@@ -86,8 +86,8 @@ describe('Merkle proofs', () => {
     }
   })
 
-  it('are valid and match the reference implementation for random trees', () => {
-    fc.assert(
+  it('are valid and match the reference implementation for random trees', async () => {
+    await fc.assert(
       fc.property(trees, ({ leaves, index, from }) => {
         const { readNode } = buildTree(leaves)
         const size = leaves.length

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { roomEventTypes } from '#room'
 import { createMemoryStore } from '../../store/test/support/memory-store.js'
@@ -21,7 +21,7 @@ describe('the backlog count', () => {
       room: fc.option(fc.nat({ max: 2 }), { nil: undefined }),
     })
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fc.constantFrom(...types, 'Foreign'), { maxLength: 40 }),
         fc.array(readerArbitrary, { maxLength: 6 }),
         fc.nat({ max: 40 }),

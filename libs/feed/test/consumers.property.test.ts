@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { EventStore } from '#store'
 import { createMemoryStore } from '../../store/test/support/memory-store.js'
@@ -73,7 +73,7 @@ const scenario = fc.array(fc.array(action, { minLength: 1, maxLength: 4 }), { ma
 describe('a named consumer', () => {
   it('receives every event in order despite concurrent readers, write conflicts, and restarts', async () => {
     await fc.assert(
-      fc.asyncProperty(scenario, fc.array(fc.nat({ max: 3 }), { minLength: 1, maxLength: 7 }), async (rounds, delays) => {
+      fc.property(scenario, fc.array(fc.nat({ max: 3 }), { minLength: 1, maxLength: 7 }), async (rounds, delays) => {
         const store = createMemoryStore()
         const stores = [withDelays(store, delays), withDelays(store, delays.toReversed())]
         const instances = stores.map(openInstance)

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   createNonRoomEvent,
@@ -48,7 +48,7 @@ describe('a feed cursor', () => {
     const { feed } = await createLedger(['a', 1])
     const { cursor } = await locateOrThrow(feed, 'now')
     expect(decodeFeedCursor(cursor)).toMatchObject({ roomId: 'a', revision: 0 })
-    fc.assert(fc.property(fc.string(), (text) => void expect(decodeFeedCursor(text)).toBeUndefined()))
+    await fc.assert(fc.property(fc.string(), (text) => void expect(decodeFeedCursor(text)).toBeUndefined()))
     for (const altered of [`${cursor}=`, cursor.slice(0, -1), ` ${cursor}`, cursor.toLowerCase()]) {
       expect(decodeFeedCursor(altered)).toBeUndefined()
     }
@@ -133,7 +133,7 @@ describe('a cursor created before an erasure', () => {
 
   it('does not skip events after an erasure rewrites events and renames rooms', async () => {
     await fc.assert(
-      fc.asyncProperty(log, async (steps) => {
+      fc.property(log, async (steps) => {
         let time = 0
         const { store, feed } = await createLedger(...steps.map(([room, elapsedMinutes]) => [room, (time += elapsedMinutes)] as const))
         const events = await readRoomEvents(store)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { createMemoryStore } from '../../store/test/support/memory-store.js'
 import { feedStart, createFeed, type FeedFilter } from '../src/index.js'
@@ -37,7 +37,7 @@ const waitForTicks = async (count: number): Promise<void> => {
 describe('the feed', () => {
   it('delivers each matching event once and in order, even to slow or reconnecting readers', async () => {
     await fc.assert(
-      fc.asyncProperty(actions, readers, fc.integer({ min: 1, max: 8 }), async (steps, readerConfigs, maxEntries) => {
+      fc.property(actions, readers, fc.integer({ min: 1, max: 8 }), async (steps, readerConfigs, maxEntries) => {
         const store = createMemoryStore()
         const feed = createFeed({ store, maxEntries, heartbeatMs: 5 })
         const writtenEvents: { id: string; room: string; type: string }[] = []

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import type { EventStore } from '#store'
 import { createMemoryStore } from '../../store/test/support/memory-store.js'
@@ -16,7 +16,7 @@ it('returns exactly the events recorded at or after a given time', async () => {
   const stream = fc.constantFrom('room-a', 'room-b', 'marks', 'auditAccess')
   const log = fc.array(fc.record({ stream, after: fc.nat({ max: 5 }) }), { maxLength: 40 })
   await fc.assert(
-    fc.asyncProperty(log, fc.nat({ max: 100 }), fc.boolean(), async (events, sinceMinute, hasTimeIndex) => {
+    fc.property(log, fc.nat({ max: 100 }), fc.boolean(), async (events, sinceMinute, hasTimeIndex) => {
       const store = createMemoryStore()
       let now = 0
       const expected: string[] = []

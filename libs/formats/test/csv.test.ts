@@ -41,11 +41,11 @@ const roundTripCell = (value: unknown): string => {
 }
 
 describe('the CSV cell formatter', () => {
-  it('round-trips any string without letting a spreadsheet evaluate it', () => {
+  it('round-trips any string without letting a spreadsheet evaluate it', async () => {
     const cellValues = fc.string({
       unit: fc.constantFrom('=', '+', '-', '@', '\t', '\r', '\n', ' ', '"', "'", ',', ';', 'a', 'e', '1', '0', '\u200b', '＝', '💥'),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(cellValues, (value) => {
         const cell = roundTripCell(value)
         expect(decodeCsvCell(cell)).toBe(value)

@@ -15,8 +15,8 @@ describe('readRawJsonMembers', () => {
     expect(readRawJsonMembers(' { } ')).toEqual([])
   })
 
-  it('returns members that parse to the same values as the whole object', () => {
-    fc.assert(
+  it('returns members that parse to the same values as the whole object', async () => {
+    await fc.assert(
       fc.property(fc.dictionary(fc.string(), fc.jsonValue()), fc.constantFrom(0, 1, '\t'), (object, space) => {
         const text = JSON.stringify(object, undefined, space)
         const members = readRawJsonMembers(text).map(([name, value]) => [name, JSON.parse(value)])

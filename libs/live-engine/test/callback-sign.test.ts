@@ -38,9 +38,9 @@ describe('the callback signature check', () => {
     }
   })
 
-  it('verifies a signature only with the token that produced it', () => {
+  it('verifies a signature only with the token that produced it', async () => {
     const time = fc.integer({ min: 1, max: 4_000_000_000 })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ minLength: 1 }), fc.string({ minLength: 1 }), time, (signingToken, otherToken, signedAt) => {
         const query = { sign: signCallback(signingToken, signedAt), requestTime: String(signedAt) }
         expect(verifyCallbackSignature(query, [otherToken], signedAt * 1000)).toBe(signingToken === otherToken ? 'ok' : 'wrong')

@@ -22,8 +22,8 @@ describe('parseVendorJson', () => {
     expect(parseOrThrow('{"a":1.5,"b":2.0,"c":1e3}')).toEqual({ a: 1.5, b: 2, c: 1000 })
   })
 
-  it('matches JSON.parse for all values that JavaScript can represent', () => {
-    fc.assert(
+  it('matches JSON.parse for all values that JavaScript can represent', async () => {
+    await fc.assert(
       fc.property(fc.dictionary(fc.string(), fc.jsonValue({ maxDepth: 5 })), (object) => {
         const text = JSON.stringify(object)
         fc.pre(!/\d{16}/.test(text))
@@ -34,10 +34,10 @@ describe('parseVendorJson', () => {
     )
   })
 
-  it('parses numbers in any notation, and returns a string if precision would be lost', () => {
+  it('parses numbers in any notation, and returns a string if precision would be lost', async () => {
     const literals = fc.stringMatching(/^-?(0|[1-9]\d{0,18})(\.\d{1,18})?([eE][+-]?\d{1,3})?$/)
     const templates = fc.constantFrom('{"a":@}', '{"a": \n@,"b":1}', '{"a":[@]}', '{"a":["x",@]}', '{"a":{"b":[1,{"c":@}]}}')
-    fc.assert(
+    await fc.assert(
       fc.property(literals, templates, (literal, template) => {
         const number = Number(literal)
         const losesPrecision = !Number.isFinite(number) || (/^-?\d+$/.test(literal) && !Number.isSafeInteger(number))
@@ -49,8 +49,8 @@ describe('parseVendorJson', () => {
     )
   })
 
-  it('keeps the digits of an integer of any size', () => {
-    fc.assert(
+  it('keeps the digits of an integer of any size', async () => {
+    await fc.assert(
       fc.property(fc.bigInt(), (integer) => {
         expect(String(parseOrThrow(`{"id":${integer}}`)['id'])).toBe(String(integer))
       }),
@@ -111,9 +111,9 @@ describe('parseVendorJson', () => {
     expect(parseVendorJson(text)).toEqual({ ok: false, isJson: true, problem, ...(value !== undefined && { value }) })
   })
 
-  it('agrees with JSON.parse on what is valid JSON', () => {
+  it('agrees with JSON.parse on what is valid JSON', async () => {
     const fragments = fc.constantFrom('{', '}', '[', ']', '"a"', ':', ',', '1', 'null', ' ', '{"a":1,"a":1}', '01', '"\\u00', 'tru')
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fragments, { minLength: 1, maxLength: 8 }), (parts) => {
         const text = parts.join('')
         const parsed = parseVendorJson(text)
@@ -123,8 +123,8 @@ describe('parseVendorJson', () => {
     )
   })
 
-  it('never throws for any input bytes', () => {
-    fc.assert(
+  it('never throws for any input bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
         expect(typeof parseVendorJson(bytes).ok).toBe('boolean')
       }),

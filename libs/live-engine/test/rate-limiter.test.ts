@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { createRateLimiter, type PermitWaitResult } from '../src/client/rate-limiter.js'
 
@@ -40,7 +40,7 @@ describe('the rate limiter', () => {
   it('never exceeds the per-second limit or the maximum wait time', async () => {
     const caller = fc.record({ at: fc.nat(5000), background: fc.boolean() })
     await fc.assert(
-      fc.asyncProperty(fc.integer({ min: 1, max: 60 }), fc.array(caller, { maxLength: 300 }), async (perSecond, callers) => {
+      fc.property(fc.integer({ min: 1, max: 60 }), fc.array(caller, { maxLength: 300 }), async (perSecond, callers) => {
         const { admitted, outcomes, waiting } = await simulate(perSecond, callers)
         expect(maxPerSecond(admitted.map(({ at }) => at))).toBeLessThanOrEqual(perSecond)
         expect(outcomes).toHaveLength(callers.length)

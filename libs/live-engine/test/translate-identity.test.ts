@@ -78,9 +78,9 @@ describe('the event ID of a callback', () => {
     expect(early).toMatchObject({ id, timeSource: 'received', occurredAt: '2023-12-26T10:25:22.780Z' })
   })
 
-  it('does not depend on key order or indentation', () => {
+  it('does not depend on key order or indentation', async () => {
     const anyObject = fc.dictionary(fc.string({ unit: 'grapheme' }), fc.jsonValue({ maxDepth: 4 }))
-    fc.assert(
+    await fc.assert(
       fc.property(anyObject, fc.constantFrom(undefined, 1, '\t'), (extra, indent) => {
         const body = withFields(samples.ownerChanged, { Extra: extra })
         const reserializedBody = JSON.stringify(reverseKeys(body), null, indent)

@@ -122,8 +122,8 @@ describe('the callback parser, given untrusted metadata keys', () => {
 })
 
 describe('the callback parser, given arbitrary input', () => {
-  it('preserves any metadata keys and values', () => {
-    fc.assert(
+  it('preserves any metadata keys and values', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.string({ unit: 'grapheme' }), fc.string({ unit: 'grapheme' }))), (pairs) => {
         const body = withFields(samples.metadataSet, { Metadata: pairs.map(([Key, Value]) => ({ Key, Value })) })
         expect((translateToFact(body).fact.data as { entries: object }).entries).toEqual(Object.fromEntries(pairs))
@@ -132,10 +132,10 @@ describe('the callback parser, given arbitrary input', () => {
     )
   })
 
-  it('classifies any body without throwing', () => {
+  it('classifies any body without throwing', async () => {
     const command = fc.constantFrom('Live.CallbackAfterCreateRoom', 'Live.CallbackAfterDestroyRoom', 'Live.CallbackAfterSetMetadata', 'x')
     const names = fc.constantFrom('RoomId', 'RoomInfo', 'EventTime', 'EventType', 'Statistic', 'Metadata', 'Keys', 'Operator_Account')
-    fc.assert(
+    await fc.assert(
       fc.property(command, fc.dictionary(names, fc.jsonValue()), (CallbackCommand, fields) => {
         expect(parseVendorJson(JSON.stringify(fields)).ok).toBe(true)
         expect(['fact', 'ignored', 'unrecognised']).toContain(translate({ CallbackCommand, ...fields }).kind)

@@ -20,10 +20,10 @@ describe('UserSig', () => {
     )
   })
 
-  it('is URL-safe and decodes to the signed claims', () => {
+  it('is URL-safe and decodes to the signed claims', async () => {
     const account = fc.stringMatching(/^[A-Za-z0-9_-]{1,32}$/)
     const integer = fc.integer({ min: 0, max: 4_000_000_000 })
-    fc.assert(
+    await fc.assert(
       fc.property(account, integer, integer, integer, (identifier, sdkAppId, time, expire) => {
         const userSig = signUserSig({ identifier, sdkAppId, time, expire, secretKey })
         expect(encodeURIComponent(userSig)).toBe(userSig)

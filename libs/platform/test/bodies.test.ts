@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { maxBodyBytes } from '../src/index.js'
 import { findJsonViolation } from '../src/http/json-violations.js'
@@ -151,7 +151,7 @@ describe('request body parsing', () => {
     expect((await testApp.http.patch('/v1/things/a').send({})).body).toEqual({ id: 'a' })
   })
 
-  it('accepts arbitrary JSON.stringify output, but rejects duplicate keys', () => {
+  it('accepts arbitrary JSON.stringify output, but rejects duplicate keys', async () => {
     const key = fc.string().filter((name) => !isPrototypeKey(name))
     const { tree } = fc.letrec((tie) => ({
       leaf: fc.oneof(
@@ -168,7 +168,7 @@ describe('request body parsing', () => {
         fc.dictionary(key, tie('tree'), { maxKeys: 4 }),
       ),
     }))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.dictionary(key, tree), key, tree, (object, name, value) => {
         expect(findJsonViolation(JSON.stringify(object))).toBeUndefined()
         const member = `${JSON.stringify(name)}:${JSON.stringify(value)}`

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   findRoomAnomalies,
@@ -46,9 +46,9 @@ const applyEvents = (state: RoomState, events: readonly RoomEvent[], from: numbe
 }
 
 describe('compactRoom', () => {
-  it('produces the same state and index rows as the full history, even when applied repeatedly', () => {
+  it('produces the same state and index rows as the full history, even when applied repeatedly', async () => {
     let compactions = 0
-    fc.assert(
+    await fc.assert(
       fc.property(arbitraryLongRooms, fc.integer({ min: 1, max: 9 }), (events, batchSize) => {
         let room = initialRoomState
         const rows = new Map<string, string>()

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { scaleCaseCount } from '../../support/runner/random-cases.js'
 import { downloadAndVerifyExport } from '../../support/checks/export-verification.js'
@@ -156,7 +156,7 @@ const checkErasure = async (world: World, account: string, rooms: readonly Room[
 it.each(['1', '10086', 'live', 'siti.rahma@example.org', '+6281234567890', '张三', '张三丰', 'user_1001'])(
   'erasing %s does not change responses about other people, and leaves behind only the mentions that the dry run listed',
   async (account) => {
-    const property = fc.asyncProperty(arbitraryRooms(account), async (rooms) => {
+    const property = fc.property(arbitraryRooms(account), async (rooms) => {
       const world = await createWorld({ LIVE_CALLBACK_KEEP: giftCommand })
       try {
         await checkErasure(world, account, rooms)

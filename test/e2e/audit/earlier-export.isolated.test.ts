@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { append, hashContent } from '../../../libs/audit/test/export/support/changed-past.js'
 import { listReportLines, redactEvent } from '../../../libs/audit/test/export/support/export-fixture.js'
@@ -61,7 +61,7 @@ it('rejects any change to any field beside a real erasure, or else lists it as a
   const anyField = fc.constantFrom(...fields.filter(({ field }) => !/^(data|metadata(\.salt|\.erasure.*)?)$/.test(field)))
   const anyMutation = fc.constantFrom(...Object.keys(mutations))
 
-  const property = fc.asyncProperty(anyField, anyMutation, fc.constantFrom(realId, 'forged'), async (target, mutation, erasureId) => {
+  const property = fc.property(anyField, anyMutation, fc.constantFrom(realId, 'forged'), async (target, mutation, erasureId) => {
     const { index, path, field } = target
     const read = (event, keys = path) => keys.reduce((value, key) => value?.[key], event)
     const value = mutations[mutation](read(erased[index]))
@@ -79,5 +79,5 @@ it('rejects any change to any field beside a real erasure, or else lists it as a
     const isExplained = erasableFields[mutation]?.test(field) && (isListed || isCounted)
     expect(verdict.ok && !isExplained).toBe(false)
   })
-  await fc.assert(property, { numRuns: scaleCaseCount(500), seed: testSeed, unbiased: true, endOnFailure: true })
+  await fc.assert(property, { numRuns: scaleCaseCount(500), seed: testSeed, plugins: [fc.unbiased()], endOnFailure: true })
 })

@@ -1,5 +1,5 @@
 import { parse } from 'csv-parse/sync'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createAuditSteps } from '../../support/steps/audit-steps.js'
 import { scaleCaseCount } from '../../support/runner/random-cases.js'
@@ -13,7 +13,7 @@ const step = fc.record({
   delivery: fc.constantFrom('prompt', 'prompt', 'late', 'late', 'twice', 'lost', 'imported'),
 })
 const seed = fc.readConfigureGlobal().seed ?? Date.now()
-const histories = fc.sample(fc.array(step, { minLength: 8, maxLength: 24, size: 'max' }), { seed, numRuns: scaleCaseCount(300) })
+const histories = await fc.sample(fc.array(step, { minLength: 8, maxLength: 24, size: 'max' }), { seed, numRuns: scaleCaseCount(300) })
 
 /** Plays a room's history at the vendor, and returns its callbacks. */
 const buildCallbacks = (RoomId: string, history: (typeof histories)[number]) => {

@@ -2,7 +2,7 @@ import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { isDeepStrictEqual } from 'node:util'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { isFact, toRoomEvent } from '#room'
 import { createRoomSnapshotStore } from '../../../libs/index/src/indexing/room-snapshots.js'
@@ -53,7 +53,7 @@ describe('a room with a long history', () => {
     )
     let snapshotCount = 0
     await fc.assert(
-      fc.asyncProperty(faultsArbitrary, fc.nat(length), async (faults, restartAt) => {
+      fc.property(faultsArbitrary, fc.nat(length), async (faults, restartAt) => {
         const { roomId, send } = createRoomFixture()
         const onTimeCallbacks = Array.from({ length }, (_, n) => ({ n, delay: 0 })).filter(
           ({ n }) => !faults.some((fault) => fault.n === n && fault.kind !== 'again'),

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { cpSync, rmSync } from 'node:fs'
 import type { IncomingHttpHeaders } from 'node:http'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { generateActivity } from '../../support/activity/generate-activity.js'
 import { activitySettings, importActivity } from '../../support/activity/activity.js'
@@ -38,7 +38,7 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'sync through changes of th
     const { world, syncAndCompare } = await setUp()
     await world.restart(activitySettings)
     const bodies = Array.from(generateActivity({ hosts: 5, days: 6, includeGifts: false, until: Date.UTC(2026, 2) }), ({ body }) => body)
-    const [shuffled] = fc.sample(fc.shuffledSubarray(bodies, { minLength: bodies.length }), { seed: 1, numRuns: 1 })
+    const [shuffled] = await fc.sample(fc.shuffledSubarray(bodies, { minLength: bodies.length }), { seed: 1, numRuns: 1 })
 
     expect(shuffled.length).toBeGreaterThan(100)
     await syncAndCompare()

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { createLedgerClient } from '#client'
 import { activitySettings } from '../../support/activity/activity.js'
@@ -24,36 +24,38 @@ const anyStep = fc.record({
 })
 
 /** The steps are independent of each other, so many callbacks appear to be lost. Three rooms share their accounts. */
-const generateCallbacks = (seed: number) =>
-  fc.sample(fc.array(anyStep, { minLength: 2, maxLength: 14 }), { seed, numRuns: 150, unbiased: true }).flatMap((steps, room) => {
-    const RoomId = `room-${room}`
-    let time = start + room * halfHourMs
-    return steps.map(({ kind, halfHours, offsetMs, count, ...step }) => {
-      const EventTime = (time += halfHours * halfHourMs) + offsetMs
-      const [account, previousOwner] = [step.account, step.previousOwner].map((name) => `${name}-${Math.floor(room / 3)}`)
-      const Statistic = {
-        TotalViewers: count,
-        TotalGiftsSent: 7,
-        TotalGiftCoins: count * 2 ** 31,
-        TotalUniqueGiftSenders: 2,
-        TotalLikesReceived: 9,
-      }
-      return {
-        create: buildCreateCallback(RoomId, account, EventTime),
-        destroy: { ...buildDestroyCallback(RoomId, EventTime), ...(count > 1 ? { Statistic } : { EventType: 'DestroyBySystem' }) },
-        transfer: {
-          CallbackCommand: 'Live.CallbackAfterChangeOwner',
-          RoomId,
-          OriginalOwner_Account: previousOwner,
-          CurrentOwner_Account: account,
-          EventTime,
-        },
-        seat: buildSeatsCallback(RoomId, { [count % 2]: account }, EventTime),
-        free: buildSeatsCallback(RoomId, { [count % 2]: null }, EventTime),
-        offline: buildMemberCallback(RoomId, count % 2 ? 'HeartbeatInterrupt' : 'HeartbeatRecover', [account], EventTime),
-      }[kind]
-    })
-  })
+const generateCallbacks = async (seed: number) =>
+  (await fc.sample(fc.array(anyStep, { minLength: 2, maxLength: 14 }), { seed, numRuns: 150, plugins: [fc.unbiased()] })).flatMap(
+    (steps, room) => {
+      const RoomId = `room-${room}`
+      let time = start + room * halfHourMs
+      return steps.map(({ kind, halfHours, offsetMs, count, ...step }) => {
+        const EventTime = (time += halfHours * halfHourMs) + offsetMs
+        const [account, previousOwner] = [step.account, step.previousOwner].map((name) => `${name}-${Math.floor(room / 3)}`)
+        const Statistic = {
+          TotalViewers: count,
+          TotalGiftsSent: 7,
+          TotalGiftCoins: count * 2 ** 31,
+          TotalUniqueGiftSenders: 2,
+          TotalLikesReceived: 9,
+        }
+        return {
+          create: buildCreateCallback(RoomId, account, EventTime),
+          destroy: { ...buildDestroyCallback(RoomId, EventTime), ...(count > 1 ? { Statistic } : { EventType: 'DestroyBySystem' }) },
+          transfer: {
+            CallbackCommand: 'Live.CallbackAfterChangeOwner',
+            RoomId,
+            OriginalOwner_Account: previousOwner,
+            CurrentOwner_Account: account,
+            EventTime,
+          },
+          seat: buildSeatsCallback(RoomId, { [count % 2]: account }, EventTime),
+          free: buildSeatsCallback(RoomId, { [count % 2]: null }, EventTime),
+          offline: buildMemberCallback(RoomId, count % 2 ? 'HeartbeatInterrupt' : 'HeartbeatRecover', [account], EventTime),
+        }[kind]
+      })
+    },
+  )
 
 withRequiredPrograms(['psql', 'initdb', 'postgres'], 'host_days', () => {
   let postgres: Postgres
@@ -67,7 +69,7 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'host_days', () => {
     await world.restart()
     warehouse = await openWarehouse(postgres)
     await warehouse.query(`SET timezone = 'Pacific/Auckland'`)
-    const lines = generateCallbacks(Number(process.env['CHAOS_SEED'] ?? 1)).map((body) => JSON.stringify({ body }))
+    const lines = (await generateCallbacks(Number(process.env['CHAOS_SEED'] ?? 1))).map((body) => JSON.stringify({ body }))
     while (lines.length > 0) {
       await createLedgerClient({ url: world.url, apiKey: world.secret }).importCallbacks({ lines: lines.splice(0, 400) })
     }

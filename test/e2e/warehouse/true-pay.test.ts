@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { parse } from 'csv-parse/sync'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { VendorClock } from '#live-engine'
 import { GracePeriod } from '../../../libs/ledger/src/reconciliation/grace-period.js'
@@ -152,7 +152,7 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'the true pay', () => {
     it('is right or marked after a short reboot loses a run of callbacks', async () => {
       const anyRun = fc.record({ first: fc.nat(eveningSteps.length - 1), length: fc.integer({ min: 1, max: 6 }), isPublic: fc.boolean() })
       const lostHeartbeatReports = { first: 3, length: 2, isPublic: true }
-      const runs = fc.sample(anyRun, { seed: testSeed, numRuns: 24, unbiased: true, examples: [lostHeartbeatReports] })
+      const runs = await fc.sample(anyRun, { seed: testSeed, numRuns: 24, plugins: [fc.unbiased()], examples: [lostHeartbeatReports] })
       const evenings = runs.map(({ isPublic }, index) => new Evening(`room${index}`, isPublic))
       const { world, waitForScan } = await startLedger(engine, evenings)
       const select = (isDue) => evenings.filter((evening, index) => evening.nextStep && isDue(runs[index]))
@@ -195,7 +195,7 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'the true pay', () => {
       }
 
       for (const [index, { callbacks }] of evenings.entries()) {
-        const [shuffled] = fc.sample(fc.shuffledSubarray(callbacks, { minLength: callbacks.length }), {
+        const [shuffled] = await fc.sample(fc.shuffledSubarray(callbacks, { minLength: callbacks.length }), {
           seed: testSeed + index,
           numRuns: 1,
         })

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describeCallback } from '../model/callback.js'
 import { clock } from '../simulation/clock.js'
 import { crash, restart } from './operations.js'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { ensure } from '../model/invariants.js'
 import { clock } from '../simulation/clock.js'
 import { anyPerson, anyRoom, defineStep } from './step.js'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { isOwed, mentions } from '../model/callback.js'
 import { ensure } from '../model/invariants.js'
 import type { Hold } from '../model/model.js'

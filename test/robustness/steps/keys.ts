@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { buildKeyEntry } from '../../support/service/keys-file.js'
 import { ensure, ensureEqual } from '../model/invariants.js'
 import { read, readList } from '../reading.js'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { allScopes } from '../../support/service/keys-file.js'
 import { ensureEqual } from '../model/invariants.js'
 import { clock } from '../simulation/clock.js'

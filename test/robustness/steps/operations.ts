@@ -1,7 +1,7 @@
 import { randomBytes, randomUUID } from 'node:crypto'
 import { copyFileSync, existsSync, globSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { checkSettled } from '../checks.js'
 import { copyStatements } from '../model/coverage.js'
 import { ensure } from '../model/invariants.js'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Instance } from '../simulation/instance.js'
 import type { System } from '../system.js'
 

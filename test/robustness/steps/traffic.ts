@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describeCallback, isGift, mentions, type Callback } from '../model/callback.js'
 import { ensure, ensureEqual } from '../model/invariants.js'
 import { clock } from '../simulation/clock.js'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { ensure, ensureEqual } from '../model/invariants.js'
 import { read, untilFinished } from '../reading.js'
 import type { Instance } from '../simulation/instance.js'

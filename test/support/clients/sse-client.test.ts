@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, describe, expect, it } from 'vitest'
 import { eventually } from '../runner/eventually.js'
 import { openSse, SseRejectedError } from './sse-client.js'
@@ -38,8 +38,8 @@ describe('SSE parser', () => {
     })
   })
 
-  it('produces the same messages however the input is split into chunks', () => {
-    fc.assert(
+  it('produces the same messages however the input is split into chunks', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(body.length)), (splitPoints) => {
         const boundaries = [0, ...splitPoints.toSorted((a, b) => a - b), body.length]
         const chunks = boundaries.slice(1).map((end, index) => body.slice(boundaries[index], end))

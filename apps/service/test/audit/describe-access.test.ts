@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { AuthenticatedRequest } from '#platform'
 import { describeAccess } from '../../src/audit/access-log/describe-access.js'
@@ -43,9 +43,9 @@ describe('describeAccess', () => {
     expect(describeAccess(createRequest({ cursor: 'c'.repeat(500) }))).not.toHaveProperty('cut')
   })
 
-  it('truncates an oversized request, marks it as truncated, and returns a result that survives a JSON round trip', () => {
+  it('truncates an oversized request, marks it as truncated, and returns a result that survives a JSON round trip', async () => {
     const strings = fc.string({ unit: 'binary', maxLength: 1500 })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.dictionary(fc.string({ unit: 'binary', maxLength: 300 }), strings, { maxKeys: 80 }), strings, (query, path) => {
         const description = describeAccess(createRequest(query, { url: `/${path.replaceAll(/[?#]/g, '')}`, headers: {} }))
         expect(JSON.parse(JSON.stringify(description))).toEqual(description)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { createReadModelFile } from '#index/projectors'
 import { foldRoom, type RecordedFact } from '#room'
@@ -56,7 +56,7 @@ const findBoundaries = (from: number, to: number, step: string, timeZone: string
 const sumMs = (items: readonly { seconds: number }[]) => items.reduce((sum, { seconds }) => sum + Math.round(seconds * 1000), 0)
 
 describe('the broadcast series', () => {
-  it('equals a brute-force model and adds up to the summary, also across clock changes', () => {
+  it('equals a brute-force model and adds up to the summary, also across clock changes', async () => {
     const cases = fc.record({
       ledgers: fc.array(arbitraryLedgers, { minLength: 1, maxLength: 5 }),
       place: fc.constantFrom(...zones),
@@ -65,7 +65,7 @@ describe('the broadcast series', () => {
       shiftMs: fc.constantFrom(0, 0, 1, 77_777),
       length: fc.integer({ min: 1, max: 300 }),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(cases, ({ ledgers, place: [zone, date], step, offset, shiftMs, length }) => {
         const start = Date.parse(date)
         const now = start + 2 * day

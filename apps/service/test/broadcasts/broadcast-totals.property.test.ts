@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { createBroadcastReader } from '../../../../libs/index/src/broadcasts/broadcasts.js'
 import { createBroadcastsWriter } from '../../../../libs/index/src/broadcasts/broadcasts-writer.js'
@@ -89,7 +89,7 @@ describe('the broadcast summary', () => {
     const now = start + 100 * day
     vi.useFakeTimers({ now, toFake: ['Date'] })
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fc.tuple(arbitraryLedgers, onAirEvents), { minLength: 1, maxLength: 3 }),
         fc.array(queries, { minLength: 5, maxLength: 5 }),
         coverageGaps,

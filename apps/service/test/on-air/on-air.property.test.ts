@@ -13,8 +13,8 @@ import { indexBroadcasts } from '../support/indexed-broadcasts.js'
 
 const firstSeed = testSeed
 /** A failure names the room, and the room ID contains the seed that reproduces it. */
-const rooms = Array.from({ length: scaleCaseCount(2000) }, (_, index) => {
-  const room = simulateRoom(firstSeed + index)
+const rooms = await Array.fromAsync({ length: scaleCaseCount(2000) }, async (_, index) => {
+  const room = await simulateRoom(firstSeed + index)
   return { ...room, roomId: `seed-${firstSeed + index}`, events: room.facts, lives: referenceBroadcasts(room.facts) }
 })
 

@@ -20,9 +20,9 @@ import { generateRandomLedgers, type RandomLedger } from '../support/random-ledg
 import { withRawView } from '../../../../test/support/fixtures/raw-view.js'
 import { testSeed } from '../../../../test/support/runner/random-cases.js'
 
-describe('a point-in-time query on 1,000 random ledgers', () => {
+describe('a point-in-time query on 1,000 random ledgers', async () => {
   const seed = testSeed
-  const samples = generateRandomLedgers(1000, seed)
+  const samples = await generateRandomLedgers(1000, seed)
   let tempDir: string
   let store: EventStore
   let roomIndex: RoomIndex

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { at } from '../../../../libs/room/test/support/fixtures.js'
 import { arbitraryLedgers } from '../../../../libs/room/test/support/ledgers.js'
 import { isFact, getOperationId, type Outcome, type RecordedFact, type Request, type RoomEvent, type PointInTimeFilter } from '#room'
@@ -40,7 +40,7 @@ const arbitraryLedger = (n: number): fc.Arbitrary<RandomLedger> => {
   const group = Math.floor(n / groupSize)
   const calls = fc.array(fc.tuple(call, fc.constantFrom('a', 'b'), moment), { maxLength: 5 })
   return fc
-    .tuple(arbitraryLedgers, calls, fc.infiniteStream(fc.tuple(moment, operation)))
+    .tuple(arbitraryLedgers, calls, fc.iterator(fc.tuple(moment, operation), { minLength: Infinity }))
     .chain(([generatedFacts, operationCalls, randomValues]) => {
       const facts = generatedFacts.map((fact): RecordedFact => {
         const [recordedMs, operationId] = randomValues.next().value
@@ -110,5 +110,5 @@ const assignIdentifiers = (event: RoomEvent, roomId: string, group: number, n: n
 }
 
 /** Generates ledgers in room ID order. The same seed gives the same ledgers. */
-export const generateRandomLedgers = (count: number, seed: number): RandomLedger[] =>
-  Array.from({ length: count }, (_, n) => fc.sample(arbitraryLedger(n), { numRuns: 1, seed: seed + n })[0]!)
+export const generateRandomLedgers = (count: number, seed: number): Promise<RandomLedger[]> =>
+  Array.fromAsync({ length: count }, async (_, n) => (await fc.sample(arbitraryLedger(n), { numRuns: 1, seed: seed + n }))[0]!)

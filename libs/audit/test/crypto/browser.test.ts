@@ -8,8 +8,8 @@ const bytes = fc.uint8Array({ maxLength: 300 })
 const toHex = (value: Uint8Array | undefined): string | undefined => value && Buffer.from(value).toString('hex')
 
 describe('the browser crypto implementation', () => {
-  it('processes bytes in the same way as the Node implementation', () => {
-    fc.assert(
+  it('processes bytes in the same way as the Node implementation', async () => {
+    await fc.assert(
       fc.property(bytes, bytes, (a, b) => {
         expect(toHex(inBrowser.sha256(a))).toBe(toHex(inNode.sha256(a)))
         expect(toHex(inBrowser.createSha256Hasher().update(a).update('é').update(b).digest())).toBe(
@@ -25,8 +25,8 @@ describe('the browser crypto implementation', () => {
     )
   })
 
-  it('processes strings in the same way as the Node implementation', () => {
-    fc.assert(
+  it('processes strings in the same way as the Node implementation', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: fc.constantFrom('a', '\n', 'é', '事', '😀', '\uD800') }), (text) => {
         expect(toHex(inBrowser.encodeUtf8(text))).toBe(toHex(inNode.encodeUtf8(text)))
         expect(inBrowser.decodeUtf8(inBrowser.encodeUtf8(`\uFEFF${text}`))).toBe(inNode.decodeUtf8(inNode.encodeUtf8(`\uFEFF${text}`)))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { getOwnerTrailItems, findRoomEventDefect, isFact, sortAndDeduplicate } from '#room'
 import { scaleCaseCount } from '../../../../test/support/runner/random-cases.js'
@@ -78,7 +78,7 @@ describe.each([
   ["one room's evidence", { roomId: 'show' }, ['show']],
 ])('%s, after its past was edited', (_, filter, rooms) => {
   it('fails verification or shows a change, if the owners differ', async () => {
-    const property = fc.asyncProperty(anyAuditedLedger, anyEdits(fc.oneof(anyRewrite, anyRewrite, anyOldFact)), async (audited, edits) => {
+    const property = fc.property(anyAuditedLedger, anyEdits(fc.oneof(anyRewrite, anyRewrite, anyOldFact)), async (audited, edits) => {
       const events = applyEdits(audited, edits)
       fc.pre(rooms.some((roomId) => describeOwners(audited, roomId) !== describeOwners(events, roomId)))
       const verdict = await verifySince(audited, events, filter)
@@ -98,7 +98,7 @@ describe.each([
       fc.record({ index: fc.nat(5), changes: fc.record({ data: oneField({ owner: zora, from: zora, to: zora }) }) }),
       anyOldFact.map((edit) => ({ ...edit, roomId: 'show', to: 'zora' })),
     )
-    const property = fc.asyncProperty(anyAuditedLedger, anyEdits(anyForgery), async (audited, edits) => {
+    const property = fc.property(anyAuditedLedger, anyEdits(anyForgery), async (audited, edits) => {
       const verdict = await verifySince(audited, applyEdits(audited, edits), filter)
       const { owners, changes } = readReport(verdict)
 

@@ -71,33 +71,27 @@ const changes: Readonly<Record<string, Change>> = {
 describe('export verification under random changes', () => {
   it('reports the correct line number for a single alteration', async () => {
     await fc.assert(
-      fc.asyncProperty(
-        exportArbitrary,
-        fc.constantFrom(...Object.keys(changes)),
-        indexArbitrary,
-        indexArbitrary,
-        async (text, name, a, b) => {
-          const [header, ...rows] = text.trimEnd().split('\n')
-          const footer = rows.pop()
-          const expected = changes[name]!(rows, a % rows.length, b % rows.length)
-          if (!expected) {
-            return
-          }
-          const { ok, findings } = await ledger.verify(`${[header, ...rows, footer].join('\n')}\n`)
-          expect(ok).toBe(false)
-          const matchingFindings = findings.filter(
-            ({ kind, line }) => expected.kinds.includes(kind) && (expected.lines.length === 0 || expected.lines.includes(line!)),
-          )
-          expect(matchingFindings, `${name}: ${JSON.stringify(findings)}`).not.toEqual([])
-        },
-      ),
+      fc.property(exportArbitrary, fc.constantFrom(...Object.keys(changes)), indexArbitrary, indexArbitrary, async (text, name, a, b) => {
+        const [header, ...rows] = text.trimEnd().split('\n')
+        const footer = rows.pop()
+        const expected = changes[name]!(rows, a % rows.length, b % rows.length)
+        if (!expected) {
+          return
+        }
+        const { ok, findings } = await ledger.verify(`${[header, ...rows, footer].join('\n')}\n`)
+        expect(ok).toBe(false)
+        const matchingFindings = findings.filter(
+          ({ kind, line }) => expected.kinds.includes(kind) && (expected.lines.length === 0 || expected.lines.includes(line!)),
+        )
+        expect(matchingFindings, `${name}: ${JSON.stringify(findings)}`).not.toEqual([])
+      }),
       { numRuns: scaleCaseCount(400) },
     )
   })
 
   it('fails if lines are reordered, removed, or repeated', async () => {
     await fc.assert(
-      fc.asyncProperty(exportArbitrary, fc.array(indexArbitrary, { maxLength: 40 }), async (text, lineIndexes) => {
+      fc.property(exportArbitrary, fc.array(indexArbitrary, { maxLength: 40 }), async (text, lineIndexes) => {
         const lines = text.split(/(?<=\n)/)
         const rearrangedText = lineIndexes.map((index) => lines[index % lines.length]).join('')
         expect((await ledger.verify(rearrangedText)).ok).toBe(rearrangedText === text)
@@ -108,7 +102,7 @@ describe('export verification under random changes', () => {
 
   it('fails if any byte is altered', async () => {
     await fc.assert(
-      fc.asyncProperty(exportArbitrary, indexArbitrary, fc.integer({ min: 1, max: 255 }), async (text, at, bitMask) => {
+      fc.property(exportArbitrary, indexArbitrary, fc.integer({ min: 1, max: 255 }), async (text, at, bitMask) => {
         const bytes = Buffer.from(text)
         // Skip line breaks, because the verifier tolerates different line endings.
         fc.pre(bytes[at % bytes.length] !== 10)
@@ -121,7 +115,7 @@ describe('export verification under random changes', () => {
 
   it('reports truncation wherever the file is cut off', async () => {
     await fc.assert(
-      fc.asyncProperty(exportArbitrary, indexArbitrary, async (text, at) => {
+      fc.property(exportArbitrary, indexArbitrary, async (text, at) => {
         // The final line break is optional, so removing only that is not a truncation.
         const { findings } = await ledger.verify(text.slice(0, at % text.trimEnd().length))
         expect(findings.map(({ kind }) => kind)).toContain('truncated')
@@ -170,7 +164,7 @@ describe('verifying an unsigned export that has erased events but no leaf hashes
   it('identifies an altered line', async () => {
     const change = fc.constantFrom(...Object.keys(rowAlterations))
     await fc.assert(
-      fc.asyncProperty(fc.constantFrom(...unsealedExports), change, indexArbitrary, indexArbitrary, async (pendingExport, name, a, n) => {
+      fc.property(fc.constantFrom(...unsealedExports), change, indexArbitrary, indexArbitrary, async (pendingExport, name, a, n) => {
         const { head, rows, end } = await pendingExport
         const at = a % rows.length
         const row = rowAlterations[name]!(JSON.parse(rows[at]!) as ExportRow, n)
@@ -205,8 +199,8 @@ describe('findFirstLeafDifference', () => {
   const numbers = fc.uint32Array({ max: 12, maxLength: 14 })
   const toBuffer = (list: Uint32Array): Buffer => Buffer.from(list.buffer)
 
-  it('returns the first index at which two lists differ', () => {
-    fc.assert(
+  it('returns the first index at which two lists differ', async () => {
+    await fc.assert(
       fc.property(numbers, numbers, (expectedLeaves, actualLeaves) => {
         const difference = findFirstLeafDifference(toBuffer(expectedLeaves), toBuffer(actualLeaves))
         const length = Math.max(expectedLeaves.length, actualLeaves.length)

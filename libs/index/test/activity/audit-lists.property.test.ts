@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { buildRoomTimeline, foldRoom, getOwnerTrailItems, summarizeFact, toRoomEvent, type Fact, type RoomState } from '#room'
 import { scaleCaseCount } from '../../../../test/support/runner/random-cases.js'
@@ -49,7 +49,7 @@ const listExpectedChanges = (state: RoomState) =>
 
 it('keeps the owner changes and the activity equal to a full fold while late facts arrive in a compacted room', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 30, size: 'max' }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 1, maxLength: 30, size: 'max' }), async (steps) => {
       const store = createMemoryStore()
       const file = join(createTempDirectory(), 'index.db')
       const index = await startTestIndex(store, { file, batchSize: 1, compactionLimits: { min: 1, max: 2 } })

@@ -1,5 +1,5 @@
 import { StatementSync } from 'node:sqlite'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it, vi } from 'vitest'
 import { createReadModelFile } from '#index/projectors'
 import { replayOnAirEvents } from '#room'
@@ -241,7 +241,7 @@ describe('the index of a broadcast that never ends', () => {
       restartsFirst: fc.nat(9).map((n) => n === 0),
     })
 
-    const property = fc.asyncProperty(fc.array(step, { minLength: 6, maxLength: 12 }), async (steps) => {
+    const property = fc.property(fc.array(step, { minLength: 6, maxLength: 12 }), async (steps) => {
       const show = await openShow()
       for (const [minute, { event: next, actor, minutesLate, isFollowedByTraffic, restartsFirst }] of steps.entries()) {
         if (restartsFirst) {

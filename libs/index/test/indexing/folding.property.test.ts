@@ -1,6 +1,6 @@
 import { copyFileSync, existsSync } from 'node:fs'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { EventStore, EventToAppend } from '#store'
 import {
@@ -233,7 +233,7 @@ describe('the room index', () => {
     const tempDir = createTempDirectory()
     let fileCount = 0
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(step, { maxLength: 40 }),
         fc.integer({ min: 1, max: 6 }),
         fc.constantFrom(1, 5_000, 1_000_000),

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto'
 import { DatabaseSync } from 'node:sqlite'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { packId, packJson, packTime, unpackColumn, unpackJson } from '#index/projectors'
 import { vocabulary } from '../../src/projectors/vocabulary.js'
@@ -11,10 +11,10 @@ const upperCaseUuid = fc.uuid().map((id) => id.toUpperCase())
 const text = fc.oneof(time, fc.uuid(), upperCaseUuid, oddText, fc.string({ unit: 'binary' }))
 
 describe('packed JSON', () => {
-  it('restores the same values as JSON text, with fields in the same order', () => {
+  it('restores the same values as JSON text, with fields in the same order', async () => {
     const manyStrings = Array.from({ length: 300 }, (_, n) => `account-${n}`)
     const values = [text, fc.integer(), fc.double(), fc.constantFrom(true, false, null, undefined, 255, 256)]
-    fc.assert(
+    await fc.assert(
       fc.property(fc.anything({ key: text, values }), (value) => {
         expect(JSON.stringify(unpackJson(packJson([value, value])))).toBe(JSON.stringify([value, value]))
       }),
@@ -51,11 +51,11 @@ describe('packed columns', () => {
   it.each([
     ['times', packTime, fc.oneof(time, fc.constantFrom('', '~'))],
     ['IDs', packId, fc.uuid()],
-  ])('restore %s, and sort like them', (_, pack, value) => {
+  ])('restore %s, and sort like them', async (_, pack, value) => {
     using db = new DatabaseSync(':memory:')
     const sort = db.prepare('SELECT column1 FROM (VALUES (?), (?), (?)) ORDER BY 1')
-    fc.assert(
-      fc.property(value, value, value, (...values) => {
+    await fc.assert(
+      fc.property(fc.tuple(value, value, value), (values) => {
         expect(sort.all(...values.map(pack)).map(({ column1 }) => unpackColumn(column1))).toEqual(values.toSorted())
       }),
     )

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import type { EventStore } from '#store'
 import { withWriteFault } from '../../../../test/support/faults/faulty-store.js'
@@ -14,9 +14,9 @@ const changes = ['FOUND a', 'ADDED b', 'CHANGED a', 'REMOVED b', 'CHANGED a', 'A
 const listChanges = async (store: EventStore) =>
   (await Array.fromAsync(createAccessLog(store, stamp).listAll({}), ({ method, query }) => `${method} ${query['name']}`)).toReversed()
 
-it('logs each change once, however far the instances lag behind each other', () =>
-  fc.assert(
-    fc.asyncProperty(fc.array(fc.subarray([0, 1, 2])), fc.boolean(), async (rounds, alwaysDeduplicates) => {
+it('logs each change once, however far the instances lag behind each other', async () =>
+  await fc.assert(
+    fc.property(fc.array(fc.subarray([0, 1, 2])), fc.boolean(), async (rounds, alwaysDeduplicates) => {
       const store = { ...createMemoryStore(), alwaysDeduplicates }
       const instances = [0, 1, 2].map(() => ({ log: new KeyChangeLog(store, stamp), unseen: [...versions] }))
       for (const round of [[0, 1, 2], ...rounds, ...versions.map(() => [0, 1, 2])]) {
@@ -26,9 +26,9 @@ it('logs each change once, however far the instances lag behind each other', () 
     }),
   ))
 
-it('logs each change once after a failed write or a crash at any point', () =>
-  fc.assert(
-    fc.asyncProperty(fc.integer({ min: 1, max: 21 }), fc.constantFrom('before', 'after'), fc.boolean(), async (write, when, isCrash) => {
+it('logs each change once after a failed write or a crash at any point', async () =>
+  await fc.assert(
+    fc.property(fc.integer({ min: 1, max: 21 }), fc.constantFrom('before', 'after'), fc.boolean(), async (write, when, isCrash) => {
       const { faultyStore } = withWriteFault({ ...createMemoryStore(), alwaysDeduplicates: false }, { write, when })
       let log = new KeyChangeLog(faultyStore, stamp)
       for (const keys of versions) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it, vi } from 'vitest'
 import { callbackCommands, listEssentialCommands } from '#live-engine'
 import { scaleCaseCount, testSeed } from '../../../../test/support/runner/random-cases.js'
@@ -20,7 +20,7 @@ const anyVendor = fc.record({
   restartAt: fc.option(anyMoment, { freq: 2 }),
   secondsPerCallback: fc.constantFrom(3_600, 600, 120, 60, 15, 1, 0.1),
   wrongUrl: fc.constantFrom(mirrorConfig.url, 'https://elsewhere.test/callbacks/live', undefined),
-  randomNumbers: fc.infiniteStream(fc.noBias(fc.integer({ min: 0, max: 999_999 }))),
+  randomNumbers: fc.iterator(fc.noBias(fc.integer({ min: 0, max: 999_999 })), { minLength: Infinity }),
 })
 
 const buildConfig = ({ disabledCommands, commandList, token, mirror }) => ({
@@ -32,7 +32,7 @@ const buildConfig = ({ disabledCommands, commandList, token, mirror }) => ({
   unreadable: [...(commandList === 'unreadable' ? ['commands'] : []), ...(token === 'unreadable' ? ['token'] : [])],
 })
 
-it.for(fc.sample(anyVendor, { seed: testSeed, numRuns: scaleCaseCount(500), unbiased: true }))(
+it.for(await fc.sample(anyVendor, { seed: testSeed, numRuns: scaleCaseCount(500), plugins: [fc.unbiased()] }))(
   'leaves no gap for the quirks of vendor %#, and then finds a wrong URL within 90 s',
   async (vendor) => {
     const { mirror, switchOverAt, canProbeArrive, restartAt, secondsPerCallback, disabledCommands, randomNumbers } = vendor

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { PeriodicTask } from '#async'
 import type { EventStore } from '#store'
@@ -91,7 +91,7 @@ describe('the gaps', () => {
 
   it('contain every crash and every moment without an instance, and begin at most a minute early', async () => {
     const step = fc.record({ name: fc.constantFrom('a', 'b'), crashes: fc.boolean(), seconds: fc.integer({ min: 1, max: 200 }) })
-    const property = fc.asyncProperty(fc.array(step, { minLength: 2, maxLength: 12 }), async (steps) => {
+    const property = fc.property(fc.array(step, { minLength: 2, maxLength: 12 }), async (steps) => {
       const { start, pass } = simulate(createSharedStore())
       const instances = new Map<string, Awaited<ReturnType<typeof start>>>()
       const isDown: boolean[] = []

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { markResolvedGaps, StatementAuthors } from '../../src/coverage/statements.js'
@@ -17,8 +17,8 @@ const declareGaps = (count: number) => {
   return { gaps, statements: gaps.map(({ from, to }) => ({ from, to, kind: 'declared', gaps: [], at: from, position: BigInt(from) })) }
 }
 
-it('marks a gap with the first resolution that covers it after its last declaration', () => {
-  fc.assert(
+it('marks a gap with the first resolution that covers it after its last declaration', async () => {
+  await fc.assert(
     fc.property(fc.array(gap), fc.array(statement), (gaps, unplaced) => {
       const statements = unplaced.map((each, index) => ({ ...each, at: index, position: BigInt(index) }))
       const expected = gaps.map((each) => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import type { RecordedEvent } from '#store'
 import { scaleCaseCount } from '../../../../test/support/runner/random-cases.js'
@@ -22,10 +22,10 @@ it('finds the accounts of a long list in a callback', () => {
   expect(matchAccounts(createKeptCallback('user.1201.b and user-7-b'))).toEqual([])
 })
 
-it('finds exactly the listed accounts that a text contains, in any spelling', () => {
+it('finds exactly the listed accounts that a text contains, in any spelling', async () => {
   const accounts = ['ann', 'ann.b', 'ann b', 'b@c', '张三', '20', 'erased']
   const parts = [...accounts, ' ', '_', '+', 'b', '%20', '%61nn', '%2561nn', '\\u0061nn', 'b%40c', '%E5%BC%A0三', 'https://x/', ':7']
-  fc.assert(
+  await fc.assert(
     fc.property(fc.subarray(accounts), fc.array(fc.constantFrom(...parts), { maxLength: 5 }), (listed, textParts) => {
       const text = textParts.join('')
       expect(createCandidateMatcher(listed)(createKeptCallback(text))).toEqual(listed.filter((account) => containsAccount(text, account)))

@@ -1,5 +1,5 @@
 // The verifier has its own rule for what an erasure may do. These tests keep the eraser within it.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { encryptCursor } from '#store'
 import { scaleCaseCount, testSeed } from '../../../../test/support/runner/random-cases.js'
@@ -51,7 +51,7 @@ it('accepts every spelling of a replaced mention', { timeout: 300_000 }, async (
       texts: fc.array(anyText(people), { minLength: 1, maxLength: 3 }),
     }),
   )
-  const property = fc.asyncProperty(anyCase, async ({ people, admins, texts }) => {
+  const property = fc.property(anyCase, async ({ people, admins, texts }) => {
     const entries = Object.fromEntries(people.map((account, index) => [`${account}=score`, String(index + 2)]))
     const events = [
       ['RoomMetadataSet', { entries }],

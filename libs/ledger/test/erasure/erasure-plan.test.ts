@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { isRoomNotFound } from '#live-engine'
 import { foldRoom, readRoomEvents } from '#room'
@@ -25,7 +25,7 @@ const createEvent = (revision: number, type: string, data: RecordedEvent['data']
 describe('foldRoomWithoutBlocking', () => {
   it('returns the same life and operations as a full fold, including for late and duplicate facts', async () => {
     await fc.assert(
-      fc.asyncProperty(arbitraryDisturbedRooms, async (events) => {
+      fc.property(arbitraryDisturbedRooms, async (events) => {
         const stored = events.map((event) => ({ ...event, stream: 'room-r', position: 0n }) as unknown as RecordedEvent)
         const { life, operations } = foldRoom(readRoomEvents(stored, isRoomNotFound))
         expect(await foldRoomWithoutBlocking(stored)).toEqual({ life, operations })

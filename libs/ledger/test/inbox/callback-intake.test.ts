@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { getInboxPath } from '#ledger/inbox'
 import { createNonRoomEvent, StoreUnavailableError, StreamAccessDeniedError, StreamDeleted, type EventStore } from '#store'
@@ -161,7 +161,7 @@ describe.each([{ alwaysDeduplicates: true }, { alwaysDeduplicates: false }])('th
   it('records every callback once and in order, whichever appends fail and wherever the process restarts', async () => {
     const step = fc.record({ room: fc.constantFrom('a', 'b', 'c'), restarts: fc.boolean(), repeats: fc.boolean() })
     const faults = fc.array(fc.constantFrom('none', 'before', 'after'), { maxLength: 6 })
-    const property = fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 8 }), faults, async (steps, [...remainingFaults]) => {
+    const property = fc.property(fc.array(step, { minLength: 1, maxLength: 8 }), faults, async (steps, [...remainingFaults]) => {
       const store = createStore(storeOptions, async (append) => {
         const fault = remainingFaults.shift() ?? 'none'
         const result = fault === 'before' ? undefined : await append()

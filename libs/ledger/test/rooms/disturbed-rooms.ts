@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { isFact, type RoomEvent } from '#room'
 import { withStatistics } from '../../../room/test/support/ledgers.js'
 import { arbitraryLongRooms } from '../../../room/test/support/recorded-rooms.js'

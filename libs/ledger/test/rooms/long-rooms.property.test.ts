@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { callbackAt, type CallbackSeries } from '../../../../test/bench/generator/series.js'
 import { createMemoryStore } from '../../../store/test/support/memory-store.js'
@@ -57,7 +57,7 @@ describe('a room with a long history', () => {
   ])('stores each callback once and reaches the correct state in any delivery order when the store %s', async (_, wrapStore) => {
     let compactedRuns = 0
     await fc.assert(
-      fc.asyncProperty(deliveries, fc.nat(callbackCount), async (order, restartAt) => {
+      fc.property(deliveries, fc.nat(callbackCount), async (order, restartAt) => {
         const store = wrapStore(createMemoryStore())
         let { receive, ledger } = createTestReceiver(store)
         for (const [index, n] of order.entries()) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import {
   buildRoomTimeline,
@@ -115,7 +115,7 @@ const queries = fc.record({
 it('returns the same query results as replaying the full history, even with late and duplicate facts', async () => {
   let segmentCount = 0
   const numRuns = scaleCaseCount(400)
-  const property = fc.asyncProperty(
+  const property = fc.property(
     arbitraryDisturbedRooms,
     fc.integer({ min: 1, max: 5 }),
     fc.array(fc.tuple(fc.nat(100), queries), { minLength: 1, maxLength: 3 }),

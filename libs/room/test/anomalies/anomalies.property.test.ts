@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   findRoomAnomalies,
@@ -24,8 +24,8 @@ const reorderedFacts = arbitraryFactsWithActors.chain((facts) =>
 )
 
 describe('anomaly detection on randomly generated rooms', () => {
-  it('finds the same anomalies regardless of input order and duplicates', () => {
-    fc.assert(
+  it('finds the same anomalies regardless of input order and duplicates', async () => {
+    await fc.assert(
       fc.property(reorderedFacts, ({ facts, order: shuffled, twice: duplicates }) => {
         expect(findAnomalies([...duplicates, ...shuffled])).toEqual(findAnomalies(facts))
       }),
@@ -33,8 +33,8 @@ describe('anomaly detection on randomly generated rooms', () => {
     )
   })
 
-  it('finds the same anomalies regardless of recording order', () => {
-    fc.assert(
+  it('finds the same anomalies regardless of recording order', async () => {
+    await fc.assert(
       fc.property(reorderedFacts, ({ facts, order: shuffled }) => {
         const renumberedFacts = shuffled.map((fact, revision) => ({ ...fact, revision }))
         expect(findAnomalies(renumberedFacts)).toEqual(findAnomalies(facts))
@@ -43,8 +43,8 @@ describe('anomaly detection on randomly generated rooms', () => {
     )
   })
 
-  it('returns sorted, unique anomalies that refer to events of the room', () => {
-    fc.assert(
+  it('returns sorted, unique anomalies that refer to events of the room', async () => {
+    await fc.assert(
       fc.property(arbitraryFactsWithActors, (facts) => {
         const anomalies = findAnomalies(facts)
         const ids = new Set(facts.map(({ id }) => id))
@@ -61,8 +61,8 @@ describe('anomaly detection on randomly generated rooms', () => {
     )
   })
 
-  it('reports one anomaly for each new actor, except for the first actor in the room', () => {
-    fc.assert(
+  it('reports one anomaly for each new actor, except for the first actor in the room', async () => {
+    await fc.assert(
       fc.property(arbitraryFactsWithActors, (facts) => {
         const actors = buildRoomTimeline(facts, summarizeFact)
           .map(({ fact }) => fact.metadata.actor)
@@ -75,8 +75,8 @@ describe('anomaly detection on randomly generated rooms', () => {
     )
   })
 
-  it('reports exactly the callbacks whose delay exceeds the threshold', () => {
-    fc.assert(
+  it('reports exactly the callbacks whose delay exceeds the threshold', async () => {
+    await fc.assert(
       fc.property(arbitraryFactsWithActors, fc.constantFrom(0, 59_999, 60_000, 89_999, 90_000), (facts, thresholdMs) => {
         const lateCallbacks = buildRoomTimeline(facts, summarizeFact).flatMap(({ fact: { id, metadata }, at }) =>
           metadata.source === 'callback' && Date.parse(metadata.recordedAt) - Date.parse(at) > thresholdMs ? [{ id }] : [],
@@ -89,8 +89,8 @@ describe('anomaly detection on randomly generated rooms', () => {
     )
   })
 
-  it('reports changes made after a room is destroyed, without applying them to the room', () => {
-    fc.assert(
+  it('reports changes made after a room is destroyed, without applying them to the room', async () => {
+    await fc.assert(
       fc.property(arbitraryFactsWithActors, (facts) => {
         const changes = findAnomaliesOfKind('changed-after-destroy', facts)
         const anomalousIds = new Set(changes.map(({ eventIds }) => eventIds.at(-1)))

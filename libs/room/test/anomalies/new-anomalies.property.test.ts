@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { findNewAnomalies, findRoomAnomalies, evolveRoom, foldRoom, initialRoomState } from '../../src/index.js'
 import { created, ownerChanged, requested } from '../support/fixtures.js'
@@ -7,9 +7,9 @@ import { scaleCaseCount } from '../../../../test/support/runner/random-cases.js'
 
 const lateMs = 60_000
 describe('findNewAnomalies', () => {
-  it("returns the same anomalies as a search of the room's full history", () => {
+  it("returns the same anomalies as a search of the room's full history", async () => {
     let incrementalSearches = 0
-    fc.assert(
+    await fc.assert(
       fc.property(arbitraryRecordedRooms, fc.integer({ min: 1, max: 3 }), (events, batchSize) => {
         let room = initialRoomState
         for (let from = 0; from < events.length; from += batchSize) {

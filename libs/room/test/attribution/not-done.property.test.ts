@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { getRoomStateAsOf, decideObservation, foldRoom, isOperationContradicted, isFact, type Fact } from '../../src/index.js'
 import {
@@ -31,8 +31,8 @@ describe('confirming or rejecting randomly generated operations', () => {
   const kinds = fc.constantFrom(...(Object.keys(defaultParameters) as RequestType[]))
   const facts = fc.array(fc.tuple(callbackFact, fc.integer({ min: 0, max: 50_000 })), { maxLength: 4 })
 
-  it('rejects an operation that a reconciliation check contradicts, unless a later event proves that it succeeded', () => {
-    fc.assert(
+  it('rejects an operation that a reconciliation check contradicts, unless a later event proves that it succeeded', async () => {
+    await fc.assert(
       fc.property(kinds, facts, checkResult, (kind, otherFacts, observation) => {
         const events = [
           ...acceptedOperationEvents(kind),
@@ -54,8 +54,8 @@ describe('confirming or rejecting randomly generated operations', () => {
     )
   })
 
-  it('resolves an operation the same way regardless of the order in which events arrive', () => {
-    fc.assert(
+  it('resolves an operation the same way regardless of the order in which events arrive', async () => {
+    await fc.assert(
       fc.property(
         kinds,
         facts.chain((generatedFacts) =>
@@ -78,8 +78,8 @@ describe('confirming or rejecting randomly generated operations', () => {
     )
   })
 
-  it('confirms an operation when reconciliation does not contradict it', () => {
-    fc.assert(
+  it('confirms an operation when reconciliation does not contradict it', async () => {
+    await fc.assert(
       fc.property(kinds, checkResult, (kind, checkFact) => {
         const state = foldRoom(acceptedOperationEvents(kind))
         const observation = { ...toObservation(checkFact), operationId: 'op' }

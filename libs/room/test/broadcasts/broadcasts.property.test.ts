@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { buildBroadcasts, foldRoom, getOwnerTrailItems } from '../../src/index.js'
 import { at, created, destroyed, updated } from '../support/fixtures.js'
@@ -8,8 +8,8 @@ import { arbitraryVendorHistories } from '../support/vendor-history.js'
 import { scaleCaseCount } from '../../../../test/support/runner/random-cases.js'
 
 describe('buildBroadcasts', () => {
-  it('matches the reference implementation for lost, late, simultaneous, and duplicate events', () => {
-    fc.assert(
+  it('matches the reference implementation for lost, late, simultaneous, and duplicate events', async () => {
+    await fc.assert(
       fc.property(arbitraryLedgers, (ledgerFacts) => {
         const facts = ledgerFacts.map(withStatistics)
         const rows = buildBroadcasts('r', foldRoom([...facts, ...facts.filter((_, index) => index % 3 === 0)])).map(
@@ -57,7 +57,7 @@ describe('buildBroadcasts', () => {
     expect(after.recordedAt).toBe(at(900_000))
   })
 
-  it('advances the recordedAt of a broadcast whenever an event changes it or its owner trail', () => {
+  it('advances the recordedAt of a broadcast whenever an event changes it or its owner trail', async () => {
     const describeRows = (facts) => {
       const state = foldRoom(facts)
       return buildBroadcasts('r', state).map((row) => ({
@@ -65,7 +65,7 @@ describe('buildBroadcasts', () => {
         trail: getOwnerTrailItems(state).filter(({ life }) => life === row.life),
       }))
     }
-    fc.assert(
+    await fc.assert(
       fc.property(arbitraryLedgers, (facts) => {
         fc.pre(facts.length > 0)
         const before = describeRows(facts.slice(0, -1))
@@ -76,8 +76,8 @@ describe('buildBroadcasts', () => {
     )
   })
 
-  it('returns owner periods that add up to the duration whenever the duration is known', () => {
-    fc.assert(
+  it('returns owner periods that add up to the duration whenever the duration is known', async () => {
+    await fc.assert(
       fc.property(arbitraryVendorHistories, ({ ledger }) => {
         for (const { seconds, owners } of buildBroadcasts('r', ledger).filter((broadcast) => broadcast.seconds !== null)) {
           const sum = owners.reduce((ms, owner) => ms + Math.round(owner.seconds! * 1000), 0)

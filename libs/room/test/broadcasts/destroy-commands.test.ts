@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { buildBroadcasts, foldRoom } from '../../src/index.js'
 import { accepted, at, created, destroyed, observed, recorded, requested } from '../support/fixtures.js'
@@ -37,7 +37,7 @@ it("gives a destroy's statistics to no broadcast before the one that its OK has 
   expect(rows.slice(0, 2)).toMatchObject([{ statistics: null }, { ending: { kind: 'command' } }])
 })
 
-it("advances recordedAt whenever an event changes a broadcast's ending or statistics", () => {
+it("advances recordedAt whenever an event changes a broadcast's ending or statistics", async () => {
   const toDestroyEvent = (event, index) => {
     const { type, data, metadata } = event
     return {
@@ -49,7 +49,7 @@ it("advances recordedAt whenever an event changes a broadcast's ending or statis
     }
   }
   const describeEnd = ({ life, ending, statistics }) => ({ life, ending, statistics })
-  fc.assert(
+  await fc.assert(
     fc.property(arbitraryLongRooms, (generated) => {
       const events = generated.map(withStatistics).map(toDestroyEvent)
       let before = []

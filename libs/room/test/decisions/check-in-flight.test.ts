@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   decideObservation,
@@ -112,7 +112,7 @@ describe("a reconciliation check when the vendor's clock is ahead", () => {
 })
 
 describe('reconciling a room with a random history', () => {
-  it('updates the room to match the vendor, and stores nothing on a second run', () => {
+  it('updates the room to match the vendor, and stores nothing on a second run', async () => {
     const responses = fc.oneof(
       fc.constant({ exists: false }),
       fc.record({
@@ -121,7 +121,7 @@ describe('reconciling a room with a random history', () => {
         info: fc.record({ roomName: fc.constantFrom('a', 'q') }),
       }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(arbitraryFacts(), responses, fc.integer({ min: 0, max: 6000 }), (facts, response, checkStartMs) => {
         // If the creation time has one-second precision, a `RoomDestroyed` event in that second sorts first, as if the room ID was reused.
         fc.pre(checkStartMs >= 4000 || !facts.some(({ metadata }) => metadata.timeSource === 'createTime'))

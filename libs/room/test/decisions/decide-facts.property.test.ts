@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import {
   decideVendorEvent,
@@ -50,8 +50,8 @@ const toIncomingFact = ({ id, type, data, metadata }: RecordedFact): IncomingFac
 const toStoredEvent = ({ id, event, metadata }: UncommittedRoomEvent, revision: number): RoomEvent =>
   recorded(event, { ...metadata, recordedAt: at(10_000 + revision) } as Partial<RecordedFact['metadata']>, { id, revision })
 
-it('produces the same events whether callbacks, including duplicates, are processed in a batch or one at a time', () => {
-  fc.assert(
+it('produces the same events whether callbacks, including duplicates, are processed in a batch or one at a time', async () => {
+  await fc.assert(
     fc.property(
       requests,
       arbitraryFacts().chain((facts) =>

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   buildBroadcasts,
@@ -31,8 +31,8 @@ const getLifeNumbers = (room: RoomState): ReadonlyMap<string, number> =>
   new Map(buildRoomTimeline(room.facts, summarizeFact, getInitialLifecycle(room)).map(({ fact, life }) => [fact.id, life]))
 
 describe('removing the expired broadcasts of a room', () => {
-  it('removes only broadcasts that ended before the cutoff, and does not renumber the remaining broadcasts', () => {
-    fc.assert(
+  it('removes only broadcasts that ended before the cutoff, and does not renumber the remaining broadcasts', async () => {
+    await fc.assert(
       fc.property(arbitraryLongRooms, fc.array(fc.nat(), { minLength: 1, maxLength: 2 }), (events, picks) => {
         const cutoffs = picks.map((pick) => events[pick % events.length]?.metadata.occurredAt ?? at(0)).toSorted()
         const emptiedEvents = cutoffs.reduce(emptyLives, events)

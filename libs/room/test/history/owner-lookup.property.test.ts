@@ -1,13 +1,13 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { findOwnerAt } from '../../src/index.js'
 import { at } from '../support/fixtures.js'
 import { hasEvidenceOfOwner, getTimesAroundOwnerChanges, getTrueOwnerAt, arbitraryVendorHistories } from '../support/vendor-history.js'
 import { scaleCaseCount } from '../../../../test/support/runner/random-cases.js'
 
-it('returns an owner that matches the evidence, even if up to three owner-change callbacks in a row are lost', () => {
+it('returns an owner that matches the evidence, even if up to three owner-change callbacks in a row are lost', async () => {
   const resultKinds = new Set<string>()
-  fc.assert(
+  await fc.assert(
     fc.property(arbitraryVendorHistories, fc.array(fc.nat(7000), { minLength: 20, maxLength: 20 }), (history, randomTimes) => {
       const queryTimes = [...randomTimes.filter((ms) => ms < history.end), ...getTimesAroundOwnerChanges(history)]
       for (const ms of queryTimes) {

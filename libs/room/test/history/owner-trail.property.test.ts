@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { foldRoom, readOwnerTrail, type OwnerTrail, type RecordedFact } from '../../src/index.js'
 import { arbitraryFacts } from '../support/arbitraries.js'
@@ -10,7 +10,7 @@ const runs = { numRuns: scaleCaseCount(500) }
 const buildTrail = (facts: readonly RecordedFact[]): OwnerTrail => readOwnerTrail(facts.map(trailEntry))
 
 /** Generates facts as the service records them: every observation and some owner changes come from reconciliation. */
-const trailFacts = fc.tuple(arbitraryFacts(), fc.infiniteStream(fc.boolean())).map(([facts, coinFlips]) =>
+const trailFacts = fc.tuple(arbitraryFacts(), fc.iterator(fc.boolean(), { minLength: Infinity })).map(([facts, coinFlips]) =>
   facts.map((event): RecordedFact => {
     const isFromCheck = event.type === 'RoomObserved' || (event.type === 'OwnerChanged' && coinFlips.next().value)
     return isFromCheck ? { ...event, metadata: { ...event.metadata, source: 'reconciliation', timeSource: 'observed' } } : event
@@ -32,8 +32,8 @@ const chain = fc.uniqueArray(fc.stringMatching(/^[a-z]{1,3}$/), { minLength: 2, 
 )
 
 describe('the owner trail for any sequence of events', () => {
-  it('has the same items in any recording order, apart from the `revision` and `late` fields', () => {
-    fc.assert(
+  it('has the same items in any recording order, apart from the `revision` and `late` fields', async () => {
+    await fc.assert(
       fc.property(reorderedFacts, ({ all, again }) => {
         const omitOrderFields = ({ items, ...rest }: OwnerTrail) => ({
           ...rest,
@@ -45,8 +45,8 @@ describe('the owner trail for any sequence of events', () => {
     )
   })
 
-  it('ends with the current owner, whose period stays open until the room is destroyed', () => {
-    fc.assert(
+  it('ends with the current owner, whose period stays open until the room is destroyed', async () => {
+    await fc.assert(
       fc.property(trailFacts, (facts) => {
         const { life } = foldRoom(facts)
         const last = buildTrail(facts).items.findLast((item) => item.life === life?.life)
@@ -58,8 +58,8 @@ describe('the owner trail for any sequence of events', () => {
     )
   })
 
-  it('ends each ownership period where the next one in the same broadcast begins', () => {
-    fc.assert(
+  it('ends each ownership period where the next one in the same broadcast begins', async () => {
+    await fc.assert(
       fc.property(trailFacts, (facts) => {
         const { items } = buildTrail(facts)
         const currentLife = foldRoom(facts).life?.life
@@ -76,8 +76,8 @@ describe('the owner trail for any sequence of events', () => {
     )
   })
 
-  it('has a gap wherever an owner change was not reported', () => {
-    fc.assert(
+  it('has a gap wherever an owner change was not reported', async () => {
+    await fc.assert(
       fc.property(trailFacts, (facts) => {
         const { items, gaps, continuous } = buildTrail(facts)
         const isObservedGap = ({ link, source }: (typeof items)[number]): boolean => link === 'gap' && source === 'reconciliation'
@@ -101,8 +101,8 @@ describe('the owner trail for any sequence of events', () => {
     )
   })
 
-  it('has one gap while an owner-change callback is missing, and none after the callback arrives', () => {
-    fc.assert(
+  it('has one gap while an owner-change callback is missing, and none after the callback arrives', async () => {
+    await fc.assert(
       fc.property(chain, fc.nat(), (facts, pick) => {
         fc.pre(facts.length > 2)
         const lostIndex = 1 + (pick % (facts.length - 2))
@@ -116,8 +116,8 @@ describe('the owner trail for any sequence of events', () => {
     )
   })
 
-  it('marks a change as late if and only if it was recorded after a newer change', () => {
-    fc.assert(
+  it('marks a change as late if and only if it was recorded after a newer change', async () => {
+    await fc.assert(
       fc.property(
         chain.chain((facts) => fc.shuffledSubarray(facts, { minLength: facts.length, maxLength: facts.length })),
         (shuffled) => {

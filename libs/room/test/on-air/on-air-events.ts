@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { OnAirEvent, OnAirReport } from '../../src/index.js'
 
 const account = fc.constantFrom('anna', 'ben', 'eve')

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { compareOnAirPeriods, OnAirReplay, replayOnAirEvents } from '../../src/index.js'
 import { arbitraryOnAirEvents } from './on-air-events.js'
@@ -7,7 +7,7 @@ const start = Date.parse('2026-03-26T17:00:00Z')
 const life = { startedAt: new Date(start).toISOString(), endedAt: null }
 const toTime = (step: number): number => start + 500 * step
 
-it('gives the same result in stages as at once, however often it is asked in between', () => {
+it('gives the same result in stages as at once, however often it is asked in between', async () => {
   const events = arbitraryOnAirEvents(fc.integer({ min: -1, max: 12 }).map(toTime))
   const splitPoints = fc.uniqueArray(fc.nat(13).map(toTime), { minLength: 1, maxLength: 3 })
   const property = fc.property(events, splitPoints, fc.subarray(['anna', 'zoe']), fc.nat(14), (generated, times, owners, count) => {
@@ -27,5 +27,5 @@ it('gives the same result in stages as at once, however often it is asked in bet
       expect(result.warnings).toEqual(warnings)
     }
   })
-  fc.assert(property, { numRuns: 2_000 })
+  await fc.assert(property, { numRuns: 2_000 })
 })

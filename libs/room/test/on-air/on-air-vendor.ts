@@ -1,5 +1,5 @@
 /** Simulates one room at the vendor. The simulation knows who was really on air, and which callbacks reached the ledger. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { findSeatDifferences, type Fact, type OnAirEvent, type OnAirReport, type RecordedFact, type Seat } from '../../src/index.js'
 import { at, created, destroyed, fact, observed, updated } from '../support/fixtures.js'
 import { referenceBroadcasts } from '../reference/broadcasts.js'
@@ -351,7 +351,7 @@ const sortByArrival = <Event extends RecordedFact | OnAirEvent>(events: readonly
   events.toSorted((a, b) => a.metadata.recordedAt.localeCompare(b.metadata.recordedAt))
 
 /** Simulates up to 55 steps in one room. The same seed gives the same room. */
-export const simulateRoom = (seed: number): SimulatedRoom => {
-  const [numbers] = fc.sample(fc.infiniteStream(fc.noBias(fc.nat())), { seed, numRuns: 1 })
+export const simulateRoom = async (seed: number): Promise<SimulatedRoom> => {
+  const [numbers] = await fc.sample(fc.iterator(fc.noBias(fc.nat()), { minLength: Infinity }), { seed, numRuns: 1 })
   return new RoomSimulation(numbers!).run()
 }

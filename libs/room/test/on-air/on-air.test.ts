@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { scaleCaseCount } from '../../../../test/support/runner/random-cases.js'
 import {
@@ -96,12 +96,12 @@ describe('the calculation of on-air periods', () => {
     expect(buildOnAirPeriods(life, [...events, seats(20, { 1: null })])).toEqual([])
   })
 
-  it('returns the same periods for any order of arrival and any duplicates', () => {
+  it('returns the same periods for any order of arrival and any duplicates', async () => {
     const times = fc.integer({ min: -2, max: 12 }).map((step) => start + step * 60_000)
     const withShuffled = arbitraryOnAirEvents(times).chain((events) =>
       fc.tuple(fc.constant(events), fc.shuffledSubarray([...events, ...events], { minLength: 2 * events.length })),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(withShuffled, ([events, shuffled]) => {
         expect(buildOnAirPeriods(life, shuffled)).toEqual(buildOnAirPeriods(life, events))
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   decideVendorEvent,
@@ -46,8 +46,8 @@ const receive = (state: RoomState, fact: RecordedFact): RoomState => {
 }
 
 describe('folding events into room state', () => {
-  it('produces the same room state regardless of order and duplicates', () => {
-    fc.assert(
+  it('produces the same room state regardless of order and duplicates', async () => {
+    await fc.assert(
       fc.property(arbitraryShuffledFacts, ({ once, again }) => {
         expect(foldRoom(again).life).toEqual(foldRoom(once).life)
         expect(foldRoom(again).facts.map(({ id }) => id)).toEqual(foldRoom(once).facts.map(({ id }) => id))
@@ -56,8 +56,8 @@ describe('folding events into room state', () => {
     )
   })
 
-  it('produces the same state whether events are applied one at a time, in batches, or all at once', () => {
-    fc.assert(
+  it('produces the same state whether events are applied one at a time, in batches, or all at once', async () => {
+    await fc.assert(
       fc.property(arbitraryShuffledFacts, fc.array(fc.integer({ min: 1, max: 4 })), ({ again }, sizes) => {
         const atOnce = foldRoom(again)
         // `foldFacts` skips the fast path for facts that are newer than all the others.
@@ -81,8 +81,8 @@ describe('folding events into room state', () => {
     expect(foldRoom(facts).life).toMatchObject({ life: 2, status: 'active', owner: 'ben' })
   })
 
-  it('matches the reference implementation', () => {
-    fc.assert(
+  it('matches the reference implementation', async () => {
+    await fc.assert(
       fc.property(arbitraryFacts(), (facts) => {
         expect(summarizeRoom(foldRoom(facts))).toEqual(referenceRoom(facts)?.room)
       }),
@@ -90,8 +90,8 @@ describe('folding events into room state', () => {
     )
   })
 
-  it('records each callback once if it is delivered up to three times in any order', () => {
-    fc.assert(
+  it('records each callback once if it is delivered up to three times in any order', async () => {
+    await fc.assert(
       fc.property(arbitraryShuffledFacts, ({ once, again }) => {
         const state = [...again, ...once].reduce(receive, initialRoomState)
         expect(state.facts.map(({ id }) => id).toSorted()).toEqual(once.map(({ id }) => id).toSorted())
@@ -101,8 +101,8 @@ describe('folding events into room state', () => {
     )
   })
 
-  it('detects a duplicate of an event that has no vendor timestamp', () => {
-    fc.assert(
+  it('detects a duplicate of an event that has no vendor timestamp', async () => {
+    await fc.assert(
       fc.property(arbitraryFacts(), arbitraryFacts({ maxLength: 3 }), ([first, ...rest], laterFacts) => {
         fc.pre(first !== undefined)
         const receivedFact = { ...first!, metadata: { ...first!.metadata, timeSource: 'received' as const } }
@@ -117,8 +117,8 @@ describe('folding events into room state', () => {
     )
   })
 
-  it('starts with a clean state when a destroyed room is created again', () => {
-    fc.assert(
+  it('starts with a clean state when a destroyed room is created again', async () => {
+    await fc.assert(
       fc.property(arbitraryFacts(), fc.boolean(), (facts, withinSecond) => {
         const previousLifeNumber = foldRoom(facts).life?.life ?? 0
         const baseMetadata = {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   getRoomStateAsOf,
@@ -40,8 +40,8 @@ const sortKeys = (_key: string, value: unknown): unknown =>
     : value
 
 describe('a historical query on randomly generated events', () => {
-  it('returns the same room and uncertain fields as the reference implementation', () => {
-    fc.assert(
+  it('returns the same room and uncertain fields as the reference implementation', async () => {
+    await fc.assert(
       fc.property(cases, ({ all, read, at, knownAt }) => {
         const { state, uncertain } = getRoomStateAsOf(foldRoom(read), { at, knownAt })
         const expected = referenceRoom(filterKnownFacts(all, { knownAt }), at)
@@ -73,8 +73,8 @@ describe('a historical query on randomly generated events', () => {
     )
   })
 
-  it('returns the same owner trail, including gaps and time bounds, as the reference implementation', () => {
-    fc.assert(
+  it('returns the same owner trail, including gaps and time bounds, as the reference implementation', async () => {
+    await fc.assert(
       fc.property(cases, ({ all, read, at, knownAt }) => {
         const trail = readOwnerTrail(new Set(read.map(trailEntry)).values().toArray().filter(createDuplicateFilter()), { at, knownAt })
         const expected = referenceTrail(filterKnownFacts(all, { knownAt }), at)
@@ -97,8 +97,8 @@ describe('a historical query on randomly generated events', () => {
     )
   })
 
-  it('reports an owner as certain only if the reference implementation agrees', () => {
-    fc.assert(
+  it('reports an owner as certain only if the reference implementation agrees', async () => {
+    await fc.assert(
       fc.property(cases, fc.constantFrom('anna', 'ben', 'carla', 'dora'), ({ all, at: queryTime, knownAt }, account) => {
         const at = queryTime ?? all[0]!.metadata.occurredAt
         const { items } = readOwnerTrail(all.map(trailEntry), { at, knownAt })
@@ -112,8 +112,8 @@ describe('a historical query on randomly generated events', () => {
     )
   })
 
-  it('returns the same history as the reference implementation', () => {
-    fc.assert(
+  it('returns the same history as the reference implementation', async () => {
+    await fc.assert(
       fc.property(cases, ({ all, at, knownAt }) => {
         const entries = readHistory(all.map(toHistoryEntry), { at, knownAt })
         const actual = entries.map(({ revision, eventId, life, occurredAt, late, afterDestroy, changes }) => ({
@@ -135,8 +135,8 @@ describe('a historical query on randomly generated events', () => {
     )
   })
 
-  it('shows the same owner changes in the room history and the owner trail', () => {
-    fc.assert(
+  it('shows the same owner changes in the room history and the owner trail', async () => {
+    await fc.assert(
       fc.property(cases, ({ all, at, knownAt }) => {
         const entries = new Map(readHistory(all.map(toHistoryEntry), { at, knownAt }).map((entry) => [entry.eventId, entry]))
         for (const item of readOwnerTrail(all.map(trailEntry), { at, knownAt }).items.filter(({ link }) => link !== 'inferred')) {

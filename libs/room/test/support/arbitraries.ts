@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Fact, RecordedFact } from '../../src/index.js'
 import { adminsChanged, created, fact, metadataDeleted, metadataSet, observed, ownerChanged, updated } from './fixtures.js'
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Fact, RecordedFact, RoomEventMetadata } from '../../src/index.js'
 import { adminsChanged, at, created, fact, metadataDeleted, metadataSet, observed, ownerChanged, updated } from './fixtures.js'
 

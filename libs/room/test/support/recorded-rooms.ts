@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { withPlausibleTime, type RoomEvent, type RoomEventMetadata } from '../../src/index.js'
 import { at, recorded } from './fixtures.js'
 import { arbitraryLedgers } from './ledgers.js'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { decideVendorEvent, decideObservation, foldRoom, getReportedOwners, type Fact, type RoomState } from '../../src/index.js'
 import { append, at, buildObservation } from './fixtures.js'
 

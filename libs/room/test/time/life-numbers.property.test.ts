@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   evolveRoom,
@@ -33,8 +33,8 @@ const factBatches = fc
   })
 
 describe('assigning broadcast numbers to new events', () => {
-  it('takes all previously stored events into account, for any event order and batch size', () => {
-    fc.assert(
+  it('takes all previously stored events into account, for any event order and batch size', async () => {
+    await fc.assert(
       fc.property(factBatches, (batches) => {
         let state: RoomState = initialRoomState
         const knownFacts: RecordedFact[] = []

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { foldRoom, getReportedOwners, buildRoomTimeline, readOwnerTrail, type RecordedFact } from '../../src/index.js'
 import { arbitraryFacts } from '../support/arbitraries.js'
@@ -33,8 +33,8 @@ const factsThatBeginNoLife = fc.oneof(
 )
 
 describe('creating, destroying, and re-creating a room', () => {
-  it('produces consecutively numbered broadcasts that start exactly once and never overlap', () => {
-    fc.assert(
+  it('produces consecutively numbered broadcasts that start exactly once and never overlap', async () => {
+    await fc.assert(
       fc.property(arbitraryFacts(), (facts) => {
         const timeline = buildRoomTimeline(facts, summarizeFact)
         expect(timeline).toHaveLength(facts.length)
@@ -48,8 +48,8 @@ describe('creating, destroying, and re-creating a room', () => {
     )
   })
 
-  it('ignores changes to a destroyed room', () => {
-    fc.assert(
+  it('ignores changes to a destroyed room', async () => {
+    await fc.assert(
       fc.property(arbitraryFacts(), fc.array(factsThatBeginNoLife, { minLength: 1, maxLength: 4 }), (facts, laterFacts) => {
         const destroyedRoomFacts = [...facts, updated({}).at(laterMs - 2, {}, withRevision(499)), destroyedAt(laterMs)]
         const before = foldRoom(destroyedRoomFacts).life!
@@ -65,8 +65,8 @@ describe('creating, destroying, and re-creating a room', () => {
     )
   })
 
-  it('starts a new broadcast with the observed values when reconciliation finds that a destroyed room exists', () => {
-    fc.assert(
+  it('starts a new broadcast with the observed values when reconciliation finds that a destroyed room exists', async () => {
+    await fc.assert(
       fc.property(arbitraryFacts(), fc.boolean(), (facts, isImmediate) => {
         const destroyedRoomFacts = [...facts, updated({}).at(laterMs - 2, {}, withRevision(499)), destroyedAt(laterMs)]
         const observation = observed(true, 'dora', { roomName: 'z' }).at(laterMs + (isImmediate ? 1 : 5000), {}, withRevision(501))
@@ -78,8 +78,8 @@ describe('creating, destroying, and re-creating a room', () => {
     )
   })
 
-  it('starts a new broadcast on every RoomCreated event, even without a preceding RoomDestroyed', () => {
-    fc.assert(
+  it('starts a new broadcast on every RoomCreated event, even without a preceding RoomDestroyed', async () => {
+    await fc.assert(
       fc.property(arbitraryFacts(), (facts) => {
         const newLife = foldRoom([...facts, created('new', { roomName: 'n' }).at(laterMs, {}, withRevision(500))]).life!
         expect(newLife).toMatchObject({
@@ -96,8 +96,8 @@ describe('creating, destroying, and re-creating a room', () => {
     )
   })
 
-  it('applies a late destroy callback to the earlier broadcast and leaves the next one unchanged', () => {
-    fc.assert(
+  it('applies a late destroy callback to the earlier broadcast and leaves the next one unchanged', async () => {
+    await fc.assert(
       fc.property(arbitraryFacts(), fc.integer({ min: 1, max: 999 }), (facts, ms) => {
         const first = created('first').at(laterMs, {}, withRevision(500))
         const next = created('next').at(laterMs + 1000, {}, withRevision(501))
@@ -112,8 +112,8 @@ describe('creating, destroying, and re-creating a room', () => {
     )
   })
 
-  it('uses the newest value of each field and leaves omitted fields unchanged', () => {
-    fc.assert(
+  it('uses the newest value of each field and leaves omitted fields unchanged', async () => {
+    await fc.assert(
       fc.property(arbitraryFacts(), (facts) => {
         const { life } = foldRoom(facts)
         fc.pre(life !== undefined)
@@ -132,12 +132,12 @@ describe('creating, destroying, and re-creating a room', () => {
     )
   })
 
-  it('counts each reuse of a room ID within the same second as a separate broadcast', () => {
-    fc.assert(
+  it('counts each reuse of a room ID within the same second as a separate broadcast', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 5 }),
         fc.integer({ min: 1, max: 150 }),
-        fc.infiniteStream(fc.nat()),
+        fc.iterator(fc.nat(), { minLength: Infinity }),
         (reuseCount, stepMs, sortKeys) => {
           const reuseFacts = Array.from({ length: reuseCount }, (_, i) => [
             destroyedAt(5000 + (i + 1) * stepMs, 10 + 2 * i),

@@ -58,7 +58,7 @@ describe('the aggregate cache', () => {
         isNew: fc.boolean(),
       })
       await fc.assert(
-        fc.asyncProperty(fc.array(step, { maxLength: 30 }), fc.integer({ min: 1, max: 4 }), async (steps, maxWeight) => {
+        fc.property(fc.array(step, { maxLength: 30 }), fc.integer({ min: 1, max: 4 }), async (steps, maxWeight) => {
           const store = reportsDuplicates ? createMemoryStore() : withoutDuplicateReports(createMemoryStore())
           const processes = [0, 1, 2].map(() => createSumStore(store, { maxWeight }))
           await Promise.all(

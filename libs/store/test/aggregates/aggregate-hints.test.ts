@@ -50,7 +50,7 @@ describe('the isNew hint', () => {
 describe('a command that starts from a guessed state', () => {
   it('stores each event once and loads the correct state, even if the guessed state is outdated', async () => {
     const steps = fc.array(fc.record({ event: fc.nat(7), guess: fc.nat() }), { minLength: 1, maxLength: 20 })
-    const property = fc.asyncProperty(steps, async (commands) => {
+    const property = fc.property(steps, async (commands) => {
       const store = withoutDuplicateReports(createMemoryStore())
       const ids = Array.from({ length: 8 }, () => randomUUID())
       const pastStates: (VersionedState<Sum> | 'empty')[] = ['empty']

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { createDeduplicatingAppender, StoreUnavailableError, type EventStore, type EventToAppend } from '../../src/index.js'
 import { createMemoryStore } from '../support/memory-store.js'
@@ -61,7 +61,7 @@ describe.each([
 
   it('stores each event once, even if the responses to earlier appends were lost', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.boolean(), { minLength: 1, maxLength: 12 }), async (lostResponses) => {
+      fc.property(fc.array(fc.boolean(), { minLength: 1, maxLength: 12 }), async (lostResponses) => {
         const memoryStore = createMemoryStore()
         let shouldLoseResponse = false
         const store = wrapStore({

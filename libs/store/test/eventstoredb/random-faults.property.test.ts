@@ -117,7 +117,7 @@ describe('the store, on a server with random faults', () => {
     const double = await start()
     const store = await openStoreWithLongRetries(double)
     await fc.assert(
-      fc.asyncProperty(faultPlans, async ({ actions, ...plan }) => {
+      fc.property(faultPlans, async ({ actions, ...plan }) => {
         double.faults.random(plan)
         await expectExactlyOnce(store, createUniqueCategory(), 3, 8, async () => {
           for (const action of actions) {

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { ledgerStreamName, decryptCursor, loadCursorCipher, rewriteCursor, encryptCursor, type CursorCipher } from '../../src/index.js'
 import { createMemoryStore } from '../support/memory-store.js'
@@ -21,7 +21,7 @@ describe('cursor encryption', () => {
   it("is deterministic, and only the same ledger's secret can decrypt a cursor", async () => {
     const id = randomUUID()
     const [first, second] = [await createLedgerCipher(id), await createLedgerCipher(id)]
-    fc.assert(
+    await fc.assert(
       fc.property(plaintexts, (plaintext) => {
         const cursor = first.encrypt(plaintext)
         expect(cursor).toMatch(/^[\w-]+$/)
@@ -48,8 +48,8 @@ describe('cursor encryption', () => {
     }
   })
 
-  it('decrypts legacy cursors, and cursors issued by any ledger that this process has opened', () => {
-    fc.assert(
+  it('decrypts legacy cursors, and cursors issued by any ledger that this process has opened', async () => {
+    await fc.assert(
       fc.property(plaintexts, (plaintext) => {
         for (const cursor of [
           cipher.encrypt(plaintext),

@@ -16,8 +16,8 @@ const check = (expected: 'any' | 'noStream' | 'exists' | number, storedIds: read
 
 const runOptions = { numRuns: 2_000 }
 
-it('never allows the same ID twice in a stream', () => {
-  fc.assert(
+it('never allows the same ID twice in a stream', async () => {
+  await fc.assert(
     fc.property(expectation, stream, events, (expected, storedIds, newIds) => {
       const duplicateIds = newIds.filter((id) => storedIds.includes(id))
       expect(check(expected, storedIds, newIds).kind === 'append' && duplicateIds.length > 0).toBe(false)
@@ -26,8 +26,8 @@ it('never allows the same ID twice in a stream', () => {
   )
 })
 
-it('recognizes a retried append and returns its original revision, even if other events have been appended in the meantime', () => {
-  fc.assert(
+it('recognizes a retried append and returns its original revision, even if other events have been appended in the meantime', async () => {
+  await fc.assert(
     fc.property(expectation, stream, events, stream, (expected, storedIds, newIds, laterIds) => {
       fc.pre(newIds.length > 0 && check(expected, storedIds, newIds).kind === 'append')
       const after = [...storedIds, ...newIds, ...laterIds.filter((id) => !storedIds.includes(id) && !newIds.includes(id))]
@@ -37,8 +37,8 @@ it('recognizes a retried append and returns its original revision, even if other
   )
 })
 
-it('treats an append as a retry only if its events are stored consecutively, right after the expected revision', () => {
-  fc.assert(
+it('treats an append as a retry only if its events are stored consecutively, right after the expected revision', async () => {
+  await fc.assert(
     fc.property(expectation, stream, events, (expected, storedIds, newIds) => {
       const verdict = check(expected, storedIds, newIds)
       if (verdict.kind !== 'idempotent') {
@@ -53,8 +53,8 @@ it('treats an append as a retry only if its events are stored consecutively, rig
   )
 })
 
-it('accepts new events if and only if the expected revision matches', () => {
-  fc.assert(
+it('accepts new events if and only if the expected revision matches', async () => {
+  await fc.assert(
     fc.property(expectation, stream, (expected, storedIds) => {
       const head = storedIds.length - 1
       const isExpectationMet = { any: true, noStream: head === -1, exists: head >= 0 }[String(expected)] ?? head === expected

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { createClock } from '../../src/index.js'
 
@@ -24,8 +24,8 @@ it('runs at half speed after the wall clock is set back, until the wall clock ca
   expect(advanceBy(1_000)).toBe(wall)
 })
 
-it('never goes backward or falls behind the wall clock, for any sequence of wall clock changes', () => {
-  fc.assert(
+it('never goes backward or falls behind the wall clock, for any sequence of wall clock changes', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.record({ jump: fc.integer({ min: -10_000_000, max: 10_000_000 }), passed: fc.nat(5_000) }), { maxLength: 50 }),
       (steps) => {

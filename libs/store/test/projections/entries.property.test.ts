@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { projectionDefinitions } from '#store/projections'
 import { factTypes, getReportedValues, toOwnerTrailEntry, type RecordedFact } from '#room'
@@ -19,8 +19,8 @@ describe.each([
   ['room-history', 'roomHistory', 'RoomHistoryEntry', toHistoryEntry],
   ['owner-trail', 'ownerTrail', 'OwnerTrailEntry', toOwnerTrailEntry],
 ] as const)('the %s projection', (name, category, type, toEntry) => {
-  it("emits one entry per room event, in order, to the room's output stream", () => {
-    fc.assert(
+  it("emits one entry per room event, in order, to the room's output stream", async () => {
+    await fc.assert(
       fc.property(arbitraryLedgers, (facts) => {
         const runner = createProjectionRunner(getProjectionSource(name))
         runner.feed(...facts.map(toStoredEvent))
@@ -50,10 +50,10 @@ describe.each([
   })
 })
 
-it('emits room history entries whose values match getReportedValues for each fact', () => {
+it('emits room history entries whose values match getReportedValues for each fact', async () => {
   const manyKeys = Object.fromEntries(Array.from({ length: 200 }, (_, index) => [`key-${index}`, 'x']))
   const unusualFacts = [metadataSet(manyKeys).at(0), metadataSet({ 'half \ud83d': 'line\u2028 \udc00' }).at(1)]
-  fc.assert(
+  await fc.assert(
     fc.property(arbitraryLedgers, (ledger) => {
       const facts = [...ledger, ...unusualFacts]
       const runner = createProjectionRunner(getProjectionSource('room-history'))
@@ -64,7 +64,7 @@ it('emits room history entries whose values match getReportedValues for each fac
   )
 })
 
-it('generates every type of fact in libs/room/test/support/ledgers.ts, so that the tests above cover a new one', () => {
-  const facts = fc.sample(arbitraryLedgers, { seed: 1, numRuns: 200 }).flat()
+it('generates every type of fact in libs/room/test/support/ledgers.ts, so that the tests above cover a new one', async () => {
+  const facts = (await fc.sample(arbitraryLedgers, { seed: 1, numRuns: 200 })).flat()
   expect(new Set(facts.map(({ type }) => type))).toEqual(new Set(factTypes))
 })

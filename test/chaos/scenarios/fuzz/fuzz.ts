@@ -60,7 +60,7 @@ export const runFuzzScenario = async ({ seed, requests, warmUp, idleMs }: FuzzOp
   const { hostname, port } = new URL(instance.url)
   const clients = Array.from({ length: connectionCount }, () => createRawClient(hostname, Number(port)))
   const choose = createRandomChooser(createSeededRandom(seed))
-  const junk = generateJunkValues(seed)
+  const junk = await generateJunkValues(seed)
   const checker = createResponseChecker([environment.secret])
   let sentCount = 0
 

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { runPusher } from '../../../src/deliveries/engine/pusher.js'
 import { createDeliveryState, resetRetries } from '../../../src/deliveries/engine/delivery-state.js'
@@ -18,7 +18,7 @@ const targetArbitrary = fc.record({
   /** For each room, how many seconds the target rejects its events. */
   failing: fc.array(fc.constantFrom(0, 0, 0, 15, 1_000), { minLength: 1, maxLength: 20 }),
   down: fc.tuple(fc.nat(20), fc.nat(40)),
-  chances: fc.infiniteStream(fc.nat(99)),
+  chances: fc.iterator(fc.nat(99), { minLength: Infinity }),
 })
 /** How each successive instance ends, and what an administrator does before the next one starts. */
 const restarts = fc.array(
@@ -39,7 +39,7 @@ describe('the delivery loop, in simulated time', () => {
   it("delivers each room's events in order despite failures, restarts, and skips", async () => {
     const batchSizes = fc.integer({ min: 1, max: 20 })
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         logArbitrary,
         targetArbitrary,
         batchSizes,

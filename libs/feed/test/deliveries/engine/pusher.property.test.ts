@@ -1,5 +1,5 @@
 import { setImmediate as yieldToEventLoop, setTimeout as sleep } from 'node:timers/promises'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { runPusher } from '../../../src/deliveries/engine/pusher.js'
 import { maxBytesPerPage, type DeliveryItem, type DeliverySource } from '../../../src/deliveries/engine/delivery-source.js'
@@ -46,9 +46,9 @@ describe('push delivery', () => {
   it('delivers every event at least once and in order per room, despite failures, crashes, and batching', async () => {
     const room = fc.constantFrom(...'abcdefghijklmnop')
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(room, { minLength: 1, maxLength: 60 }),
-        fc.infiniteStream(fc.integer({ min: 0, max: 9 })),
+        fc.iterator(fc.integer({ min: 0, max: 9 }), { minLength: Infinity }),
         fc.constantFrom(1, 3, 20),
         fc.array(fc.nat(40), { maxLength: 3 }),
         async (lanes, chances, batch, crashes) => {

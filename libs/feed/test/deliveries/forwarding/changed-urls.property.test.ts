@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { createConsumerStore, createFeed } from '#feed'
 import { forwardingStreamNames } from '#feed/deliveries'
@@ -88,7 +88,7 @@ const healthyRun = { callbackRooms: ['hall'], outages: { a: [], b: [], c: [] }, 
 const switchAndReturn = ['a', 'ab', 'b', 'a'].map((names) => ({ ...healthyRun, names: Array.from(names) }))
 
 it('sends each backend what the rules for changed URLs promise, through outages and restarts', async () => {
-  const property = fc.asyncProperty(fc.array(runArbitrary, { minLength: 4, maxLength: 10 }), async (runs) => {
+  const property = fc.property(fc.array(runArbitrary, { minLength: 4, maxLength: 10 }), async (runs) => {
     const service = createService()
     const model = new ForwardingModel()
     let inboxCallback

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   countEpochs,
@@ -43,7 +43,7 @@ describe('planDeploymentStep', () => {
     expect(planDeploymentStep(records, createTarget(2))).toBe(step)
   })
 
-  it('converges on the newest version, even if instances of different releases crash at any step', () => {
+  it('converges on the newest version, even if instances of different releases crash at any step', async () => {
     const apply = (records: readonly ProjectionRecord[], step: DeploymentStep, { query, emits }: DeploymentTarget): ProjectionRecord[] => {
       const last = records.at(-1)
       const base: ProjectionRecord = last ?? createRecord(0)
@@ -63,7 +63,7 @@ describe('planDeploymentStep', () => {
       source: fc.constantFrom('a', 'b'),
       steps: fc.integer({ min: 0, max: 6 }),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(deployment, { maxLength: 8 }), fc.integer({ min: 1, max: 4 }), (deployments, version) => {
         let records: ProjectionRecord[] = []
         for (const { version, source, steps } of deployments) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { StreamMoves } from '../../../src/eventstoredb/rewriting/stream-moves.js'
 
@@ -9,8 +9,8 @@ const anyStep = fc.record({
   moveCount: fc.integer({ min: 1, max: 6 }),
 })
 
-it('finds each event in both directions after any sequence of appends and moves', () => {
-  fc.assert(
+it('finds each event in both directions after any sequence of appends and moves', async () => {
+  await fc.assert(
     fc.property(fc.array(anyStep, { maxLength: 12 }), (steps) => {
       const moves = new StreamMoves()
       const stored = Object.fromEntries(names.map((name) => [name, []]))
