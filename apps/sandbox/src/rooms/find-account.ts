@@ -13,7 +13,7 @@ export function referencesAccount(room: SandboxRoom, account: string): boolean {
  * matches. A match is a whole word if there is no ASCII letter or digit directly before or after it.
  */
 export function mentionsAccount(room: SandboxRoom, account: string): boolean {
-  const spellings = [account, encodeURIComponent(account)].map((spelling) => spelling.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'))
+  const spellings = [account, encodeURIComponent(account)].map(RegExp.escape)
   const wholeWord = new RegExp(`(?<![A-Za-z0-9])(?:${spellings.join('|')})(?![A-Za-z0-9])`)
   const values = [room.roomId, ...Object.values(room.info), ...room.metadata.flatMap(({ Key, Value }) => [Key, Value])]
   return values.some((value) => typeof value === 'string' && wholeWord.test(value))

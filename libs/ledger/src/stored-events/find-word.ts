@@ -95,10 +95,9 @@ export const createWordFinder = (word: string): ((text: string) => readonly Span
     const containsAlias = new RegExp(aliasSource).test(word)
     return new RegExp(containsAlias ? wholeWord : `${aliasSource}|${wholeWord}`, 'g')
   }
-  const source = word.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')
-  const textPattern = createPattern(source)
+  const textPattern = createPattern(RegExp.escape(word))
   // A query string may spell a space as a plus sign.
-  const urlPattern = createPattern(source.replaceAll(' ', '[ +]'))
+  const urlPattern = createPattern(word.split(' ').map(RegExp.escape).join('[ +]'))
 
   return (text) => {
     const isUrl = text.includes('://') || text.startsWith('/')

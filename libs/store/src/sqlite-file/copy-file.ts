@@ -14,7 +14,6 @@ const syncCommand = 'sync-content'
 const syncIntervalMs = 50
 /** A smaller database is synced quickly enough in one step. */
 const minBytesForSteps = 32 * 1024 * 1024
-const scriptArguments = ['--disable-warning=ExperimentalWarning', scriptPath]
 
 /**
  * Copies the current content of a SQLite file, without any remnants of deleted data. `VACUUM INTO` reads a snapshot while writes
@@ -58,7 +57,7 @@ export const syncDatabaseDuring = async (path: string, task: () => Promise<void>
   if ((await stat(path)).size < minBytesForSteps) {
     return task()
   }
-  const child = spawn(process.execPath, [...scriptArguments, syncCommand, path], { stdio: ['pipe', 'ignore', 'ignore'] })
+  const child = spawn(process.execPath, [scriptPath, syncCommand, path], { stdio: ['pipe', 'ignore', 'ignore'] })
   const exit = once(child, 'close').catch(() => undefined)
   try {
     await task()
@@ -69,7 +68,7 @@ export const syncDatabaseDuring = async (path: string, task: () => Promise<void>
 }
 
 const copyInChildProcess = async (from: string, to: string, signal: AbortSignal): Promise<void> => {
-  const child = spawn(process.execPath, [...scriptArguments, copyCommand, from, to], {
+  const child = spawn(process.execPath, [scriptPath, copyCommand, from, to], {
     stdio: ['ignore', 'ignore', 'pipe'],
   })
   const killChild = (): boolean => child.kill('SIGKILL')

@@ -17,9 +17,7 @@ export const readDiskSpace = (path: string): DiskSpace | undefined => {
     existingPath = dirname(existingPath)
   }
   try {
-    const { bavail, bsize, frsize, blocks } = statfsSync(existingPath)
-    // Blocks are counted in `frsize`, which early versions of Node 24 do not report. On most file systems, `bsize` is the same.
-    const blockBytes = frsize || bsize
+    const { bavail, frsize: blockBytes, blocks } = statfsSync(existingPath)
     const reservedBytes = Math.min(Math.max(Math.round(blocks * blockBytes * reserve.shareOfDisk), reserve.minBytes), reserve.maxBytes)
     return blocks > 0 ? { freeBytes: bavail * blockBytes, reservedBytes } : undefined
   } catch {
