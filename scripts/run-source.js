@@ -3,8 +3,6 @@ import { spawnSync } from 'node:child_process'
 import process from 'node:process'
 
 const args = [
-  '--disable-warning=ExperimentalWarning',
-  '--experimental-transform-types',
   '--conditions=source',
   `--import=${import.meta.resolve('../test/support/programs/run-typescript.mjs')}`,
   ...process.argv.slice(2),

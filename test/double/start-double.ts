@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { Server, ServerCredentials } from '@grpc/grpc-js'
+import { disableGrpcSniForIpAddresses } from '../../libs/store/src/eventstoredb/client/server-name.js'
 import type { Backend, ProjectionsMode } from './backend.js'
 import { createBackend } from './backend.js'
 import type { CallCounts } from './call-counter.js'
@@ -141,6 +142,10 @@ export const startDouble = async (options: DoubleOptions = {}): Promise<Double> 
     for (const endSubscription of node.live) {
       endSubscription(failure)
     }
+  }
+  if (tls) {
+    // Otherwise, a test's bare client could not connect to this IP address.
+    disableGrpcSniForIpAddresses()
   }
   const buildUrl = (login: string) =>
     `esdb://${login}127.0.0.1:${listener.port}?tls=${tls}${certificate ? `&tlsCAFile=${certificate.caFile}` : ''}`

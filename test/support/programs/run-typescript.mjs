@@ -1,10 +1,16 @@
 // Lets Node run the sources without a build: `node --conditions=source --import ./test/support/programs/run-typescript.mjs file.ts`.
-// Node strips the types itself, so this hook only maps `.js` in relative imports to `.ts`.
+import { readFileSync } from 'node:fs'
 import { registerHooks } from 'node:module'
+import { transformSync } from 'amaro'
+
+const isSource = (url = '') => url.endsWith('.ts') && !url.includes('/node_modules/')
 
 registerHooks({
-  resolve: (specifier, context, next) => {
-    const isSourceImport = specifier.startsWith('.') && context.parentURL?.endsWith('.ts') && !context.parentURL.includes('/node_modules/')
-    return next(isSourceImport ? specifier.replace(/\.js$/, '.ts') : specifier, context)
-  },
+  resolve: (specifier, context, next) =>
+    next(specifier.startsWith('.') && isSource(context.parentURL) ? specifier.replace(/\.js$/, '.ts') : specifier, context),
+  // Node only strips types, which is not enough for parameter properties.
+  load: (url, context, next) =>
+    isSource(url)
+      ? { format: 'module', source: transformSync(readFileSync(new URL(url), 'utf8'), { mode: 'transform' }).code, shortCircuit: true }
+      : next(url, context),
 })

@@ -9,12 +9,7 @@ const { openStore } = useEsdbDoubles()
 const resolveTestPath = (path: string) => fileURLToPath(new URL(`../../../../test/${path}`, import.meta.url))
 
 it('runs the fake EventStoreDB server in its own process, serves two stores, and exits on SIGTERM', async () => {
-  const nodeOptions = [
-    '--conditions=source',
-    '--experimental-transform-types',
-    '--import',
-    resolveTestPath('support/programs/run-typescript.mjs'),
-  ]
+  const nodeOptions = ['--conditions=source', '--import', resolveTestPath('support/programs/run-typescript.mjs')]
   const child = spawn(process.execPath, [...nodeOptions, resolveTestPath('double/main.ts')], { stdio: ['ignore', 'pipe', 'inherit'] })
   onTestFinished(() => void child.kill('SIGKILL'))
   const [line] = (await expectWithin('its address', once(child.stdout.setEncoding('utf8'), 'data'))) as [string]

@@ -129,7 +129,6 @@ describe('client defect: an open client keeps the process alive', () => {
     const double = await start()
     const child = spawnNode(
       '--conditions=source',
-      '--experimental-transform-types',
       '--import',
       resolvePath('../../../../../test/support/programs/run-typescript.mjs'),
       resolvePath('open-and-close.ts'),

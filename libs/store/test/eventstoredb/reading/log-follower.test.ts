@@ -153,7 +153,9 @@ it('ends a batch of large events early, and takes it neither for the end of the 
 })
 
 it('delivers events that another program has nested too deeply for JSON.stringify', async () => {
-  const { add, wake, next } = await followLog(false, { nested: JSON.parse('['.repeat(100_000) + ']'.repeat(100_000)) })
+  // V8 serializes most values without recursion, but not objects with numeric keys.
+  const nested = JSON.parse(`${'{"1":'.repeat(100_000)}1${'}'.repeat(100_000)}`)
+  const { add, wake, next } = await followLog(false, { nested })
   add(2)
   wake()
   expect([await next(), await next()].map(({ events }) => events.map(({ position }) => position))).toEqual([[0n], [1n]])
