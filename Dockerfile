@@ -1,9 +1,9 @@
 # One image for the service, the sandbox, and the CLI. It uses the same major version of Node as package.json.
-FROM node:24.24.0-bookworm-slim AS manifest
+FROM node:26.15.1-bookworm-slim AS manifest
 WORKDIR /app
 COPY package.json package-lock.json .npmrc ./
 
-# The image has its own Node, so no install script is needed.
+# No dependency needs an install script.
 FROM manifest AS build
 RUN npm ci --ignore-scripts
 COPY nest-cli.json tsconfig.json ./
@@ -15,7 +15,7 @@ RUN node scripts/build/main.ts
 FROM manifest AS dependencies
 RUN npm ci --omit=dev --ignore-scripts
 
-FROM node:24.24.0-bookworm-slim
+FROM node:26.15.1-bookworm-slim
 ENV NODE_ENV=production HOST=0.0.0.0 PORT=3000 DATA_DIR=/data EVENT_STORE_URL=sqlite:/data/room-ledger.db
 WORKDIR /app
 # A new volume inherits the owner of its mount point. The service writes only here, to /keys, and to /checkpoints.

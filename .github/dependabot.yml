@@ -8,12 +8,8 @@ updates:
     groups:
       compatible:
         update-types: [minor, patch]
-        # npm can lack a new Node for some platform, which must not hold up the other updates.
-        exclude-patterns: [node]
     ignore:
       # A new major version of Node is a decision for a release.
-      - dependency-name: node
-        update-types: ['version-update:semver-major']
       - dependency-name: '@types/node'
         update-types: ['version-update:semver-major']
 

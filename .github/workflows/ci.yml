@@ -14,10 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        include:
-          - { os: ubuntu-latest, node: 20, install: npm ci }
-          - { os: ubuntu-latest, node: 24, install: npm ci --ignore-scripts }
-          - { os: macos-latest, node: 20, install: npm ci }
+        os: [ubuntu-latest, macos-latest]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
@@ -26,8 +23,8 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: ${{ matrix.node }}
-      - run: umask 002 && ${{ matrix.install }} && npm test
+          node-version: 26
+      - run: umask 002 && npm ci && npm test
       - run: umask 002 && .ci/try-demo
 
   windows:
@@ -40,7 +37,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
       - run: npm ci
       - run: .ci/try-demo
         shell: bash
@@ -54,7 +51,7 @@ jobs:
     timeout-minutes: 30
     # The scripts in .ci install the programs that the tests need, which requires Debian and root.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       # The tests kill processes, and their orphans must be reaped.
       options: --init
     steps:
@@ -65,7 +62,7 @@ jobs:
           fetch-depth: 0
       # The workspace belongs to the runner's user, and Git rejects a repository that another user owns.
       - run: chown -R root .
-      # Caddy, Helm, and MinIO come from conda-forge.
+      # Caddy, Helm, MinIO, and Node 20 come from conda-forge.
       - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
@@ -82,6 +79,7 @@ jobs:
         env:
           # With a fixed seed, a rare random case cannot block unrelated work.
           TEST_SEED: '1'
+          TEST_VERIFIER_NODE: node20
 
   eventstoredb:
     runs-on: ubuntu-latest
@@ -107,7 +105,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
       - run: npm ci
       - run: npm run test:eventstoredb
         env:
@@ -123,6 +121,6 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
       - run: npm ci
       - run: npx vitest run --config test/containers/vitest.config.ts

@@ -18,8 +18,6 @@ import { playStory, storyRoomIds, transfersPerRoom } from './subscriber-story.js
 
 const run = promisify(execFile)
 const readGuideBlock = (guide: string, text: string) => readCodeBlock(`docs/how-to/${guide}.md`, text)
-/** Set `TEST_CLIENT_NODE` to the path of an older Node, such as 20, to run the packed client on it. */
-const clientNode = process.env['TEST_CLIENT_NODE'] ?? process.execPath
 
 withRequiredPrograms(['chromium', 'python3', 'curl'], "the manual's subscribers", () => {
   describe(`the manual's subscribers, after a story with the seed ${testSeed}`, () => {
@@ -80,8 +78,8 @@ withRequiredPrograms(['chromium', 'python3', 'curl'], "the manual's subscribers"
           await rooms.prepare('change-owner', roomId)
         }
 
-        const dashboard = await start('build-a-dashboard', clientNode, 'dashboard.mjs')
-        const widget = await start('build-a-dashboard', clientNode, 'live-owner.mjs')
+        const dashboard = await start('build-a-dashboard', process.execPath, 'dashboard.mjs')
+        const widget = await start('build-a-dashboard', process.execPath, 'live-owner.mjs')
         await start('consume-the-feed', 'python3', 'follow_feed.py')
         const port = String(await findFreePort())
         const webhook = await world

@@ -8,17 +8,13 @@ const read = (file: string): string => readFileSync(join(root, file), 'utf8')
 const dockerfile = read('Dockerfile').replace(/\\\n\s*/g, '')
 const stages = dockerfile.split(/^(?=FROM )/m).slice(1)
 const finalStage = stages.at(-1)!
-const { dependencies, devDependencies } = JSON.parse(read('package.json')) as Record<
-  'dependencies' | 'devDependencies',
-  Record<string, string>
->
+const { dependencies, engines } = JSON.parse(read('package.json')) as Record<'dependencies' | 'engines', Record<string, string>>
 
 describe('the Docker image', () => {
   it("pins one release of the project's major version of Node", () => {
     const baseImages = [...dockerfile.matchAll(/^FROM (\S+)/gm)].map(([, image]) => image!)
     const stageNames = [...dockerfile.matchAll(/ AS (\w+)$/gm)].map(([, name]) => name!)
-    const [major] = devDependencies['node']!.split('.')
-    // Dependabot updates the image and the npm package in separate pull requests.
+    const major = engines['node']!.replace('>=', '')
     expect([...new Set(baseImages.filter((image) => !stageNames.includes(image)))]).toEqual([
       expect.stringMatching(new RegExp(`^node:${major}\\.\\d+\\.\\d+-bookworm-slim$`)),
     ])

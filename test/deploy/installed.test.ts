@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { copyFile, cp, mkdir, mkdtemp, realpath, rm, writeFile } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
-import { delimiter, dirname, join } from 'node:path'
+import { delimiter, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
@@ -23,14 +23,10 @@ import { root } from './support/compose-model.js'
 
 const tarballName = `room-ledger-${packageJson.version}.tgz`
 
-/** The PATH without this project's binaries. The system's Node may be older than the project's. */
+/** The PATH without this project's binaries. */
 const systemPath = process.env['PATH']!.split(delimiter)
   .filter((directory) => !directory.includes('node_modules'))
   .join(delimiter)
-const pathsByNodeVersion = {
-  "the machine's own Node": systemPath,
-  [`Node ${process.versions.node}`]: [dirname(process.execPath), systemPath].join(delimiter),
-}
 /** Only `npm run test:all` installs from the Git URL, because npm then downloads everything that builds the package. */
 const sources = [
   { name: 'a tarball', specifier: `./${tarballName}` },
@@ -63,14 +59,14 @@ describe.each(sources)('the package, installed from $name into an empty director
   }, 15 * minuteMs)
   afterAll(() => rm(directory, { recursive: true, force: true }))
 
-  describe.each(Object.entries(pathsByNodeVersion))('on %s', (_name, PATH) => {
+  describe('its command', () => {
     let service: ExternalProgram | undefined
     afterEach(() => service?.kill())
 
     it('serves the API, console, docs, and verifier page, runs the export, verify, and import commands, and stops when npx stops', async () => {
       const dataDirectory = await mkdtemp(join(directory, 'data-'))
-      const env = { PATH, PORT: '0', DATA_DIR: dataDirectory }
-      const runCli = (...args: string[]) => run(PATH, directory, 'npx', 'room-ledger', ...args)
+      const env = { PATH: systemPath, PORT: '0', DATA_DIR: dataDirectory }
+      const runCli = (...args: string[]) => run(systemPath, directory, 'npx', 'room-ledger', ...args)
       const keyFile = join(dataDirectory, 'sandbox-api-key')
       const findInOutput = (pattern: RegExp) => pattern.exec(service!.output())?.[1]
 

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { delimiter, join } from 'node:path'
+import { join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { serviceNodeFlags } from '../../apps/cli/src/node-flags.js'
 import { startExternalProgram } from '../support/programs/documented-programs.js'
@@ -10,9 +10,6 @@ import { root } from './support/compose-model.js'
 const read = (file: string): string => readFileSync(join(root, file), 'utf8')
 const imageEntryPoint = JSON.parse(/^ENTRYPOINT (.*)$/m.exec(read('Dockerfile'))![1]!) as string[]
 const startScript = JSON.parse(read('package.json')).scripts.start as string
-const pathWithoutProjectNode = process.env['PATH']!.split(delimiter)
-  .filter((directory) => !directory.includes('node_modules'))
-  .join(delimiter)
 
 /** Preloaded in every process. Prints the heap limit once the process is ready, which is after any restart. */
 const reportHeapLimit = `
@@ -43,13 +40,12 @@ const readHeapLimitWithFlags = (flags: readonly string[]): number =>
 
 describe("the service's Node flags", () => {
   it.each([
-    ['npm start', ['sh', '-c', startScript], {}],
-    ["nest start's entry point", ['node', 'dist/apps/service/src/main.js'], {}],
-    ["the image's entry point", [...imageEntryPoint, 'serve'], {}],
-    ['the installed command', ['node', 'bin/room-ledger.js', 'serve'], {}],
-    ['the installed command on the system Node', ['node', 'bin/room-ledger.js', 'serve'], { PATH: pathWithoutProjectNode }],
-  ])('apply to %s', async (_name, command, env) => {
-    expect(await readServiceHeapLimit(command, env)).toBe(readHeapLimitWithFlags(serviceNodeFlags))
+    ['npm start', ['sh', '-c', startScript]],
+    ["nest start's entry point", ['node', 'dist/apps/service/src/main.js']],
+    ["the image's entry point", [...imageEntryPoint, 'serve']],
+    ['the installed command', ['node', 'bin/room-ledger.js', 'serve']],
+  ])('apply to %s', async (_name, command) => {
+    expect(await readServiceHeapLimit(command)).toBe(readHeapLimitWithFlags(serviceNodeFlags))
   })
 
   it('can be overridden with NODE_OPTIONS', async () => {

@@ -25,7 +25,7 @@ import { buildReleaseSettings } from './release-settings.js'
  */
 const checkout = resolve(process.argv[2] ?? '.')
 const main = join(checkout, 'dist/apps/cli/src/main.js')
-const node = join(checkout, 'node_modules/.bin/node')
+const node = process.execPath
 const commit = execFileSync('git', ['-C', checkout, 'rev-parse', '--short=7', 'HEAD'], { encoding: 'utf8' }).trim()
 const workingDirectory = mkdtempSync(join(tmpdir(), 'room-ledger-release-'))
 

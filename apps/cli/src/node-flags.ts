@@ -1,13 +1,10 @@
-/**
- * The Node flags that the service always runs with. See docs/adr/001-node-24-from-npm.md for the reason.
- * `bin/room-ledger.js` also loads this file on Node 20.
- */
+/** The Node flags that the service always runs with. See docs/adr/001-node-and-typescript.md for the reason. */
 export const serviceNodeFlags: readonly string[] = ['--max-old-space-size=1536', '--max-semi-space-size=8']
 
 const userOptions = (): string => [...process.execArgv, process.env['NODE_OPTIONS'] ?? ''].join(' ').replaceAll('_', '-')
 
 /** Returns the service's Node flags that the user has not already set on the command line or in `NODE_OPTIONS`. */
-export const findMissingFlags = (): string[] => serviceNodeFlags.filter((flag) => !userOptions().includes(flag.split('=')[0]!))
+const findMissingFlags = (): string[] => serviceNodeFlags.filter((flag) => !userOptions().includes(flag.split('=')[0]!))
 
 /**
  * Restarts this process in place with the service's Node flags, because V8's heap size cannot be changed after startup. The process keeps

@@ -51,7 +51,7 @@ const values: Readonly<Record<string, readonly unknown[]>> = {
   'WebhookBody.from': ['start'],
   'WebhookHeadersBody.headers': [{ Authorization: 'Bearer TOKEN' }],
   'ServiceStatus.version': ['1.0.0'],
-  'ServiceStatus.nodeVersion': ['v24.11.0'],
+  'ServiceStatus.nodeVersion': ['v26.15.1'],
   'ServiceStatus.checklist': [[{ id: 'reason-required', ok: true }]],
   'ProblemTypesItem.status': [404],
   'ProblemTypesItem.type': ['/problems/not-found'],

@@ -1,4 +1,4 @@
-// The entry point of `room-ledger/client` and `room-ledger-client`. It runs on Node 20 and in browsers, so it uses only web APIs.
+// The entry point of `room-ledger/client` and `room-ledger-client`. It runs in browsers too, so it uses only web APIs.
 export { createLedgerClient, type LedgerClient, type LedgerClientOptions } from './ledger-client.js'
 export { LedgerConnectionError, LedgerError, isRetryableStatus, type Problem } from './errors.js'
 export type { EventType, FeedEvent } from './feed-event.js'

@@ -9,7 +9,7 @@ const erasureTimeoutMs = 3_600_000
 export class SilenceLimit {
   private readonly controller = new AbortController()
   private readonly timeoutMs: number
-  /** Aborts when a wait has timed out, or with the caller's signal. `AbortSignal.any` would leak memory on Node 20. */
+  /** Aborts when a wait has timed out, or with the caller's signal. `AbortSignal.any` can leak memory if that signal is long-lived. */
   readonly signal: AbortSignal = this.controller.signal
   private readonly forwardAbort = (): void => this.controller.abort(this.callerSignal?.reason)
   private isStreaming = false

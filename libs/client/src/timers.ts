@@ -17,8 +17,8 @@ export const sleep = (delayMs: number, signal: AbortSignal | undefined): Promise
   })
 
 /**
- * Gives a task a signal that is aborted after the timeout, or together with `signal`. `AbortSignal.any` is not used, because on Node 20 it
- * leaks memory with a long-lived signal.
+ * Gives a task a signal that is aborted after the timeout, or together with `signal`. `AbortSignal.any` is not used, because it can
+ * leak memory with a long-lived signal.
  */
 export const runWithTimeout = async <Result>(
   timeoutMs: number,

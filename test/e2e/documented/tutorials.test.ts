@@ -91,7 +91,7 @@ withRequiredPrograms(['bash', 'curl', 'node'], 'the tutorials', () => {
 
   it("the auditor's commands verify the record against an earlier checkpoint, and detect a forged one", async () => {
     const env = {
-      // An auditor has the system's Node, not the project's.
+      // An auditor has none of the project's programs.
       PATH: process.env['PATH']!.split(delimiter)
         .filter((path) => !path.includes('node_modules'))
         .join(delimiter),

@@ -45,7 +45,7 @@ export const bundleProgram = async (root: string, outputDirectory: string, runDi
     plugins: [importMetaUrlPlugin, plugin],
     build: {
       ssr: true,
-      target: 'node24',
+      target: 'node26',
       outDir: join(outputDirectory, 'dist'),
       emptyOutDir: false,
       rolldownOptions: {

@@ -63,8 +63,6 @@ const start = async (options: ServeOptions, onServiceStart: () => void): Promise
   exitWhenNpmExits()
   // Restore file ownership when the process exits, because the service keeps writing files after this function returns.
   process.once('exit', snapshotFileOwnership())
-  // `bin/room-ledger.js` may have launched this process to switch Node versions. In that case, shut down when the launcher exits.
-  process.once('disconnect', () => process.kill(process.pid, 'SIGTERM'))
   const startupSettings = readStartupSettings()
   const env = readEnv()
   readOverrideWarnings().forEach((warning) => printError(`Warning: ${warning}`))

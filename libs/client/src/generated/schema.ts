@@ -12305,7 +12305,7 @@ export interface operations {
           /**
            * @example {
            *       "version": "1.0.0",
-           *       "nodeVersion": "v24.11.0",
+           *       "nodeVersion": "v26.15.1",
            *       "startedAt": "2026-03-26T17:29:16.000Z",
            *       "store": {
            *         "kind": "sqlite",

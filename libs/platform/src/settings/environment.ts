@@ -28,7 +28,6 @@ const firstInheritedDescriptor = 3
 
 /** Returns the file descriptors of the listening sockets that systemd has passed to this process. See sd_listen_fds(3). */
 export const listInheritedSockets = ({ LISTEN_PID: pid, LISTEN_FDS: count = '' }: Environment): readonly number[] => {
-  // The launcher in `bin/` passes its sockets on when it switches Node versions.
-  const isRecipient = pid === String(process.pid) || (pid === String(process.ppid) && process.channel !== undefined)
+  const isRecipient = pid === String(process.pid)
   return isRecipient && /^\d{1,3}$/.test(count) ? Array.from({ length: Number(count) }, (_, index) => firstInheritedDescriptor + index) : []
 }
