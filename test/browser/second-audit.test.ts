@@ -6,6 +6,7 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import { messageCatalogs } from '#audit/export/verify'
 import { verifierTexts } from '../../apps/console/src/texts/verifying.js'
 import { createAuditSteps } from '../support/steps/audit-steps.js'
+import { verifierNode } from '../support/programs/verifier-node.js'
 import { forgeOwner } from '../support/faults/forge-owner.js'
 import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../support/steps/on-air-steps.js'
 import { withRequiredPrograms } from '../support/runner/required-programs.js'
@@ -70,7 +71,7 @@ withRequiredPrograms(['chromium'], 'a second audit', () => {
       const verify = async (name: string, option: string, kept: string, ...extraArgs: string[]) => {
         const args = [toPath(name), option, toPath(kept), '--language', language]
         const result = await createAuditSteps(setup.world).run(['verify', ...args, ...extraArgs])
-        const script = spawnSync(process.execPath, ['libs/audit/verify.mjs', ...args], { encoding: 'utf8' })
+        const script = spawnSync(verifierNode, ['libs/audit/verify.mjs', ...args], { encoding: 'utf8' })
         expect(script).toMatchObject({ status: result.code, stdout: result.stdout })
         return result
       }

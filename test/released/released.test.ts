@@ -10,6 +10,7 @@ import { createLedgerClient } from '#client'
 import { SettingsError } from '#platform/settings'
 import { compareTexts } from '../../libs/audit/test/export/support/whole-export.js'
 import { eventually } from '../support/runner/eventually.js'
+import { verifierNode } from '../support/programs/verifier-node.js'
 import { findFilesContaining } from '../support/checks/file-search.js'
 import { findResponseBreaks, getShape } from './compare.js'
 import { backlogRoomId, erasedAccount, expiredRoomId } from './erased-data.js'
@@ -48,7 +49,7 @@ const releases = allReleases.map(unpackRelease)
 it.each(releases.filter(({ home }) => existsSync(join(home, 'evidence.zip'))))(
   'an evidence file from release $release passes verification',
   ({ home }) => {
-    expect(execFileSync(process.execPath, ['libs/audit/verify.mjs', join(home, 'evidence.zip')], { encoding: 'utf8' })).toMatch(/^Verified/)
+    expect(execFileSync(verifierNode, ['libs/audit/verify.mjs', join(home, 'evidence.zip')], { encoding: 'utf8' })).toMatch(/^Verified/)
   },
 )
 
