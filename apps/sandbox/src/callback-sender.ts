@@ -57,7 +57,7 @@ interface PendingCallback {
  * Unless a fault is injected, each room's callbacks are sent one at a time, in order. Different rooms do not block each other.
  */
 export function createCallbackSender(settings: SandboxSettings, target: CallbackTarget, faults: FaultInjector, now: () => number) {
-  const agent = new Agent({ connections: 64, pipelining: 1 })
+  const agent = new Agent({ allowH2: false, connections: 64, pipelining: 1 })
   const roomQueues = new Map<string, Promise<void>>()
   const shuffleBuffers = new Map<string, PendingCallback[]>()
   const log: CallbackDelivery[] = []

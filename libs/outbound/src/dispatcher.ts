@@ -32,7 +32,14 @@ export const createDispatcher = (proxy: ProxySettings | undefined, options: Disp
     }
     return Object.assign(client, { connect })
   }
-  const proxyOptions = { ...directOptions, proxyTls: { timeout }, requestTls: { timeout, ca }, clientFactory: createTunnelClient }
+  // Without `proxyTunnel`, a request to an http:// URL would skip `beforeTunnel`, and the proxy's errors would pass for the target's responses.
+  const proxyOptions = {
+    ...directOptions,
+    proxyTunnel: true,
+    proxyTls: { timeout, allowH2: false },
+    requestTls: { timeout, ca },
+    clientFactory: createTunnelClient,
+  }
   return new Agent({
     factory: (origin) => {
       const uri = selectProxy(proxy, origin)
@@ -41,5 +48,5 @@ export const createDispatcher = (proxy: ProxySettings | undefined, options: Disp
   })
 }
 
-/** Sends this thread's `fetch` requests through the proxy, including the requests that libraries make. */
-export const setGlobalFetchProxy = (proxy: ProxySettings): void => setGlobalDispatcher(createDispatcher(proxy))
+/** Makes this thread's `fetch` use HTTP/1.1 and the proxy, also for the requests that libraries make. */
+export const configureGlobalFetch = (proxy: ProxySettings | undefined): void => setGlobalDispatcher(createDispatcher(proxy))

@@ -1,6 +1,6 @@
 // Routes outbound HTTP requests through the operator's proxy. This library depends on undici, which is slow to load. Import it lazily from
 // code that may never send a request.
-export { createDispatcher, setGlobalFetchProxy } from './dispatcher.js'
+export { configureGlobalFetch, createDispatcher } from './dispatcher.js'
 export { findUnknownAuthority, inspectCertificate } from './inspect-certificate.js'
 export { createNodeAgentOptions } from './node-agent.js'
 export { probeTunnel } from './probe-tunnel.js'

@@ -20,7 +20,7 @@ export const openTunnel = async (proxyUrl: string, target: string): Promise<Disp
   const host = `${hostname}:${port || (protocol === 'https:' ? 443 : 80)}`
   const credentials = Buffer.from(decodeURIComponent(`${username}:${password}`)).toString('base64')
   const headers = { host, ...(username && { 'proxy-authorization': `Basic ${credentials}` }) }
-  const client = new Client(origin, { connectTimeout: timeoutMs, headersTimeout: timeoutMs })
+  const client = new Client(origin, { allowH2: false, connectTimeout: timeoutMs, headersTimeout: timeoutMs })
   try {
     const tunnel = await client.connect({ path: host, headers })
     tunnel.socket.on('error', () => undefined)

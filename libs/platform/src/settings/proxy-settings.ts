@@ -44,14 +44,16 @@ const hasDecodableCredentials = ({ username, password }: URL): boolean => {
   }
 }
 
-/** Makes `fetch` and the EventStoreDB driver use the proxy. HTTP clients with their own connection pools must be configured separately. */
+/**
+ * Makes `fetch` and the EventStoreDB driver use the proxy, if there is one, and keeps `fetch` on HTTP/1.1. HTTP clients with their own
+ * connection pools must be configured separately.
+ */
 export const applyProxySettings = async (proxy: ProxySettings | undefined): Promise<void> => {
-  if (!proxy) {
-    return
+  const { configureGlobalFetch, toGrpcNoProxy } = await import('#outbound')
+  configureGlobalFetch(proxy)
+  if (proxy) {
+    // The gRPC library reads `https_proxy` from the environment by itself, and has no exception for loopback.
+    // oxlint-disable-next-line node/no-process-env
+    process.env['no_grpc_proxy'] ??= toGrpcNoProxy(proxy.noProxy)
   }
-  const { setGlobalFetchProxy, toGrpcNoProxy } = await import('#outbound')
-  // The gRPC library reads `https_proxy` from the environment by itself, and has no exception for loopback.
-  // oxlint-disable-next-line node/no-process-env
-  process.env['no_grpc_proxy'] ??= toGrpcNoProxy(proxy.noProxy)
-  setGlobalFetchProxy(proxy)
 }
