@@ -84,7 +84,7 @@ it('reports the age of the last backup in the checklist, doctor, and the metrics
 it('neither backs up nor restores into the space that is reserved for callbacks', async () => {
   const { world, backups, run, backUp, listBackups } = await start()
   await backUp()
-  const statfs = vi.spyOn(fs, 'statfsSync').mockReturnValue({ bsize: 1e6, blocks: 20_000, bavail: 200 })
+  const statfs = vi.spyOn(fs, 'statfsSync').mockReturnValue({ frsize: 1e6, blocks: 20_000, bavail: 200 })
   syncBuiltinESMExports()
   onTestFinished(() => {
     statfs.mockRestore()

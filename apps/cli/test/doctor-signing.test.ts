@@ -47,7 +47,7 @@ describe("the doctor's signing check", () => {
 
     await check(join(directory, 'none.pem'))
 
-    expect(/Checking audit log +1 events/.test(output.read())).toBe(isTTY)
+    expect(/Checking audit log +1 events/.test(output.read(output.readableLength))).toBe(isTTY)
   })
 
   it("passes with the ledger's own key, and fails for a wrong key, a missing key, or a wrong origin", async () => {

@@ -19,7 +19,7 @@ const getSettings = () => ({ dataDir, eventStore: { kind: 'sqlite', path: join(d
 beforeEach(() => {
   dataDir = fs.mkdtempSync(join(tmpdir(), 'room-ledger-disk-'))
   freeMb = 10_000
-  vi.spyOn(fs, 'statfsSync').mockImplementation(() => ({ bsize: 1e6, blocks: 20_000, bavail: freeMb }))
+  vi.spyOn(fs, 'statfsSync').mockImplementation(() => ({ frsize: 1e6, blocks: 20_000, bavail: freeMb }))
   syncBuiltinESMExports()
   onTestFinished(() => fs.rmSync(dataDir, { recursive: true }))
 })
