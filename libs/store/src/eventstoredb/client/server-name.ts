@@ -1,39 +1,26 @@
 import { isIP } from 'node:net'
-import type { ConnectionOptions } from 'node:tls'
-import type * as Grpc from '@grpc/grpc-js'
-import { loadClientGrpc } from './client-grpc.js'
+import tls, { type ConnectionOptions } from 'node:tls'
 
-/**
- * Returns the TLS server name (SNI) for a host, or undefined for an IP address. RFC 6066 forbids an IP address as a server name, and Node
- * 26 throws an error for it.
- */
+/** Returns the TLS server name (SNI) for a host, or undefined for an IP address, which RFC 6066 forbids and Node rejects. */
 export const toServerName = (host: string): string | undefined => (isIP(host) === 0 ? host : undefined)
 
-/** The private part of gRPC's TLS credentials that prepares the options for `tls.connect`. */
-interface SecureCredentials {
-  _createSecureConnector: (...args: unknown[]) => { readonly connectionOptions?: ConnectionOptions }
+/** Node verifies the certificate against `host` if there is no server name. */
+const moveAddressToHost = (argument: unknown): unknown => {
+  const options = argument as ConnectionOptions | undefined
+  return isIP(options?.servername ?? '') === 0 ? argument : { ...options, host: options!.servername, servername: undefined }
 }
 
 let isPatched = false
 
 /**
  * Stops gRPC from using an IP address as the TLS server name. Neither gRPC nor the EventStoreDB client has an option for this, and the
- * nodes of a cluster often advertise IP addresses. Node still verifies the certificate, against the `host` option.
+ * nodes of a cluster often advertise IP addresses. Every version of gRPC calls `tls.connect`, which changes only where it would throw.
  */
 export const disableGrpcSniForIpAddresses = (): void => {
   if (isPatched) {
     return
   }
   isPatched = true
-  const grpc = loadClientGrpc() as typeof Grpc
-  const prototype = Object.getPrototypeOf(grpc.credentials.createSsl()) as SecureCredentials
-  const createConnector = prototype._createSecureConnector
-  prototype._createSecureConnector = function (...args) {
-    const connector = createConnector.apply(this, args)
-    const options = connector.connectionOptions
-    if (options?.servername !== undefined) {
-      options.servername = toServerName(options.servername)
-    }
-    return connector
-  }
+  const { connect } = tls
+  tls.connect = (...args: unknown[]) => Reflect.apply(connect, tls, args.map(moveAddressToHost))
 }
