@@ -1,5 +1,6 @@
 import { Agent, Pool, ProxyAgent, setGlobalDispatcher, type buildConnector, type Dispatcher } from 'undici'
-import { selectProxy, type ProxySettings } from './select-proxy.js'
+import { selectProxy } from './select-proxy.js'
+import type { ProxySettings } from './settings/index.js'
 
 interface DispatcherOptions {
   /** The options of the connection pool for each origin. */

@@ -1,5 +1,6 @@
 import type { AgentOptions } from 'node:http'
-import { selectProxy, type ProxySettings } from './select-proxy.js'
+import { selectProxy } from './select-proxy.js'
+import type { ProxySettings } from './settings/index.js'
 
 /** Returns the agent options for a library that sends requests to `url` with `node:http` instead of undici. */
 export const createNodeAgentOptions = (proxy: ProxySettings | undefined, url: string): AgentOptions => {

@@ -1,13 +1,7 @@
 import { isIP } from 'node:net'
 import ipaddr from 'ipaddr.js'
 import { isLoopbackHost } from './is-loopback-host.js'
-
-/** The values of `HTTP_PROXY`, `HTTPS_PROXY`, and `NO_PROXY`. An unset variable is an empty string. The URLs may contain a password. */
-export interface ProxySettings {
-  readonly httpProxy: string
-  readonly httpsProxy: string
-  readonly noProxy: string
-}
+import type { ProxySettings } from './settings/index.js'
 
 interface BypassRule {
   /** The entry as it was written. */

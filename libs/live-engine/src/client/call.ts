@@ -1,4 +1,4 @@
-import type { ProxySettings } from '#outbound'
+import type { ProxySettings } from '#outbound/settings'
 import { randomInt } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { backoffDelay, withTimeout } from '#async'

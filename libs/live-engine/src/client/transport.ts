@@ -1,4 +1,4 @@
-import type { ProxySettings } from '#outbound'
+import type { ProxySettings } from '#outbound/settings'
 import type { VendorClock } from '../vendor-clock.js'
 
 /** The result of an HTTP request: the response body if the status is 200, or else a failure code and any error body. */
