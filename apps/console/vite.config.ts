@@ -43,6 +43,15 @@ export default defineConfig(({ command }) => ({
     rolldownOptions: {
       // Importing one function of a library must not add the constants of all its other files.
       treeshake: { moduleSideEffects: (id) => !id.startsWith(libsDir) },
+      // The shared components and icons compress better in one chunk than in many small ones. The first group keeps the entry chunk whole.
+      output: {
+        codeSplitting: {
+          groups: [
+            { name: 'app', tags: ['$initial'] },
+            { name: 'components', test: /lucide-react|console.src.components./, minShareCount: 2 },
+          ],
+        },
+      },
       // Ignore warnings about "use client" directives, which matter only for server-side rendering.
       onLog: (level, log, report) => void (log.code === 'MODULE_LEVEL_DIRECTIVE' || report(level, log)),
     },
