@@ -48,7 +48,7 @@ const erasableFields = {
   empty: /^(data\.note|metadata\.callback\.body)$/,
   absent: /^(data\.reason|metadata\.callback\.clientIp)$/,
   newPlaceholder:
-    /^metadata\.(actor\.id|callback\.roomId)$|^data.*\.(owner|newOwner|from|to|account|(accounts|admins)\.\d|onBehalfOf|roomId|roomName|coverUrl|reason|note|errorInfo|(entries|query)\..*)$/,
+    /^metadata\.(actor\.id|callback\.roomId)$|^data\.requestId$|^data.*\.(owner|newOwner|from|to|account|(accounts|admins)\.\d|onBehalfOf|roomId|roomName|coverUrl|reason|note|errorInfo|(entries|query)\..*)$/,
 }
 
 it('rejects any change to any field beside a real erasure, or else lists it as an erasure', { timeout: 600_000 }, async () => {
