@@ -49,6 +49,9 @@ it.each(['store', 'inbox'])('lets every kind of backend handle each callback fro
       await reportTransfer(service, 'hall', owner)
     }
     skipMinutes(5)
+    // An attempt that was signed just before the jump must still fail. Each target has one at a time.
+    const counts = proxies.map((proxy) => proxy.connectionCount())
+    await expect.poll(() => proxies.every((proxy, index) => proxy.connectionCount() > counts[index])).toBe(true)
     proxies.forEach((proxy) => proxy.setBlocked(false))
     await expect.poll(() => backends.map(({ handledOwners }) => handledOwners)).toEqual(backends.map(() => owners))
     await expect.poll(async () => (await otherLedger.get('/v1/rooms/hall/history?limit=500')).items).toHaveLength(owners.length)
