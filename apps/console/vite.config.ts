@@ -43,7 +43,7 @@ export default defineConfig(({ command }) => ({
     rolldownOptions: {
       // Importing one function of a library must not add the constants of all its other files.
       treeshake: { moduleSideEffects: (id) => !id.startsWith(libsDir) },
-      // The shared components and icons compress better in one chunk than in many small ones. The first group keeps the entry chunk whole.
+      // Shared components and icons compress better in one chunk. The `app` group keeps what the first page imports out of that chunk.
       output: {
         codeSplitting: {
           groups: [

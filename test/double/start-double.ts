@@ -144,7 +144,7 @@ export const startDouble = async (options: DoubleOptions = {}): Promise<Double> 
     }
   }
   if (tls) {
-    // Otherwise, a test's bare client could not connect to this IP address.
+    // The URL has an IP address. Without this, a test that uses the EventStoreDB client directly could not open a TLS connection to it.
     disableGrpcSniForIpAddresses()
   }
   const buildUrl = (login: string) =>

@@ -49,7 +49,7 @@ it.each(['store', 'inbox'])('lets every kind of backend handle each callback fro
       await reportTransfer(service, 'hall', owner)
     }
     skipMinutes(5)
-    // An attempt that was signed just before the jump must still fail. Each target has one at a time.
+    // A request that was signed before the clock skipped may still be connecting. Keep each proxy blocked until it has refused one more.
     const counts = proxies.map((proxy) => proxy.connectionCount())
     await expect.poll(() => proxies.every((proxy, index) => proxy.connectionCount() > counts[index])).toBe(true)
     proxies.forEach((proxy) => proxy.setBlocked(false))
