@@ -133,15 +133,15 @@ it('can still update a broadcast whose destroy command is resolved after the roo
   expect(buildBroadcasts('r', evolveRoom(room, events.slice(-1)))).toEqual(buildBroadcasts('r', foldRoom(events)))
 })
 
-it("requires the full history for a destroy's response if compaction has passed its broadcast", () => {
+it.each([0, 3_000])("requires the full history for a destroy's response after its broadcast, with our clock %i ms ahead", (leadMs) => {
   const events = [
     created('anna').at(0),
-    requested('RoomUpdateRequested', 'still-open', { roomName: 'New' }, 5_000),
-    requested('RoomDestructionRequested', 'end', {}, 10_000),
+    requested('RoomUpdateRequested', 'still-open', { roomName: 'New' }, 5_000 + leadMs),
+    requested('RoomDestructionRequested', 'end', {}, 10_000 + leadMs),
     destroyed().at(10_050, { operationId: 'end' }),
     created('ben').at(10_500),
     ...[11, 12, 13].map((second) => updated({ activityStatus: second }).at(second * 1_000)),
-    accepted('end', 14_500, { totalViewers: 7 }),
+    accepted('end', 14_500 + leadMs, { totalViewers: 7 }),
   ].map((event, revision) => ({ ...event, revision }))
   const room = compactRoom(foldRoom(events.slice(0, -1)), { min: 1, max: 2 })
 

@@ -102,8 +102,9 @@ const dropRepeatedEvents = ({ facts, calls }: RoomState, events: readonly RoomEv
 
 /**
  * True if an event occurred in the period that the snapshot covers, or refers to an operation that compaction removed. Some operations
- * count as removed once their request is: a destroy can change a broadcast that the snapshot has passed, and the anomaly of a command that
- * was accepted but not done cannot be found without its events.
+ * count as removed once their request or their confirmation is: a destroy can change a broadcast that the snapshot has passed, and the
+ * anomaly of a command that was accepted but not done cannot be found without its events. If our clock is ahead, the confirmation is the
+ * older of the two.
  */
 const affectsCompactedHistory = (
   { snapshot, operations, calls }: RoomState,
@@ -114,8 +115,10 @@ const affectsCompactedHistory = (
     return true
   }
   const requestIds = new Set(calls.map(({ id }) => id))
+  const isWhollyRecent = ({ requestEventId, confirmation }: Operation): boolean =>
+    requestIds.has(requestEventId) && (confirmation === null || confirmation.occurredAt > snapshot!.until)
   const knownOperations = operations.filter(
-    ({ kind, cause, requestEventId }) => (kind !== 'destroy-room' && cause !== notAppliedRejectionCause) || requestIds.has(requestEventId),
+    (operation) => (operation.kind !== 'destroy-room' && operation.cause !== notAppliedRejectionCause) || isWhollyRecent(operation),
   )
   const knownOperationIds = new Set(knownOperations.map(({ operationId }) => operationId))
   return events.some((event) => {
