@@ -31,7 +31,19 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'sync through changes of th
       expect(tables).toEqual(await readExpectedTables(ledger.world))
       return JSON.stringify(tables)
     }
-    return { ...ledger, warehouse, syncAndCompare }
+    const snapshot = join(ledger.backups, 'snapshot')
+    const copyWhileStopped = (from: string, to: string) =>
+      ledger.world.restart({}, () => {
+        rmSync(to, { recursive: true, force: true })
+        cpSync(from, to, { recursive: true })
+      })
+    return {
+      ...ledger,
+      warehouse,
+      syncAndCompare,
+      takeSnapshot: () => copyWhileStopped(ledger.world.directory, snapshot),
+      revertToSnapshot: () => copyWhileStopped(snapshot, ledger.world.directory),
+    }
   }
 
   it('corrects the rows when callbacks arrive in a random order', async () => {
@@ -268,19 +280,13 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'sync through changes of th
   })
 
   it.each(['the restore command', 'a disk snapshot'])('drops what %s lost, and never shows empty tables', async (method) => {
-    const { world, warehouse, backups, recordOldBroadcast, backUp, restore, syncAndCompare } = await setUp()
-    const copyWhileStopped = (from: string, to: string) =>
-      world.restart({}, () => {
-        rmSync(to, { recursive: true, force: true })
-        cpSync(from, to, { recursive: true })
-      })
-    const snapshot = join(backups, 'snapshot')
+    const { warehouse, recordOldBroadcast, backUp, restore, takeSnapshot, revertToSnapshot, syncAndCompare } = await setUp()
     await recordOldBroadcast('kept', 'ben')
-    await (method === 'a disk snapshot' ? copyWhileStopped(world.directory, snapshot) : backUp())
+    await (method === 'a disk snapshot' ? takeSnapshot() : backUp())
     await recordOldBroadcast('kept', 'lost-host')
     await recordOldBroadcast('lost-room', 'lost-host')
     await syncAndCompare()
-    await (method === 'a disk snapshot' ? copyWhileStopped(snapshot, world.directory) : restore())
+    await (method === 'a disk snapshot' ? revertToSnapshot() : restore())
     await recordOldBroadcast('later', 'carla')
 
     const counts: number[] = []
@@ -289,6 +295,42 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'sync through changes of th
 
     expect(tables).not.toContain('lost-')
     expect(counts).not.toContain(0)
+  })
+
+  it.each(['finished', 'was killed'])('drops rows that were newer than the feed of a run that %s, if a snapshot lost them', async (end) => {
+    const { world, warehouse, recordOldBroadcast, takeSnapshot, revertToSnapshot, syncAndCompare } = await setUp()
+    await recordOldBroadcast('kept', 'ben')
+    await takeSnapshot()
+    let recording
+    using hook = await startRequestHook(world.url, async ({ pathname }) => {
+      await (pathname === '/v1/events' && (recording ??= recordOldBroadcast('lost-room', 'lost-host')))
+      if (pathname === '/v1/coverage' && end === 'was killed') {
+        program.kill('SIGKILL')
+      }
+    })
+    const program = warehouse.start({ url: hook.url, secret: world.secret })
+    await program.ended
+    expect(await warehouse.query(`SELECT FROM broadcasts WHERE room_id = 'lost-room'`)).toHaveLength(1)
+    await revertToSnapshot()
+    await recordOldBroadcast('later', 'carla')
+
+    expect(await syncAndCompare()).not.toContain('lost-')
+  })
+
+  it('loads nothing again if rows were newer than the feed, and their events still exist', async () => {
+    const { world, warehouse, recordOldBroadcast, syncAndCompare } = await setUp()
+    await recordOldBroadcast('first', 'ben')
+    let recording
+    using hook = await startRequestHook(
+      world.url,
+      ({ pathname }) => pathname === '/v1/events' && (recording ??= recordOldBroadcast('second', 'carla')),
+    )
+    await warehouse.sync({ url: hook.url, secret: world.secret })
+
+    const cursors: unknown[] = []
+    await syncAndCompare(({ searchParams }) => cursors.push(searchParams.get('after')))
+
+    expect(cursors).not.toContain('start')
   })
 
   it('stores text and times that PostgreSQL would reject', async () => {

@@ -9,7 +9,7 @@ import type { LedgerSource, ListFilter } from './ledger-source.js'
 import { beginningOfTime, startPosition, type Poll, type SyncPosition } from './position.js'
 import { assertSameLedger } from './prepare-schema.js'
 import { RoomLogs, type ChangedRoom } from './room-logs.js'
-import { createOtherVersionError, getProblemType, isRoomDenied } from './sync-error.js'
+import { createOtherVersionError, isCursorLost, isRoomDenied } from './sync-error.js'
 import { getEventVersion, Tables } from './tables.js'
 
 /** The IDs of this many rooms fit in any proxy's limit for a URL. */
@@ -96,12 +96,12 @@ export class Copier {
   async #applyStatus(): Promise<void> {
     const { source, lease } = this.#deps
     const known = lease.position?.status
-    if (isDeepStrictEqual(known, await source.readStatus())) {
+    if (isDeepStrictEqual(known, await source.readStatus()) && !(await this.#hasRowsOfLostEvents())) {
       return
     }
     const status = await source.readStatus({ waitForRewrites: true })
     assertSameLedger(lease.position, status.ledgerId)
-    if (!known || status.restoredAt !== known.restoredAt || status.rewrites < known.rewrites) {
+    if (!known || status.restoredAt !== known.restoredAt || status.rewrites < known.rewrites || (await this.#hasRowsOfLostEvents())) {
       return this.#commit({ ...startPosition, status }, () => this.#tables.markAllRoomsStale())
     }
     // Another version can derive other rows from the same events.
@@ -118,6 +118,12 @@ export class Copier {
     })
   }
 
+  /** Detects the loss of events after the feed's cursor. If the cursor's own event is lost, `#copyFeed` notices that. */
+  async #hasRowsOfLostEvents(): Promise<boolean> {
+    const { feedCursor, feedEnd = feedCursor } = this.#position
+    return feedEnd !== feedCursor && !(await this.#deps.source.hasEventAt(feedEnd))
+  }
+
   async #copyFeed(): Promise<void> {
     try {
       await this.#deps.showProgress('Copying', 'events', async (advance) => {
@@ -127,7 +133,7 @@ export class Copier {
         }
       })
     } catch (error) {
-      if (getProblemType(error) !== '/problems/cursor-not-in-ledger') {
+      if (!isCursorLost(error)) {
         throw error
       }
       // The store has lost events without knowing it, for example because its disk was restored from a snapshot.
@@ -281,10 +287,13 @@ export class Copier {
   }
 
   async #commit(change: Partial<SyncPosition>, write?: () => Promise<void>): Promise<void> {
+    const { source, lease } = this.#deps
     const position = { ...this.#position, ...change }
-    await this.#deps.lease.commit(position, async () => {
+    await lease.commit(async () => {
       await write?.()
-      const status = await this.#deps.source.readStatus()
+      // Only the rows that come with a cursor are known to reflect no later event.
+      const feedEnd = change.feedCursor === undefined ? await source.readFeedEnd() : position.feedEnd
+      const status = await source.readStatus()
       // This matters only if a proxy removes the header that names the version of each response.
       if (status.version !== position.status.version) {
         throw createOtherVersionError()
@@ -292,6 +301,7 @@ export class Copier {
       if (!isDeepStrictEqual(position.status, status)) {
         throw new LedgerChangedError()
       }
+      return { ...position, feedEnd }
     })
   }
 }

@@ -57,10 +57,10 @@ export class Lease implements AsyncDisposable {
     return this.#position
   }
 
-  /** Commits the changes of `write` together with the position, and renews the lease. */
-  async commit(position: SyncPosition, write: () => Promise<void>): Promise<void> {
-    await this.#database.inTransaction(async () => {
-      await write()
+  /** Commits the changes of `write` together with the position that it returns, and renews the lease. */
+  async commit(write: () => Promise<SyncPosition>): Promise<void> {
+    this.#position = await this.#database.inTransaction(async () => {
+      const position = await write()
       const updatedRows = await this.#database.query(
         `UPDATE sync_state SET position = $1, expired_before = $4, ${renewal}
          WHERE lease_id = $2 AND position IS NOT DISTINCT FROM $3 RETURNING 1`,
@@ -72,8 +72,8 @@ export class Lease implements AsyncDisposable {
       if (updatedRows.length === 0) {
         throw new SyncError('--schema: another room-ledger sync has taken over, or the position was reset.', { isTemporary: true })
       }
+      return position
     })
-    this.#position = position
   }
 
   /** A failure only makes the next run wait for the expiry. */

@@ -12,7 +12,7 @@ import { onAirEventTypes, roomEventTypes } from '#room'
 import { getErrorCode } from '../common/run-command.js'
 import { assertValidProxySettings, parseUrlOption, readSecret } from '../common/service-client.js'
 import type { ChangedRoom, HistoryRow } from './room-logs.js'
-import { isRoomDenied, SyncError } from './sync-error.js'
+import { isCursorLost, isRoomDenied, SyncError } from './sync-error.js'
 import { VersionFilter } from './version-filter.js'
 
 const types = [...roomEventTypes, ...onAirEventTypes]
@@ -78,6 +78,24 @@ export class LedgerSource {
       page = await this.#readFeedPage(page?.cursor ?? after, roomId)
       yield page
     } while (page.hasMore)
+  }
+
+  /** Returns the cursor of the feed's last event. */
+  async readFeedEnd(): Promise<string> {
+    return (await this.#send('events:read', (options) => this.#client.listEvents({ after: 'now' }, options))).cursor
+  }
+
+  /** Returns false if the ledger has lost the cursor's event. */
+  async hasEventAt(cursor: string): Promise<boolean> {
+    try {
+      await this.#send('events:read', (options) => this.#client.listEvents({ after: cursor, limit: 1 }, options))
+      return true
+    } catch (error) {
+      if (isCursorLost(error)) {
+        return false
+      }
+      throw error
+    }
   }
 
   async waitForEvents(after: string, seconds: number, stopSignal: AbortSignal): Promise<void> {

@@ -15,6 +15,8 @@ export interface SyncPosition {
   /** The status that the ledger had while the latest rows were read. */
   readonly status: Schemas['FeedStatus']
   readonly feedCursor: string
+  /** The feed's last cursor after the latest rows were read. Those rows can reflect any event up to it. */
+  readonly feedEnd?: string | undefined
   /** The `recordedSince` of the next poll. */
   readonly changedSince: string
   readonly unfinishedPoll: Poll | null
@@ -24,6 +26,7 @@ export interface SyncPosition {
 
 export const startPosition: Omit<SyncPosition, 'status'> = {
   feedCursor: 'start',
+  feedEnd: undefined,
   changedSince: beginningOfTime,
   unfinishedPoll: null,
   usesLease: true,

@@ -19,6 +19,9 @@ export const getProblemType = (failure: unknown): LedgerError['type'] | undefine
 /** Returns true if an ACL on EventStoreDB keeps the service from reading one room. Other rooms are not affected. */
 export const isRoomDenied = (failure: unknown): boolean => getProblemType(failure) === '/problems/room-access-denied'
 
+/** Returns true if the ledger has lost the event of the request's cursor. */
+export const isCursorLost = (failure: unknown): boolean => getProblemType(failure) === '/problems/cursor-not-in-ledger'
+
 export const createAlreadyRunningError = (schema: string): SyncError =>
   new SyncError(`--schema: another room-ledger sync is already running for the schema ${schema}.`, { isTemporary: true })
 
