@@ -197,6 +197,15 @@ export const createCursorResolver = (store: EventStore, timeIndexStream: string 
     }
   }
 
+  /** Skips other programs' events, because a cursor could not find such an event again after an erasure or retention. */
+  const locateEnd = async (): Promise<FeedLocation> => {
+    const last = await store.last(perRoomStreamPrefixes)
+    if (!last) {
+      return feedStart
+    }
+    return last.foreign === undefined ? toLocation(last) : locateTime(Infinity)
+  }
+
   /**
    * True if the node may only be behind: a leader that wakes from a pause serves its old log until it learns of the election. Age decides
    * instead of `recheckOnLeader`, which would write an event for each poll with a lost cursor.
@@ -230,8 +239,7 @@ export const createCursorResolver = (store: EventStore, timeIndexStream: string 
       }
       cipher ??= await loadCursorCipher(store)
       if (text === nowCursor) {
-        const last = await store.last(perRoomStreamPrefixes)
-        return { ok: true, place: last ? await toLocation(last) : feedStart }
+        return { ok: true, place: await locateEnd() }
       }
       const cursor = decodeFeedCursor(text)
       // `decodeFeedCursor` also accepts cursors from other ledgers that are open in this process, so check with this ledger's cipher.

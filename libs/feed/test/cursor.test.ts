@@ -5,6 +5,7 @@ import {
   createNonRoomEvent,
   decryptCursor,
   encryptCursor,
+  filterForeignEvents,
   ledgerStreamName,
   rewriteCursor,
   type EventStore,
@@ -188,4 +189,16 @@ describe('the cursor of an on-air event', () => {
     expect(await locateOrThrow(feed, releasedCursor)).toEqual(place)
     expect(rewriteCursor(releasedCursor, (plaintext) => plaintext)).toBe(releasedCursor)
   })
+})
+
+it.each(['room-a', 'room-'])("ends the feed at the ledger's own last event if another program has written to %s", async (stream) => {
+  const { store, feed } = await createLedger(['a', 1], ['b', 2])
+  const ownEnd = await locateOrThrow(feed, 'now')
+  await appendEvents(store, stream, { ...buildEvent(), type: 'Note' })
+  const filteredFeed = createFeed({ store: filterForeignEvents(store, ({ type }) => (type === 'Note' ? 'unknown type' : undefined)) })
+
+  const end = await locateOrThrow(filteredFeed, 'now')
+
+  expect(end).toEqual(ownEnd)
+  expect(await locateOrThrow(filteredFeed, end.cursor)).toEqual(ownEnd)
 })
