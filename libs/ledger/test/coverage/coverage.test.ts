@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as fc from 'fast-check'
@@ -332,4 +332,22 @@ describe('the cost', () => {
     expect(readStream).not.toHaveBeenCalled()
     expect(statSync(join(dataDir, 'instance.json')).size).toBeLessThan(1_000)
   })
+})
+
+it('keeps the start of a gap across restarts if a crash left DATA_DIR behind the last heartbeat', async () => {
+  const { start, pass } = simulate()
+  const crashed = await start()
+  const file = join(crashed.dataDir, 'instance.json')
+  const contentBeforeHeartbeat = readFileSync(file)
+  await pass(50)
+  crashed.crash()
+  writeFileSync(file, contentBeforeHeartbeat)
+  await pass(10)
+  const restarted = await start()
+  expect(await restarted.listGaps()).toEqual([['not-running', 48, 60]])
+
+  await pass(50)
+  await restarted.stop()
+
+  expect(await (await start()).listGaps()).toEqual([['not-running', 48, 60]])
 })
