@@ -238,9 +238,7 @@ export class CoverageLog extends CoverageReader<EventStore> {
       const heartbeat: Heartbeat = { id, seen, waitingSince, signedRange, evidence }
       await this.append(heartbeatStream, 'RunContinued', heartbeat, run.until)
     } else {
-      // After a crash, DATA_DIR can lack the last heartbeat's time. A later start reads only this record, because the run has ended.
-      const until = run.cleanStop === false ? Math.max(run.until, recorded?.until ?? -Infinity) : run.until
-      await this.append(coverageStream, 'RunReported', { ...run, until })
+      await this.append(coverageStream, 'RunReported', run)
     }
   }
 

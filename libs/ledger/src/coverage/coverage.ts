@@ -16,6 +16,7 @@ import {
 import { isSharedStore, maxInstanceSkewMs, StoreUnavailableError, StreamPoller, type EventStore } from '#store'
 import { CoverageLog } from './coverage-log.js'
 import type { SilentInstance } from '../common/silent-instance.js'
+import type { InstanceState } from './instance-file.js'
 import { coverageStream, heartbeatStream } from '../common/streams.js'
 import {
   findUndrainedInstances,
@@ -74,6 +75,15 @@ export const toTimeSpan = ({ from, to }: CoveragePeriod): TimeSpan => ({
 
 const selectOverlapping = (gaps: readonly GapSpan[], { from, to }: TimeSpan): readonly GapSpan[] =>
   gaps.filter((gap) => gap.from < to && gap.to > from)
+
+/**
+ * Returns how long a run is known to have lasted. After a crash, the store can have a report that `DATA_DIR` has not noted. Otherwise,
+ * `DATA_DIR` is newer, even if its time is earlier because the clock was set back.
+ */
+const findNewestEnd = (run: InstanceRun, recorded: InstanceRun | undefined, lastReport: InstanceState['lastReport']): number => {
+  const isReportNoted = lastReport?.id === run.id && lastReport.until === recorded?.until
+  return run.cleanStop === false && recorded && !isReportNoted ? Math.max(run.until, recorded.until) : run.until
+}
 
 /** Reports this instance's runs to the store, and says when the ledger as a whole may have missed callbacks. */
 export class Coverage {
@@ -319,8 +329,10 @@ export class Coverage {
       await log.recordGap(rejection)
     }
     for (const run of snapshot.runs) {
-      if (run === latestRun || log.findRun(run.id)?.cleanStop !== true) {
-        await log.recordRun({ ...run, seen, waitingSince: tracker.waitingSince, evidence: { ...evidence }, proofs })
+      const recorded = log.findRun(run.id)
+      if (run === latestRun || recorded?.cleanStop !== true) {
+        const until = findNewestEnd(run, recorded, snapshot.lastReport)
+        await log.recordRun({ ...run, until, seen, waitingSince: tracker.waitingSince, evidence: { ...evidence }, proofs })
       }
     }
     // Closing the abandoned runs bounds the search for heartbeats at the next startup.

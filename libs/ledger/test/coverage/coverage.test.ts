@@ -52,6 +52,7 @@ const simulate = (store: EventStore = createMemoryStore()) => {
     running.add(coverage)
     return {
       coverage,
+      tracker,
       dataDir,
       addBacklog: () => (inbox.backlog = { waiting: 1, oldestReceivedAt: new Date(now()).toISOString() }),
       crash: () => running.delete(coverage),
@@ -350,4 +351,21 @@ it('keeps the start of a gap across restarts if a crash left DATA_DIR behind the
   await restarted.stop()
 
   expect(await (await start()).listGaps()).toEqual([['not-running', 48, 60]])
+})
+
+it('keeps the gap of a crash that follows a small correction of the clock', async () => {
+  const { start, pass, clock } = simulate()
+  const crashed = await start()
+  await pass(100)
+  clock.error = -40
+  await pass(10)
+  await crashed.tracker.save()
+  crashed.crash()
+  await pass(20)
+  const restarted = await start()
+
+  await pass(50)
+  await restarted.stop()
+
+  expect(await (await start()).listGaps()).toEqual([['not-running', 68, 90]])
 })
