@@ -95,6 +95,8 @@ it(
         await server.scavenge()
       }
       await pick([async () => undefined, () => server.world.restart(), server.restartWithoutReadModels])()
+      // An append to a damaged stream can take over a second, so callbacks may still be in the inbox.
+      await expect.poll(() => server.get(`/v1/rooms/${quietRooms[0]}`)).not.toHaveProperty('inboxBacklog')
 
       for (const roomId of busyRooms) {
         await server.expectOwner(roomId, to)
