@@ -291,8 +291,6 @@ export class Copier {
     const position = { ...this.#position, ...change }
     await lease.commit(async () => {
       await write?.()
-      // Only the rows that come with a cursor are known to reflect no later event.
-      const feedEnd = change.feedCursor === undefined ? await source.readFeedEnd() : position.feedEnd
       const status = await source.readStatus()
       // This matters only if a proxy removes the header that names the version of each response.
       if (status.version !== position.status.version) {
@@ -301,6 +299,8 @@ export class Copier {
       if (!isDeepStrictEqual(position.status, status)) {
         throw new LedgerChangedError()
       }
+      // Only the rows that come with a cursor are known to reflect no later event.
+      const feedEnd = change.feedCursor === undefined ? await source.readFeedEnd() : position.feedEnd
       return { ...position, feedEnd }
     })
   }
