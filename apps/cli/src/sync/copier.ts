@@ -299,7 +299,7 @@ export class Copier {
       if (!isDeepStrictEqual(position.status, status)) {
         throw new LedgerChangedError()
       }
-      // Only the rows that come with a cursor are known to reflect no later event.
+      // A page of the feed ends at its own cursor. Other rows can reflect any event that the ledger had when they were read.
       const feedEnd = change.feedCursor === undefined ? await source.readFeedEnd() : position.feedEnd
       return { ...position, feedEnd }
     })
