@@ -12,6 +12,8 @@ export type ReportedRun = InstanceRun & {
   readonly evidence?: ArrivalEvidence | undefined
   /** Only the proofs that no earlier report has. */
   readonly proofs?: readonly string[] | undefined
+  /** Present if the instance itself closed the run after a crash or a pause. Such a report replaces all earlier ones. */
+  readonly isFinal?: true | undefined
 }
 
 type Heartbeat = Pick<ReportedRun, 'id' | 'seen' | 'waitingSince' | 'signedRange' | 'evidence'>
@@ -25,6 +27,9 @@ export type StoredResolution = TimeSpan & {
   readonly actualCause: 'resolved'
   readonly gaps: readonly GapSpan[]
 }
+
+/** True if the run was closed on its instance's behalf, perhaps without knowledge of its newest heartbeat. */
+const mayEndTooEarly = ({ cleanStop, isFinal }: ReportedRun): boolean => cleanStop === false && !isFinal
 
 /** Each of two instances can be a minute off the vendor's clock and still accept callbacks. */
 const maxClockLagMs = 2 * signatureToleranceMs
@@ -94,7 +99,8 @@ export class CoverageReader<Store extends EventLog = EventLog> {
 
   /** False if the store has lost this report, which it once took. */
   hasReport({ id, until }: Pick<InstanceRun, 'id' | 'until'>): boolean {
-    return (this.findRun(id)?.until ?? -Infinity) >= until
+    const run = this.findRun(id)
+    return run !== undefined && (run.isFinal || run.until >= until)
   }
 
   findRun(id: string): ReportedRun | undefined {
@@ -192,8 +198,7 @@ export class CoverageReader<Store extends EventLog = EventLog> {
         this.requests.push({ revision, at: at + (clockLagMs ?? 0) })
       } else if (type === 'RunReported') {
         const run = data as ReportedRun
-        // Another instance can close a run as abandoned without having seen its newest heartbeat, which would then seem lost.
-        const reportedUntil = run.cleanStop === false ? this.findRun(run.id)?.until : undefined
+        const reportedUntil = mayEndTooEarly(run) ? this.findRun(run.id)?.until : undefined
         this.applyReport({ ...run, until: Math.max(run.until, reportedUntil ?? -Infinity), clockLagMs }, position)
       } else {
         const { id, seen, waitingSince, signedRange, evidence } = data as Heartbeat
@@ -203,7 +208,7 @@ export class CoverageReader<Store extends EventLog = EventLog> {
             { ...previous.run, until: at, seen, waitingSince, signedRange, evidence, goneAt: undefined, clockLagMs },
             position,
           )
-        } else if (previous?.run.cleanStop === false && previous.run.until < at) {
+        } else if (previous && mayEndTooEarly(previous.run) && previous.run.until < at) {
           this.reports.set(id, { ...previous, run: { ...previous.run, until: at } })
         }
       }

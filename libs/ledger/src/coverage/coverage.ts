@@ -332,7 +332,8 @@ export class Coverage {
       const recorded = log.findRun(run.id)
       if (run === latestRun || recorded?.cleanStop !== true) {
         const until = findNewestEnd(run, recorded, snapshot.lastReport)
-        await log.recordRun({ ...run, until, seen, waitingSince: tracker.waitingSince, evidence: { ...evidence }, proofs })
+        const isFinal = run.cleanStop === false || undefined
+        await log.recordRun({ ...run, until, isFinal, seen, waitingSince: tracker.waitingSince, evidence: { ...evidence }, proofs })
       }
     }
     // Closing the abandoned runs bounds the search for heartbeats at the next startup.

@@ -47,6 +47,7 @@ export const runShape = {
   startedAt: isUnixMs,
   until: isUnixMs,
   cleanStop: optional(isBoolean),
+  isFinal: optional(isBoolean),
   onKubernetes: optional(isBoolean),
   uptimeMs: optional(isNumber),
   goneAt: optional(isUnixMs),

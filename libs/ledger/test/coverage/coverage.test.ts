@@ -353,19 +353,39 @@ it('keeps the start of a gap across restarts if a crash left DATA_DIR behind the
   expect(await (await start()).listGaps()).toEqual([['not-running', 48, 60]])
 })
 
-it('keeps the gap of a crash that follows a small correction of the clock', async () => {
-  const { start, pass, clock } = simulate()
-  const crashed = await start()
-  await pass(100)
-  clock.error = -40
-  await pass(10)
-  await crashed.tracker.save()
-  crashed.crash()
-  await pass(20)
-  const restarted = await start()
+describe('a crash that follows a small correction of the clock', () => {
+  const crashAfterCorrection = async ({ start, pass, clock }: ReturnType<typeof simulate>) => {
+    const crashed = await start()
+    await pass(100)
+    clock.error = -40
+    await pass(10)
+    await crashed.tracker.save()
+    crashed.crash()
+    await pass(20)
+  }
 
-  await pass(50)
-  await restarted.stop()
+  it('leaves a gap at once, and after another restart', async () => {
+    const simulation = simulate()
+    await crashAfterCorrection(simulation)
 
-  expect(await (await start()).listGaps()).toEqual([['not-running', 68, 90]])
+    const restarted = await simulation.start()
+    expect(await restarted.listGaps()).toEqual([['not-running', 68, 90]])
+
+    await simulation.pass(50)
+    await restarted.stop()
+    expect(await (await simulation.start()).listGaps()).toEqual([['not-running', 68, 90]])
+  })
+
+  it('is not taken for a restore if the first report fails halfway', async () => {
+    const store = createMemoryStore()
+    const simulation = simulate(store)
+    await crashAfterCorrection(simulation)
+    const { append } = store
+    vi.spyOn(store, 'append').mockImplementationOnce(append).mockRejectedValueOnce(new Error('The disk is full'))
+
+    const restarted = await simulation.start()
+    await simulation.pass(50)
+
+    expect(await restarted.listGaps()).toEqual([['not-running', 68, 90]])
+  })
 })
