@@ -33,7 +33,7 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'sync through changes of th
     }
     const snapshot = join(ledger.backups, 'snapshot')
     const copyWhileStopped = (from: string, to: string) =>
-      ledger.world.restart({}, () => {
+      ledger.world.restart({ PORT: new URL(ledger.world.url).port }, () => {
         rmSync(to, { recursive: true, force: true })
         cpSync(from, to, { recursive: true })
       })
@@ -314,6 +314,22 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'sync through changes of th
     await revertToSnapshot()
     await recordOldBroadcast('later', 'carla')
 
+    expect(await syncAndCompare()).not.toContain('lost-')
+  })
+
+  it('drops rows that were newer than the feed, if a snapshot loses them during the same run', async () => {
+    const { world, warehouse, recordOldBroadcast, takeSnapshot, revertToSnapshot, syncAndCompare } = await setUp()
+    await recordOldBroadcast('kept', 'ben')
+    await takeSnapshot()
+    let recording, reverting
+    using hook = await startRequestHook(world.url, async ({ pathname }) => {
+      await (pathname === '/v1/events' && (recording ??= recordOldBroadcast('lost-room', 'lost-host')))
+      await (pathname === '/v1/coverage' && (reverting ??= revertToSnapshot()))
+    })
+
+    await warehouse.sync({ url: hook.url, secret: world.secret })
+
+    expect(reverting).toBeDefined()
     expect(await syncAndCompare()).not.toContain('lost-')
   })
 

@@ -119,8 +119,7 @@ export class Copier {
   }
 
   /** Detects the loss of events after the feed's cursor. If the cursor's own event is lost, `#copyFeed` notices that. */
-  async #hasRowsOfLostEvents(): Promise<boolean> {
-    const { feedCursor, feedEnd = feedCursor } = this.#position
+  async #hasRowsOfLostEvents({ feedCursor, feedEnd = feedCursor } = this.#position): Promise<boolean> {
     return feedEnd !== feedCursor && !(await this.#deps.source.hasEventAt(feedEnd))
   }
 
@@ -301,6 +300,10 @@ export class Copier {
       }
       // A page of the feed ends at its own cursor. Other rows can reflect any event that the ledger had when they were read.
       const feedEnd = change.feedCursor === undefined ? await source.readFeedEnd() : position.feedEnd
+      // The earlier end is the only sign that committed rows reflect lost events, so it is checked before it is replaced.
+      if (feedEnd !== position.feedEnd && (await this.#hasRowsOfLostEvents(position))) {
+        throw new LedgerChangedError()
+      }
       return { ...position, feedEnd }
     })
   }
