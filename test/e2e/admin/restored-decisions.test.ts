@@ -1,6 +1,8 @@
+import { randomUUID } from 'node:crypto'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { openSqliteEventStore } from '#store/sqlite'
 import { startReceiver } from '../../support/servers/receiver.js'
-import { expectErased, startOwnRestorableWorld as start } from '../../support/steps/restore-steps.js'
+import { expectErased, startOwnRestorableWorld as start, startRestorableWorld } from '../../support/steps/restore-steps.js'
 import { eventually } from '../../support/service/world.js'
 
 const ann = 'annabelle'
@@ -154,6 +156,25 @@ describe('clients', () => {
       { name: 'added', state: 'active', position: (await get('/v1/events')).cursor },
       { name: 'paused', state: 'paused' },
     ])
+  })
+
+  it("starts such a consumer at the ledger's own last event if the backup ends with another program's", async () => {
+    const { world, get, recordOldBroadcast, backUp, restore } = await startRestorableWorld('sqlite')
+    await recordOldBroadcast('kept', 'ben')
+    const { cursor } = await get('/v1/events?after=now')
+    await world.restart({}, async () => {
+      const store = await openSqliteEventStore({ path: world.store.url.replace('sqlite:', '') })
+      await store.append('room-other', [{ id: randomUUID(), type: 'RoomCleaned', data: {}, metadata: {} }], 'any')
+      await store.close()
+    })
+    await backUp()
+    await recordOldBroadcast('lost', 'ben')
+    await world.api('put', '/v1/consumers/added').send({ from: 'now' }).expect(201)
+
+    await restore()
+
+    expect(await get('/v1/consumers/added/events')).toMatchObject({ events: [], cursor })
+    expect(await get('/v1/consumers/added')).toMatchObject({ position: cursor })
   })
 
   it("carries over a webhook's move, and prints only the origin of its new URL", async () => {

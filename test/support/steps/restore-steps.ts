@@ -17,7 +17,7 @@ export const createPrefix = (): string => `t${randomBytes(6).toString('hex')}`
  * Starts a service for one test, with helpers that record history, make decisions, back up, and restore.
  * @param settings Read again at each start and by each command.
  */
-export const startRestorableWorld = async (engine?: 'eventstoredb', settings: Record<string, string> = {}) => {
+export const startRestorableWorld = async (engine?: typeof engineUnderTest, settings: Record<string, string> = {}) => {
   const world = await createWorld(Object.assign(settings, { DELIVERY_ALLOW: '127.0.0.1' }), { now: () => Date.now() }, engine)
   const backups = mkdtempSync(join(tmpdir(), 'room-ledger-backups-'))
   onTestFinished(async () => {

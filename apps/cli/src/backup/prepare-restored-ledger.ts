@@ -27,7 +27,10 @@ export const prepareRestoredLedger = async (
       stamp: { sdkAppId: settings.live.sdkAppId, now },
       isShared: settings.eventStore.kind === 'eventstoredb',
       loadCursorEncoder: feed.getCursorEncoder,
-      isCursorInLedger: async (cursor: string) => (await feed.locate(cursor)).ok,
+      locateCursor: async (cursor: string) => {
+        const result = await feed.locate(cursor)
+        return result.ok ? result.place.position : undefined
+      },
       finishRewrites: async () => {
         using rewrites = openLocalRewrites(settings, { store, now })
         await rewrites.erasures.resume()

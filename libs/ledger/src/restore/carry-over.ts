@@ -1,4 +1,4 @@
-import { findStartOfLoss, perRoomStreamPrefixes } from '#room'
+import { findStartOfLoss } from '#room'
 import type { EventLog, EventStore, RecordedEvent } from '#store'
 import { markRestored } from '../common/history-marks.js'
 import { pauseAfterLoss, pauseWebhooks, readRetentionPause } from '../common/retention-pause.js'
@@ -15,7 +15,8 @@ import { separateResolutions, type LostResolution } from './lost-resolutions.js'
 interface CarryOverDeps extends RestoredLedger {
   /** Finishes the erasures and retention batches in the store's journal, and removes their data from its file. */
   readonly finishRewrites: () => Promise<void>
-  readonly isCursorInLedger: (cursor: string) => Promise<boolean>
+  /** Returns the log position of a feed cursor, or undefined if the store lacks its event. */
+  readonly locateCursor: (cursor: string) => Promise<bigint | undefined>
   /** True if several instances can use the restored ledger. */
   readonly isShared: boolean
 }
@@ -124,10 +125,10 @@ const appendDecisions = async (
   erasures: readonly LaterErasure[],
 ): Promise<void> => {
   const { store } = deps
-  const lastFeedEvent = await store.last(perRoomStreamPrefixes)
+  const feedEnd = (await deps.locateCursor('now'))!
   // The event is read again each time, because an erasure may have renamed its room.
   const readEndCursor = async (): Promise<string> =>
-    lastFeedEvent ? (await deps.loadCursorEncoder())(await readAtPosition(store, lastFeedEvent.position)) : 'start'
+    feedEnd < 0n ? 'start' : (await deps.loadCursorEncoder())(await readAtPosition(store, feedEnd))
 
   for (const decision of decisions) {
     const { stream, type, data } = decision
@@ -142,7 +143,7 @@ const appendDecisions = async (
       continue
     }
     const event = toCarriedEvent(decision)
-    const startsAtLostEvent = type === 'ConsumerRegistered' && !(await deps.isCursorInLedger(String(data['cursor'])))
+    const startsAtLostEvent = type === 'ConsumerRegistered' && (await deps.locateCursor(String(data['cursor']))) === undefined
     await store.append(stream, [startsAtLostEvent ? { ...event, data: { ...data, cursor: await readEndCursor() } } : event], 'any')
   }
 }
