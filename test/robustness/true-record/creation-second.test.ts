@@ -10,6 +10,20 @@ const changes = {
 }
 const cases = ['new', 'reopened'].flatMap((kind) => Object.keys(changes).map((change) => [kind, change]))
 
+/** Delivers the callbacks that were held back, and ends the broadcast. */
+const deliverLateCallbacks = async (vendor, life): Promise<void> => {
+  await clock.sleep(1_000)
+
+  vendor.isLosingCallbacks = false
+  for (const callback of vendor.lostCallbacks) {
+    await vendor.deliver(callback)
+  }
+  if (vendor.findOpenLife('hall')) {
+    vendor.destroy(life)
+  }
+  await vendor.waitForCallbacks()
+}
+
 describe.each([
   ['sqlite', 0],
   ['sqlite', -300],
@@ -34,16 +48,35 @@ describe.each([
     } while (!vendor.reads.some(({ roomId, at }) => roomId === 'hall' && at >= life.startedAt))
     changes[change](vendor, life)
     await check
-    await clock.sleep(1_000)
 
-    vendor.isLosingCallbacks = false
-    for (const callback of vendor.lostCallbacks) {
-      await vendor.deliver(callback)
+    await deliverLateCallbacks(vendor, life)
+
+    await expectTrueRecord(deployment)
+  })
+})
+
+describe.each([0, 45_000, -10_000])('a requested check with a slow read, and a clock error of %i ms', (clockErrorMs) => {
+  it.for(Object.keys(changes))('leaves a true record if a room is opened during the read and then %s', async (change) => {
+    await using deployment = await deploy(getConditions(0, { clockErrorsMs: [clockErrorMs], maxDelayMs: 0, readLagMs: 0 }))
+    const { vendor, call } = deployment
+    vendor.isLosingCallbacks = true
+    await clock.sleep(3_400 - (clock.now() % 1000))
+    const readGate = Promise.withResolvers<void>()
+    void vendor.pauseDuring(() => readGate.promise)
+    const check = call('POST', '/v1/rooms/hall/reconcile')
+    await clock.sleep(2_800)
+    const life = vendor.create('hall', 'anna')
+    // The vendor reads the room, and changes it before the response arrives.
+    vendor.afterRead = async () => {
+      vendor.afterRead = undefined
+      await clock.sleep(50)
+      changes[change](vendor, life)
+      await clock.sleep(100)
     }
-    if (vendor.findOpenLife('hall')) {
-      vendor.destroy(life)
-    }
-    await vendor.waitForCallbacks()
+    readGate.resolve()
+    await check
+
+    await deliverLateCallbacks(vendor, life)
 
     await expectTrueRecord(deployment)
   })

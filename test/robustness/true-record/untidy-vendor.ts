@@ -62,6 +62,8 @@ export class UntidyVendor {
   isLost: (roomId: string, index: number) => boolean = () => false
   /** How long the vendor takes before it carries out a call. */
   getLatencyMs: (roomId: string, isRead: boolean) => number = () => 0
+  /** Runs between a read and its response. */
+  afterRead: (() => Promise<void>) | undefined
   deliver: (body: object) => Promise<void>
   readonly #versions: { at: number; life: TrueLife }[] = []
   readonly #deliveries = new Set<Promise<unknown>>()
@@ -205,6 +207,9 @@ export class UntidyVendor {
     }
     const fails = isRead ? this.unreadableRooms.has(roomId) : this.failingRooms.delete(roomId)
     const result = !fails && (isRead ? this.#callRead(api, roomId) : this.#callWrite(api, roomId, fields))
+    if (isRead && this.afterRead) {
+      await this.afterRead()
+    }
     response.sendDate = false
     if (this.quirks.hasDate) {
       response.setHeader('Date', new Date(this.#drawDate()).toUTCString())

@@ -11,7 +11,10 @@ interface RoomRead {
   readonly times: ReadTimes
 }
 
-/** One second, plus the error in our estimate of the vendor's clock. A longer wait would mean that a time is wrong, so it is skipped. */
+/**
+ * One second, plus the error in our estimate of the vendor's clock. The creation second of a room that a read has found is over this long
+ * after the response. If that second seems to end later, a time is wrong, so the wait is skipped.
+ */
 const maxWaitMs = 1_000 + estimateErrorMs
 
 /**
@@ -49,9 +52,11 @@ const postponeToEndOfSecond = async (read: RoomRead): Promise<RoomRead | undefin
   }
   const end = addMilliseconds(createdAt, 999)
   const remainingMs = Date.parse(end) - Date.parse(getEarliestReadTime(times))
-  if (remainingMs <= 0 || remainingMs > maxWaitMs) {
+  // A slow read can have begun long before the room was created, so only its end shows whether `CreateTime` is plausible.
+  const isPlausible = end <= addMilliseconds(getLatestReadTime(times), maxWaitMs)
+  if (remainingMs <= 0 || !isPlausible) {
     return undefined
   }
-  await sleep(remainingMs + 2)
+  await sleep(Math.min(remainingMs, maxWaitMs) + 2)
   return { response, times: { ...times, vendorTime: { earliest: end, latest: maxTimestamp(end, getLatestReadTime(times)) } } }
 }

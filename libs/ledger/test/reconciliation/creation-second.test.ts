@@ -38,6 +38,12 @@ describe('a read of a room', () => {
     },
   )
 
+  it('is replaced by a second one if it began long before the room was created', async () => {
+    const readRoom = respondWith(readAt(-4_000, found('anna'), 427), readAt(2_900, found('ben')))
+
+    expect(await readNewRoom(readRoom)).toEqual(readAt(2_900, found('ben')))
+  })
+
   it.for([
     { outcome: 'unknown', cause: 'timeout' },
     { outcome: 'refused', vendor: { errorCode: 100_002 } },
