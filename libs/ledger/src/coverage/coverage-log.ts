@@ -12,8 +12,11 @@ export type ReportedRun = InstanceRun & {
   readonly evidence?: ArrivalEvidence | undefined
   /** Only the proofs that no earlier report has. */
   readonly proofs?: readonly string[] | undefined
-  /** Present if the instance itself closed the run after a crash or a pause. Such a report replaces all earlier ones. */
-  readonly isFinal?: true | undefined
+  /**
+   * Present if the instance itself closed the run after a crash or a pause. It is the latest end in any report of the run, which is after
+   * `until` if the clock was set back.
+   */
+  readonly reportedUntil?: number | undefined
 }
 
 type Heartbeat = Pick<ReportedRun, 'id' | 'seen' | 'waitingSince' | 'signedRange' | 'evidence'>
@@ -28,8 +31,18 @@ export type StoredResolution = TimeSpan & {
   readonly gaps: readonly GapSpan[]
 }
 
-/** True if the run was closed on its instance's behalf, perhaps without knowledge of its newest heartbeat. */
-const mayEndTooEarly = ({ cleanStop, isFinal }: ReportedRun): boolean => cleanStop === false && !isFinal
+/**
+ * Adds the end from an earlier report to a run that was closed without a clean stop. It extends the run only if another instance closed
+ * it, because that one may not have seen the report.
+ */
+const addEarlierReport = (run: ReportedRun, until: number): ReportedRun => {
+  if (run.cleanStop !== false) {
+    return run
+  }
+  return run.reportedUntil === undefined
+    ? { ...run, until: Math.max(run.until, until) }
+    : { ...run, reportedUntil: Math.max(run.reportedUntil, until) }
+}
 
 /** Each of two instances can be a minute off the vendor's clock and still accept callbacks. */
 const maxClockLagMs = 2 * signatureToleranceMs
@@ -99,8 +112,13 @@ export class CoverageReader<Store extends EventLog = EventLog> {
 
   /** False if the store has lost this report, which it once took. */
   hasReport({ id, until }: Pick<InstanceRun, 'id' | 'until'>): boolean {
-    const run = this.findRun(id)
-    return run !== undefined && (run.isFinal || run.until >= until)
+    return this.findReportedUntil(id) >= until
+  }
+
+  /** Returns how far the store's reports of a run reach, or -Infinity if it has none. */
+  findReportedUntil(id: string): number {
+    const { until = -Infinity, reportedUntil = until } = this.findRun(id) ?? {}
+    return Math.max(until, reportedUntil)
   }
 
   findRun(id: string): ReportedRun | undefined {
@@ -198,8 +216,7 @@ export class CoverageReader<Store extends EventLog = EventLog> {
         this.requests.push({ revision, at: at + (clockLagMs ?? 0) })
       } else if (type === 'RunReported') {
         const run = data as ReportedRun
-        const reportedUntil = mayEndTooEarly(run) ? this.findRun(run.id)?.until : undefined
-        this.applyReport({ ...run, until: Math.max(run.until, reportedUntil ?? -Infinity), clockLagMs }, position)
+        this.applyReport(addEarlierReport({ ...run, clockLagMs }, this.findReportedUntil(run.id)), position)
       } else {
         const { id, seen, waitingSince, signedRange, evidence } = data as Heartbeat
         const previous = this.reports.get(id)
@@ -208,8 +225,8 @@ export class CoverageReader<Store extends EventLog = EventLog> {
             { ...previous.run, until: at, seen, waitingSince, signedRange, evidence, goneAt: undefined, clockLagMs },
             position,
           )
-        } else if (previous && mayEndTooEarly(previous.run) && previous.run.until < at) {
-          this.reports.set(id, { ...previous, run: { ...previous.run, until: at } })
+        } else if (previous) {
+          this.reports.set(id, { ...previous, run: addEarlierReport(previous.run, at) })
         }
       }
     }

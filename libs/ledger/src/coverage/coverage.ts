@@ -332,8 +332,8 @@ export class Coverage {
       const recorded = log.findRun(run.id)
       if (run === latestRun || recorded?.cleanStop !== true) {
         const until = findNewestEnd(run, recorded, snapshot.lastReport)
-        const isFinal = run.cleanStop === false || undefined
-        await log.recordRun({ ...run, until, isFinal, seen, waitingSince: tracker.waitingSince, evidence: { ...evidence }, proofs })
+        const reportedUntil = run.cleanStop === false ? Math.max(until, log.findReportedUntil(run.id)) : undefined
+        await log.recordRun({ ...run, until, reportedUntil, seen, waitingSince: tracker.waitingSince, evidence: { ...evidence }, proofs })
       }
     }
     // Closing the abandoned runs bounds the search for heartbeats at the next startup.

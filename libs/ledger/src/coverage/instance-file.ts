@@ -47,7 +47,7 @@ export const runShape = {
   startedAt: isUnixMs,
   until: isUnixMs,
   cleanStop: optional(isBoolean),
-  isFinal: optional(isBoolean),
+  reportedUntil: optional(isUnixMs),
   onKubernetes: optional(isBoolean),
   uptimeMs: optional(isNumber),
   goneAt: optional(isUnixMs),

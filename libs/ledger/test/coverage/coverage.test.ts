@@ -389,3 +389,20 @@ describe('a crash that follows a small correction of the clock', () => {
     expect(await restarted.listGaps()).toEqual([['not-running', 68, 90]])
   })
 })
+
+it("knows that a snapshot lacks a run's later reports, even if a start elsewhere has closed that run", async () => {
+  const snapshot = createMemoryStore()
+  const { start, pass } = simulate(snapshot)
+  const original = await start()
+  await pass(100)
+  const laterReport = { id: original.coverage.runs[0]!.id, until: original.coverage.runs[0]!.until + 60_000 }
+  const { lastReport } = original.tracker.takeSnapshot()
+  original.crash()
+  await pass(100)
+  await (await start()).stop()
+
+  const log = new CoverageLog(snapshot, Date.now)
+  await log.refresh()
+
+  expect([log.hasReport(lastReport!), log.hasReport(laterReport)]).toEqual([true, false])
+})
