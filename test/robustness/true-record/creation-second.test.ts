@@ -1,4 +1,4 @@
-import { describe, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { clock } from '../simulation/clock.js'
 import { deploy, getConditions } from './deployment.js'
 import { expectTrueRecord } from './expect-true-record.js'
@@ -79,5 +79,28 @@ describe.each([0, 45_000, -10_000])('a requested check with a slow read, and a c
     await deliverLateCallbacks(vendor, life)
 
     await expectTrueRecord(deployment)
+  })
+})
+
+describe.each(['sqlite', 'eventstoredb'])('a requested check on %s whose second read fails', (engine) => {
+  it.for(Object.keys(changes))('gets a 502, and leaves a true record if the new room %s', async (change) => {
+    await using deployment = await deploy(getConditions(0, { engine, clockErrorsMs: [0], maxDelayMs: 0, readLagMs: 0 }))
+    const { vendor, call } = deployment
+    vendor.isLosingCallbacks = true
+    await clock.sleep(3_200 - (clock.now() % 1000))
+    const life = vendor.create('hall', 'anna')
+    vendor.afterRead = async () => {
+      vendor.afterRead = undefined
+      vendor.unreadableRooms.add('hall')
+      await clock.sleep(50)
+      changes[change](vendor, life)
+    }
+    const { status } = await call('POST', '/v1/rooms/hall/reconcile')
+    vendor.unreadableRooms.clear()
+
+    await deliverLateCallbacks(vendor, life)
+
+    await expectTrueRecord(deployment)
+    expect(status).toBe(502)
   })
 })

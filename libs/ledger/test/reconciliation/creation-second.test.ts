@@ -47,15 +47,23 @@ describe('a read of a room', () => {
   it.for([
     { outcome: 'unknown', cause: 'timeout' },
     { outcome: 'refused', vendor: { errorCode: 100_002 } },
-  ])('counts from the end of that second if the second one fails as $outcome', async (failure) => {
-    const { response, times } = await readNewRoom(respondWith(readAt(990, found('anna')), readAt(1_001, failure)))
+  ])('is discarded also if the second one fails as $outcome', async (failure) => {
+    const readRoom = respondWith(readAt(990, found('anna')), readAt(1_001, failure))
 
-    expect([response, times.vendorTime.earliest]).toEqual([found('anna'), at(999)])
+    expect(await readNewRoom(readRoom)).toEqual(readAt(1_001, failure))
   })
 
-  it('follows the creation second of a room that was created again, without a third read', async () => {
-    const { response, times } = await readNewRoom(respondWith(readAt(990, found('anna')), readAt(1_990, found('ben', 1_000))))
+  it('is repeated twice if the room was created again', async () => {
+    const readRoom = respondWith(readAt(990, found('anna')), readAt(1_990, found('ben', 1_000)), readAt(2_001, found('carla', 1_000)))
 
-    expect([response.room.owner, times.vendorTime.earliest]).toEqual(['ben', at(1_999)])
+    expect(await readNewRoom(readRoom)).toEqual(readAt(2_001, found('carla', 1_000)))
+  })
+
+  it('follows the creation second of a room that was created a third time, without a fourth read', async () => {
+    const readRoom = respondWith(readAt(990, found('anna')), readAt(1_990, found('ben', 1_000)), readAt(2_990, found('carla', 2_000)))
+
+    const { response, times } = await readNewRoom(readRoom)
+
+    expect([response.room.owner, times.vendorTime.earliest]).toEqual(['carla', at(2_999)])
   })
 })
