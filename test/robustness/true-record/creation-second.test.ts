@@ -104,3 +104,25 @@ describe.each(['sqlite', 'eventstoredb'])('a requested check on %s whose second 
     expect(status).toBe(502)
   })
 })
+
+it('confirms a create with an unclear response by the only read that saw the room', async () => {
+  await using deployment = await deploy(getConditions(0, { clockErrorsMs: [0], maxDelayMs: 0, readLagMs: 0 }))
+  const { vendor, call, read } = deployment
+  vendor.isLosingCallbacks = true
+  await clock.sleep(3_100 - (clock.now() % 1000))
+  vendor.unclearRooms.add('hall')
+  vendor.afterRead = async () => {
+    if (vendor.findOpenLife('hall')) {
+      vendor.unreadableRooms.add('hall')
+    }
+  }
+
+  await call('POST', '/v1/rooms', { roomId: 'hall', owner: 'anna', seatTemplate: 'Karaoke' })
+  await clock.sleep(2_500)
+  vendor.destroy(vendor.findOpenLife('hall')!)
+  vendor.unreadableRooms.clear()
+  await clock.sleep(60_000)
+
+  expect((await read('/v1/rooms/hall/operations')).items).toMatchObject([{ status: 'confirmed' }])
+  expect((await read('/v1/broadcasts?roomId=hall')).items).toHaveLength(1)
+})

@@ -3,7 +3,7 @@
  * before the create callback that is on its way, as a life of its own.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { LiveEngineClient } from '#live-engine'
+import { isRoomNotFound, type LiveEngineClient } from '#live-engine'
 import { addMilliseconds, estimateErrorMs, getEarliestReadTime, getLatestReadTime, maxTimestamp, type ReadTimes } from '#room'
 
 interface RoomRead {
@@ -17,29 +17,35 @@ const maxWaitMs = 1_000 + estimateErrorMs
 const maxReads = 3
 
 /**
- * Reads a room. A read that may lie in the second of a new room's creation is discarded and repeated after that second, because the room
- * can change or end before then. Only the last permitted read is postponed to the end of that second instead.
+ * Reads a room. A read that may lie in the second of a new room's creation is repeated after that second, because the room can change or
+ * end before then. The last permitted read is postponed to the end of that second instead.
  * @param isNewRoom Returns true if the ledger has no open life for this `CreateTime`.
+ * @param options.isForCommand If a repetition fails, the read before it counts, because it may be the only evidence of the command's effect.
  */
 export const readAfterCreationSecond = async (
   readRoom: () => Promise<RoomRead>,
   isNewRoom: (createdAt: string) => boolean,
+  { isForCommand = false } = {},
 ): Promise<RoomRead> => {
-  for (let count = 1; ; count += 1) {
+  let postponed: RoomRead | undefined
+  for (let count = 0; count < maxReads; count += 1) {
     const startedAt = performance.now()
     const read = await readRoom()
     const { response, times } = read
-    const createdAt = response.outcome === 'ok' ? response.room.createdAt : undefined
+    if (response.outcome !== 'ok') {
+      const isNotFound = response.outcome === 'refused' && isRoomNotFound(response.vendor)
+      return postponed && isForCommand && !isNotFound ? postponed : read
+    }
+    const { createdAt } = response.room
     const end = createdAt !== undefined && isNewRoom(createdAt) ? addMilliseconds(createdAt, 999) : undefined
     if (end === undefined || !mayPrecede(times, end)) {
       return read
     }
     const remainingMs = Date.parse(end) - Date.parse(getEarliestReadTime(times)) - (performance.now() - startedAt)
     await sleep(Math.max(0, Math.min(remainingMs, maxWaitMs)) + 2)
-    if (count === maxReads) {
-      return { response, times: { ...times, vendorTime: { earliest: end, latest: maxTimestamp(end, getLatestReadTime(times)) } } }
-    }
+    postponed = { response, times: { ...times, vendorTime: { earliest: end, latest: maxTimestamp(end, getLatestReadTime(times)) } } }
   }
+  return postponed!
 }
 
 /** False also if the creation second seems to end so long after the response that one of the times is wrong. */

@@ -50,7 +50,7 @@ export const fetchRoomObservation = async (
   const previousCheck = await ledger.unchangedChecks.get(roomId, 'room')
   const readRoom = () => timeRead(deps, () => live.getRoomInfo({ roomId }))
   const isNewRoom = (createdAt: string): boolean => room.life?.status !== 'active' || beganBefore(room, createdAt)
-  const { response, times } = await readAfterCreationSecond(readRoom, isNewRoom)
+  const { response, times } = await readAfterCreationSecond(readRoom, isNewRoom, { isForCommand: operationId !== undefined })
   const eventId = (name: string): string => deriveId('observation', roomId, times.sentAt, operationId ?? '', name)
   const base = {
     roomId,

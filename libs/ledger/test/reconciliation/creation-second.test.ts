@@ -53,6 +53,24 @@ describe('a read of a room', () => {
     expect(await readNewRoom(readRoom)).toEqual(readAt(1_001, failure))
   })
 
+  it.for([
+    { outcome: 'unknown', cause: 'timeout' },
+    { outcome: 'refused', vendor: { errorCode: 100_002 } },
+  ])('counts for a command from the end of that second if the second one fails as $outcome', async (failure) => {
+    const readRoom = respondWith(readAt(990, found('anna')), readAt(1_001, failure))
+
+    const { response, times } = await readAfterCreationSecond(readRoom, () => true, { isForCommand: true })
+
+    expect([response, times.vendorTime.earliest]).toEqual([found('anna'), at(999)])
+  })
+
+  it('does not count for a command if the second one finds no room', async () => {
+    const notFound = readAt(1_001, { outcome: 'refused', vendor: { errorCode: 100_004 } })
+    const readRoom = respondWith(readAt(990, found('anna')), notFound)
+
+    expect(await readAfterCreationSecond(readRoom, () => true, { isForCommand: true })).toBe(notFound)
+  })
+
   it('is repeated twice if the room was created again', async () => {
     const readRoom = respondWith(readAt(990, found('anna')), readAt(1_990, found('ben', 1_000)), readAt(2_001, found('carla', 1_000)))
 
