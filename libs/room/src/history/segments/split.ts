@@ -78,8 +78,8 @@ function* findSafeBoundaries({ lifecycle }: SegmentSnapshot, placed: readonly Ti
    * minute after the check can still supply the exact start time.
    */
   let ownerSettlesAtMs = -Infinity
-  /** The fields that only an OK finding has reported last. The next report of each decides how certain that OK is. */
-  const unprovenFields = new Set<string>()
+  /** The fields that only an OK finding has reported last, with its time. The first later report of each decides how certain that OK is. */
+  const unprovenFields = new Map<string, string>()
   let { owner } = lifecycle
   /** The OK finding that belongs with a command's callback from this time on may be among the facts that have not been added yet. */
   const recentSince = addMilliseconds(placed.at(-1)!.at, -maxOkDelayMs)
@@ -118,17 +118,19 @@ function* findSafeBoundaries({ lifecycle }: SegmentSnapshot, placed: readonly Ti
   }
 }
 
-const trackUnprovenFields = (fields: Set<string>, { fact, summary, beginsLife }: TimelineFact): void => {
+const trackUnprovenFields = (fields: Map<string, string>, { fact, summary, at, beginsLife }: TimelineFact): void => {
   if (beginsLife) {
     fields.clear()
   }
   if (isOkFinding(summary)) {
     for (const field of summary.exists === false ? ['status'] : listReportedFields(fact)) {
-      fields.add(field)
+      fields.set(field, at)
     }
   } else if (fields.size > 0 && summary.exists !== false) {
     for (const field of ['status', ...listReportedFields(fact)]) {
-      fields.delete(field)
+      if (fields.get(field) !== at) {
+        fields.delete(field)
+      }
     }
   }
 }
