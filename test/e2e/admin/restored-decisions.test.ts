@@ -158,7 +158,7 @@ describe('clients', () => {
     ])
   })
 
-  it("starts such a consumer at the ledger's own last event if the backup ends with another program's", async () => {
+  it("starts a consumer whose position was lost at the ledger's own last event, not at another program's", async () => {
     const { world, get, recordOldBroadcast, backUp, restore } = await startRestorableWorld('sqlite')
     await recordOldBroadcast('kept', 'ben')
     const { cursor } = await get('/v1/events?after=now')

@@ -66,7 +66,7 @@ describe.each([0, 45_000, -10_000])('a requested check with a slow read, and a c
     const check = call('POST', '/v1/rooms/hall/reconcile')
     await clock.sleep(2_800)
     const life = vendor.create('hall', 'anna')
-    // The vendor reads the room, and changes it before the response arrives.
+    // The room changes after the vendor has read it, but before the response arrives.
     vendor.afterRead = async () => {
       vendor.afterRead = undefined
       await clock.sleep(50)

@@ -300,7 +300,7 @@ export class Copier {
       }
       // A page of the feed ends at its own cursor. Other rows can reflect any event that the ledger had when they were read.
       const feedEnd = change.feedCursor === undefined ? await source.readFeedEnd() : position.feedEnd
-      // The earlier end is the only sign that committed rows reflect lost events, so it is checked before it is replaced.
+      // If the ledger has lost the event at the stored `feedEnd`, the tables may have rows of lost events. Storing a new end would hide that.
       if (feedEnd !== position.feedEnd && (await this.#hasRowsOfLostEvents(position))) {
         throw new LedgerChangedError()
       }

@@ -32,8 +32,8 @@ export type StoredResolution = TimeSpan & {
 }
 
 /**
- * Adds the end from an earlier report to a run that was closed without a clean stop. It extends the run only if another instance closed
- * it, because that one may not have seen the report.
+ * Merges an earlier report's `until` into a run that ended without a clean stop. If another instance closed the run, it may have missed
+ * that report, so the run is extended. If the run's own instance closed it, its end is right, and only `reportedUntil` grows.
  */
 const addEarlierReport = (run: ReportedRun, until: number): ReportedRun => {
   if (run.cleanStop !== false) {

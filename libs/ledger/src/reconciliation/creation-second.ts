@@ -11,14 +11,17 @@ interface RoomRead {
   readonly times: ReadTimes
 }
 
-/** One second, plus the error in our estimate of the vendor's clock. A creation second ends at most this long after the response. */
+/**
+ * Once a read has found a room, the second in which that room was created ends within this time: one second, plus the error in our
+ * estimate of the vendor's clock.
+ */
 const maxWaitMs = 1_000 + estimateErrorMs
-/** Bounds the check of a room that is created again and again. */
+/** Without a limit, a room that is created again before each read would keep the check from ending. */
 const maxReads = 3
 
 /**
  * Reads a room. A read that may lie in the second of a new room's creation is repeated after that second, because the room can change or
- * end before then. The last permitted read is postponed to the end of that second instead.
+ * end before then. After `maxReads` reads, the last one is used, and dated at the end of that second.
  * @param isNewRoom Returns true if the ledger has no open life for this `CreateTime`.
  * @param options.isForCommand If a repetition fails, the read before it counts, because it may be the only evidence of the command's effect.
  */
@@ -48,6 +51,9 @@ export const readAfterCreationSecond = async (
   return postponed!
 }
 
-/** False also if the creation second seems to end so long after the response that one of the times is wrong. */
+/**
+ * True if the vendor may have read the room before `endOfSecond`. If that time is more than `maxWaitMs` after the response, a clock or
+ * `CreateTime` is wrong and waiting would not help, so the result is false.
+ */
 const mayPrecede = (times: ReadTimes, endOfSecond: string): boolean =>
   getEarliestReadTime(times) < endOfSecond && endOfSecond <= addMilliseconds(getLatestReadTime(times), maxWaitMs)

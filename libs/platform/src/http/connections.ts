@@ -70,7 +70,8 @@ export const createConnectionManager = (limits: SlowReaderLimits = {}) => {
       // Disable Node's own `Host` header check, because the requests that it rejects would bypass connection tracking.
       const server = createServer({ ...http, requestTimeout, keepAliveTimeout, requireHostHeader: false }, listener)
       server.setTimeout(connectionTimeout)
-      // `close` below ends the idle connections. Node's method, which `server.close` calls, also ends those whose first request is on its way.
+      // `server.close` calls this method, which would also end a new connection before its first request arrives, and so lose a callback.
+      // The manager's own `close` ends the idle connections instead.
       server.closeIdleConnections = () => undefined
       trackConnections(server)
       return server

@@ -78,7 +78,10 @@ function* findSafeBoundaries({ lifecycle }: SegmentSnapshot, placed: readonly Ti
    * minute after the check can still supply the exact start time.
    */
   let ownerSettlesAtMs = -Infinity
-  /** The fields that only an OK finding has reported last, with its time. The first later report of each decides how certain that OK is. */
+  /**
+   * Maps each field whose latest value is known only from the vendor's OK to a command, to the time of that OK. The first report of the
+   * field after that time decides how certain the value is, so no segment may end before it.
+   */
   const unprovenFields = new Map<string, string>()
   let { owner } = lifecycle
   /** The OK finding that belongs with a command's callback from this time on may be among the facts that have not been added yet. */
