@@ -1,82 +1,18 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import * as fc from 'fast-check'
-import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { PeriodicTask } from '#async'
+import { describe, expect, it, vi } from 'vitest'
 import type { EventStore } from '#store'
 import { openSqliteEventStore } from '#store/sqlite'
-import { silentLogger as logger } from '../../../../test/support/service/test-logger.js'
 import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { CoverageLog } from '../../src/coverage/coverage-log.js'
-import { confirmInboxesOffline, Coverage, hasSilentInstance, RunTracker } from '../../src/coverage/index.js'
+import { confirmInboxesOffline, hasSilentInstance } from '../../src/coverage/index.js'
 import { markRestored } from '../../src/common/history-marks.js'
 import { withRawView } from '../../../../test/support/fixtures/raw-view.js'
+import { createDirectory, simulate } from './simulate-instances.js'
 
 const day = 86_400
 const createSharedStore = (): EventStore => ({ ...createMemoryStore(), syncRewrites: async () => -1n })
-
-const createDirectory = (): string => {
-  const directory = mkdtempSync(join(tmpdir(), 'coverage-'))
-  onTestFinished(() => rmSync(directory, { recursive: true }))
-  return directory
-}
-
-/** Runs instances on a simulated clock. All times are in seconds, starting at 0. */
-const simulate = (store: EventStore = createMemoryStore()) => {
-  const timers = vi.spyOn(PeriodicTask.prototype, 'start').mockReturnValue()
-  onTestFinished(() => timers.mockRestore())
-  const directory = createDirectory()
-  const epoch = Date.now()
-  const clock = { seconds: 0, error: 0 }
-  const sharedNow = () => epoch + (clock.seconds + clock.error) * 1000
-  const running = new Set<Coverage>()
-
-  const start = async (name = 'a', hasBuiltInSandbox = false, clockLag = 0) => {
-    const now = () => sharedNow() - clockLag * 1000
-    const dataDir = join(directory, name)
-    mkdirSync(dataDir, { recursive: true })
-    const inbox = { backlog: { waiting: 0, oldestReceivedAt: null as string | null } }
-    const tracker = new RunTracker({
-      dataDir,
-      inbox,
-      now,
-      steadyNow: () => clock.seconds * 1000,
-      hasBuiltInSandbox,
-      hasCallbackHolder: true,
-      logger,
-    })
-    const coverage = new Coverage({ store, tracker, now, logger })
-    await tracker.open()
-    await coverage.start()
-    running.add(coverage)
-    return {
-      coverage,
-      tracker,
-      dataDir,
-      addBacklog: () => (inbox.backlog = { waiting: 1, oldestReceivedAt: new Date(now()).toISOString() }),
-      crash: () => running.delete(coverage),
-      stop: async () => {
-        running.delete(coverage)
-        await tracker.close()
-        await coverage.stop()
-      },
-      listGaps: async () => {
-        const toSeconds = (time: string | null) => (time === null ? Infinity : (Date.parse(time) - epoch) / 1000)
-        return (await coverage.read()).gaps.map(({ cause, from, to }) => [cause, toSeconds(from), toSeconds(to)] as const)
-      },
-    }
-  }
-  const pass = async (seconds: number): Promise<void> => {
-    for (let remaining = seconds; remaining > 0; remaining -= 10) {
-      clock.seconds += Math.min(10, remaining)
-      for (const coverage of running) {
-        await coverage.sync()
-      }
-    }
-  }
-  return { start, pass, clock, timestamp: () => new Date(sharedNow()).toISOString() }
-}
 
 describe('the gaps', () => {
   it('include no restore if two instances take each other for gone at the moment at which both report again', async () => {
@@ -333,76 +269,4 @@ describe('the cost', () => {
     expect(readStream).not.toHaveBeenCalled()
     expect(statSync(join(dataDir, 'instance.json')).size).toBeLessThan(1_000)
   })
-})
-
-it('keeps the start of a gap across restarts if a crash left DATA_DIR behind the last heartbeat', async () => {
-  const { start, pass } = simulate()
-  const crashed = await start()
-  const file = join(crashed.dataDir, 'instance.json')
-  const contentBeforeHeartbeat = readFileSync(file)
-  await pass(50)
-  crashed.crash()
-  writeFileSync(file, contentBeforeHeartbeat)
-  await pass(10)
-  const restarted = await start()
-  expect(await restarted.listGaps()).toEqual([['not-running', 48, 60]])
-
-  await pass(50)
-  await restarted.stop()
-
-  expect(await (await start()).listGaps()).toEqual([['not-running', 48, 60]])
-})
-
-describe('a crash that follows a small correction of the clock', () => {
-  const crashAfterCorrection = async ({ start, pass, clock }: ReturnType<typeof simulate>) => {
-    const crashed = await start()
-    await pass(100)
-    clock.error = -40
-    await pass(10)
-    await crashed.tracker.save()
-    crashed.crash()
-    await pass(20)
-  }
-
-  it('leaves a gap at once, and after another restart', async () => {
-    const simulation = simulate()
-    await crashAfterCorrection(simulation)
-
-    const restarted = await simulation.start()
-    expect(await restarted.listGaps()).toEqual([['not-running', 68, 90]])
-
-    await simulation.pass(50)
-    await restarted.stop()
-    expect(await (await simulation.start()).listGaps()).toEqual([['not-running', 68, 90]])
-  })
-
-  it('is not taken for a restore if the first report fails halfway', async () => {
-    const store = createMemoryStore()
-    const simulation = simulate(store)
-    await crashAfterCorrection(simulation)
-    const { append } = store
-    vi.spyOn(store, 'append').mockImplementationOnce(append).mockRejectedValueOnce(new Error('The disk is full'))
-
-    const restarted = await simulation.start()
-    await simulation.pass(50)
-
-    expect(await restarted.listGaps()).toEqual([['not-running', 68, 90]])
-  })
-})
-
-it("knows that a snapshot lacks a run's later reports, even if a start elsewhere has closed that run", async () => {
-  const snapshot = createMemoryStore()
-  const { start, pass } = simulate(snapshot)
-  const original = await start()
-  await pass(100)
-  const laterReport = { id: original.coverage.runs[0]!.id, until: original.coverage.runs[0]!.until + 60_000 }
-  const { lastReport } = original.tracker.takeSnapshot()
-  original.crash()
-  await pass(100)
-  await (await start()).stop()
-
-  const log = new CoverageLog(snapshot, Date.now)
-  await log.refresh()
-
-  expect([log.hasReport(lastReport!), log.hasReport(laterReport)]).toEqual([true, false])
 })
