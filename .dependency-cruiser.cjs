@@ -20,6 +20,7 @@ const only = (name, allowed, exceptFor = '^$') => ({
 const ledgerLayers = [
   ['restore'],
   ['open', 'checklist', 'erasure'],
+  ['continuity'],
   ['coverage'],
   ['inbox'],
   ['callbacks'],
@@ -33,6 +34,7 @@ const ledgerLayers = [
 ]
 /** The same for `libs/room`. */
 const roomLayers = [
+  ['compaction'],
   ['anomalies'],
   ['validation'],
   ['broadcasts'],

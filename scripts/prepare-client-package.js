@@ -9,7 +9,5 @@ process.chdir(fileURLToPath(new URL('..', import.meta.url)))
 execFileSync(process.execPath, ['scripts/build.js'], { stdio: ['ignore', process.stderr, process.stderr] })
 
 rmSync('libs/client/dist', { recursive: true, force: true })
-for (const path of ['libs/client', 'commonjs/libs/client', 'commonjs/client.js', 'commonjs/licenses.md', 'commonjs/package.json']) {
-  cpSync(`dist/${path}`, `libs/client/dist/${path}`, { recursive: true })
-}
+cpSync('dist/libs/client', 'libs/client/dist/libs/client', { recursive: true })
 cpSync('LICENSE', 'libs/client/dist/LICENSE')

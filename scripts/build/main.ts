@@ -1,8 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { hash } from 'node:crypto'
-import { cpSync, existsSync, globSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { dirname, join, relative, sep } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { cpSync, existsSync, globSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join, sep } from 'node:path'
 
 // Builds `dist`: the programs with TypeScript, the console with Vite, and the assets that `nest-cli.json` lists.
 // Unlike `nest build`, it does nothing if `dist` is intact and no source has changed, which keeps `npm start` fast.
@@ -33,38 +32,6 @@ const run = (...program: string[]): void => {
 const compile = (project: string): void =>
   run(join('node_modules', 'typescript-7', 'bin', 'tsc'), '--project', join(buildDirectory, project))
 
-/** Bundles the published modules for programs that cannot load ES modules, such as Jest with its default settings. */
-const buildCommonJs = async (): Promise<void> => {
-  const outDir = join('dist', 'commonjs')
-  const { build } = await import('vite')
-  await build({
-    configFile: false,
-    envDir: false,
-    logLevel: 'warn',
-    // openapi-fetch is bundled, because its CommonJS build has a different default export. p-timeout has no such build.
-    ssr: { noExternal: ['openapi-fetch', 'p-timeout'] },
-    build: {
-      ssr: true,
-      outDir,
-      ssrEmitAssets: true,
-      license: { fileName: 'licenses.md' },
-      rolldownOptions: {
-        input: { client: 'dist/libs/client/src/index.js', 'live-engine': 'dist/libs/live-engine/src/sdk/index.js' },
-        output: { format: 'cjs', entryFileNames: '[name].js', dynamicImportInCjs: false },
-      },
-    },
-  })
-  writeFileSync(join(outDir, 'package.json'), '{ "type": "commonjs" }\n')
-  // TypeScript's default resolution for CommonJS does not support imports such as `#room`, so the copied declarations get relative paths.
-  for (const file of globSync('dist/libs/**/*.d.ts')) {
-    const toRelativePath = (name: string): string =>
-      `./${relative(dirname(file), fileURLToPath(import.meta.resolve(name))).replaceAll(sep, '/')}`
-    const copy = join(outDir, relative('dist', file))
-    mkdirSync(dirname(copy), { recursive: true })
-    writeFileSync(copy, readFileSync(file, 'utf8').replaceAll(/(?<=(?:from |import\()['"])#[\w/-]+/g, toRelativePath))
-  }
-}
-
 const { sourceRoot, compilerOptions: nest } = JSON.parse(readFileSync('nest-cli.json', 'utf8')) as {
   readonly sourceRoot: string
   readonly compilerOptions: { readonly assets: readonly string[] }
@@ -94,7 +61,6 @@ if (!isIntact || lastSources !== checksumOfSources) {
   compile('tsconfig.build.json')
   compile('tsconfig.sdk.json')
   run(join('node_modules', 'vite', 'bin', 'vite.js'), 'build', '--config', join('apps', 'console', 'vite.config.ts'))
-  await buildCommonJs()
   // The service reads these files as text at run time.
   for (const file of globSync(nest.assets.map((asset) => join(sourceRoot, asset)))) {
     cpSync(file, join('dist', file))
