@@ -17,7 +17,8 @@ const startNextSlice = async (): Promise<void> => {
  * vendor callback, is therefore delayed by at most one slice per iteration, no matter how many queries are running.
  */
 export const yieldIfBusy = async (): Promise<void> => {
-  if (performance.now() - sliceStartedAt < sliceMs) {
+  // The slice outlives a test's fake clock, so its start can lie in the future.
+  if (Math.abs(performance.now() - sliceStartedAt) < sliceMs) {
     return
   }
   lastWaiter = lastWaiter.then(startNextSlice)

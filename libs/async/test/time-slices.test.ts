@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import { mapWithoutBlocking, yieldIfBusy } from '../src/index.js'
 
 const useUpTimeSlice = (): void => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2)
@@ -30,4 +30,16 @@ it('maps a long list in order without blocking the event loop', async () => {
   const results = await mapWithoutBlocking(numbers, (number, index) => ({ sum: number + index, hasOtherWorkRun }))
   expect(results.map(({ sum }) => sum)).toEqual(numbers.map((number) => 2 * number))
   expect(results.at(-1)).toMatchObject({ hasOtherWorkRun: true })
+})
+
+it('yields after a slice was started by a fake clock that was ahead', async () => {
+  const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 3_600_000)
+  await yieldIfBusy()
+  clock.mockRestore()
+  let hasOtherWorkRun = false
+  setImmediate(() => (hasOtherWorkRun = true))
+
+  await yieldIfBusy()
+
+  expect(hasOtherWorkRun).toBe(true)
 })

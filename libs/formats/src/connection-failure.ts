@@ -30,6 +30,9 @@ const causesByCode: readonly (readonly [code: RegExp, english: string, chinese: 
     '响应尚未完成，连接就已关闭',
   ],
   [/^UND_ERR_HEADERS_OVERFLOW$/, "the response's headers are too large", '响应头过大'],
+  [/^PROXY_HTTP_407$/, 'the proxy requires valid credentials', '代理要求提供有效的凭据'],
+  [/^PROXY_HTTP_/, 'the proxy did not connect to the host', '代理未能连接到该主机'],
+  [/^UND_ERR_PRX_/, 'the connection to the proxy failed', '与代理的连接失败'],
   [/^HPE_/, 'the response is not valid HTTP', '响应不是有效的 HTTP'],
 ]
 

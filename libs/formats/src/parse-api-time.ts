@@ -21,6 +21,9 @@ export const parseApiTime = (text: string): string | null => {
   return toTimestamp(Date.parse(`${date}T${time}${sign === '-' ? '-' : '+'}${offsetHours}:${offsetMinutes}`))
 }
 
+/** Completes the sentence "The time must be …". */
+export const apiTimeFormats = 'a timestamp with a time zone, such as 2026-03-26T17:29:16Z, or Unix milliseconds'
+
 /** Formats a time as RFC 3339. Returns null outside the years 0000 to 9999, because such timestamps do not sort correctly as strings. */
 export const toTimestamp = (unixMs: number): string | null => {
   const timestamp: string | null = new Date(unixMs).toJSON()

@@ -13,6 +13,7 @@ export {
   type ParsedCallback,
   type RawCallback,
 } from './callbacks/read-callback.js'
+export type { QuarantineCode, QuarantineReason } from './callbacks/quarantine-reason.js'
 export type { InvalidPresenceCallback, OnAirCallback, PresenceCallback, SeatsCallback } from './callbacks/on-air-callbacks.js'
 export type { VendorFailure, VendorResult } from './client/vendor-response.js'
 export { maxQueueMs, type LiveEngineSettings } from './client/call.js'
@@ -34,3 +35,4 @@ export { describeClockLead, VendorClock } from './vendor-clock.js'
 export { postTestCallback } from './test-callback.js'
 export * from './wire/index.js'
 export { vendorUrlsByRegion } from './client/regions.js'
+export { isUnlimitedByDefault } from './room-info.js'

@@ -113,15 +113,17 @@ const clearedOnCreate: object = { notice: undefined } satisfies Record<UpdateOnl
 
 const voiceTemplates: readonly string[] = ['AudioSalon', 'Karaoke']
 
+/** Without mixing, the vendor would not record a voice room although the request says so. */
+export const isUnlimitedByDefault = (info: NewRoomInfo, seatTemplate: string): boolean =>
+  !voiceTemplates.includes(seatTemplate) || info.isCloudRecordEnabled === true
+
 /** Converts the attributes of a new room to the vendor's field names. */
 export const toVendorNewRoomInfo = (info: NewRoomInfo, seatTemplate: string): VendorNewRoomInfo => {
   const sharedFields = toVendorRoomUpdate({ ...info, ...clearedOnCreate })
-  // Without mixing, the vendor would not record a voice room although the request says so.
-  const isUnlimitedByDefault = !voiceTemplates.includes(seatTemplate) || info.isCloudRecordEnabled === true
   const createOptions = omitUndefined([
     ['MaxSeatCount', info.maxSeatCount],
     // The REST API defaults to false, but the vendor's own clients send true for video, and our rooms should behave like theirs.
-    ['IsUnlimitedRoomEnabled', info.isUnlimitedRoomEnabled ?? isUnlimitedByDefault],
+    ['IsUnlimitedRoomEnabled', info.isUnlimitedRoomEnabled ?? isUnlimitedByDefault(info, seatTemplate)],
     ['IsCloudRecordEnabled', info.isCloudRecordEnabled],
   ])
   return { ...sharedFields, ...createOptions }

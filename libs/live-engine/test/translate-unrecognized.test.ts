@@ -57,7 +57,7 @@ describe('the callback parser, given missing or invalid required fields', () => 
     ['a missing opType', withFields(samples.adminsChanged, { opType: undefined }), 'opType must be add or delete'],
   ])('reports %s as unrecognized and gives the reason', (_description, body, why) => {
     const { CallbackCommand: command } = body as { CallbackCommand: string }
-    expect(translate(body)).toEqual({ kind: 'unrecognised', command, why })
+    expect(translate(body)).toEqual({ kind: 'unrecognised', command, why, whyCode: 'invalid-fields' })
   })
 
   it('lists each validation error once, without field values', () => {
@@ -67,6 +67,7 @@ describe('the callback parser, given missing or invalid required fields', () => 
     expect(translated).toMatchObject({
       kind: 'unrecognised',
       why: 'RoomId is required; Admin_Account must be a list of accounts; opType must be add or delete',
+      whyCode: 'invalid-fields',
     })
     expect(JSON.stringify(translated)).not.toContain('sesame')
   })
@@ -85,7 +86,12 @@ describe('callback type classification', () => {
     'Room.CallbackAfterDestroyRoom',
     'toString',
   ])('reports the unknown callback type %s as unrecognized', (command) => {
-    expect(translate({ CallbackCommand: command })).toEqual({ kind: 'unrecognised', command, why: 'unknown CallbackCommand' })
+    expect(translate({ CallbackCommand: command })).toEqual({
+      kind: 'unrecognised',
+      command,
+      why: 'unknown CallbackCommand',
+      whyCode: 'unknown-command',
+    })
   })
 
   it('reports a callback as unrecognized when its query string and body have different types', () => {
@@ -94,14 +100,25 @@ describe('callback type classification', () => {
       kind: 'unrecognised',
       command: 'Live.CallbackAfterChangeOwner',
       why,
+      whyCode: 'command-mismatch',
     })
     expect(translate(samples.memberStateChanged, { command: 'Group.CallbackAfterSendMsg' })).toMatchObject({ kind: 'unrecognised', why })
     expect(translate(samples.metadataSet, { command: 'Live.CallbackAfterModifyAdmin' })).toMatchObject({ kind: 'unrecognised', why })
   })
 
   it('uses "unnamed" as the callback type if the type is missing or cannot be used in a stream name', () => {
-    expect(translate({})).toEqual({ kind: 'unrecognised', command: 'unnamed', why: 'CallbackCommand is required' })
-    expect(translate({ CallbackCommand: 7 })).toEqual({ kind: 'unrecognised', command: 'unnamed', why: 'CallbackCommand is required' })
+    expect(translate({})).toEqual({
+      kind: 'unrecognised',
+      command: 'unnamed',
+      why: 'CallbackCommand is required',
+      whyCode: 'missing-command',
+    })
+    expect(translate({ CallbackCommand: 7 })).toEqual({
+      kind: 'unrecognised',
+      command: 'unnamed',
+      why: 'CallbackCommand is required',
+      whyCode: 'missing-command',
+    })
     expect(translate({ CallbackCommand: '$ce-room\n' })).toMatchObject({ kind: 'unrecognised', command: 'unnamed' })
     expect(translate({ CallbackCommand: 'x'.repeat(101) })).toMatchObject({ kind: 'unrecognised', command: 'unnamed' })
   })

@@ -29,7 +29,13 @@ export const createDispatcher = (proxy: ProxySettings | undefined, options: Disp
     const requestTunnel = client.connect.bind(client)
     const connect = async (tunnel: Dispatcher.ConnectOptions): Promise<Dispatcher.ConnectData> => {
       await beforeTunnel?.(new URL(`http://${tunnel.path}`).hostname)
-      return requestTunnel(tunnel)
+      const response = await requestTunnel(tunnel)
+      if (response.statusCode !== 200) {
+        // undici would report only that the request was aborted.
+        response.socket.on('error', () => undefined).destroy()
+        throw Object.assign(new Error(`The proxy responded with ${response.statusCode}`), { code: `PROXY_HTTP_${response.statusCode}` })
+      }
+      return response
     }
     return Object.assign(client, { connect })
   }

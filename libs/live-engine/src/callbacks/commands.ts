@@ -3,15 +3,14 @@ import { readRoomInfo, readStatistics } from '../room-info.js'
 import { coerceToString, type FieldReader } from '../translate/field-reader.js'
 import { callbackCommands, toCanonicalCommand, otherCallbackCommands } from '../wire/commands.js'
 import type { VendorObject } from '../wire/json.js'
+import type { QuarantineReason } from './quarantine-reason.js'
 
 type RoomCommand = (typeof callbackCommands)[keyof typeof callbackCommands]
 
-export interface UnrecognizedCallback {
+export interface UnrecognizedCallback extends QuarantineReason {
   readonly kind: 'unrecognised'
   /** The callback type, which is safe to use in a stream name. It is `unnamed` if the original value is missing or unsafe. */
   readonly command: string
-  /** Why the callback was not recognized. The text names fields but never includes their values. */
-  readonly why: string
 }
 
 /** A recognized callback type. `kind` is `room` if the type reports a room change, and `other` for any other known or kept type. */
@@ -31,10 +30,10 @@ export const classifyCallback = (
 ): ClassifiedCallback | UnrecognizedCallback => {
   const command = resolveCommand(bodyCommand || queryCommand || '', bodyCommand, body)
   if (command === '') {
-    return toUnrecognizedCallback(command, 'CallbackCommand is required')
+    return toUnrecognizedCallback(command, { whyCode: 'missing-command', why: 'CallbackCommand is required' })
   }
   if (queryCommand && resolveCommand(queryCommand, bodyCommand, body) !== command) {
-    return toUnrecognizedCallback(command, 'the address names another CallbackCommand than the body')
+    return toUnrecognizedCallback(command, { whyCode: 'command-mismatch', why: 'the address names another CallbackCommand than the body' })
   }
   if (isRoomCommand(command)) {
     return { kind: 'room', command }
@@ -42,7 +41,7 @@ export const classifyCallback = (
   if (knownOtherCommands.has(command) || (includesCommand(keep, command) && isSafeInStreamName(command))) {
     return { kind: 'other', command }
   }
-  return toUnrecognizedCallback(command, 'unknown CallbackCommand')
+  return toUnrecognizedCallback(command, { whyCode: 'unknown-command', why: 'unknown CallbackCommand' })
 }
 
 /** Returns true if the list contains the callback type, under its canonical name or an alias. */
@@ -72,10 +71,10 @@ const knownOtherCommands: ReadonlySet<string> = new Set(otherCallbackCommands)
 /** Checks that a callback type has only safe characters, because an unrecognized callback is stored in a stream named after its type. */
 const isSafeInStreamName = (command: string): boolean => /^[\w.-]{1,100}$/.test(command)
 
-export const toUnrecognizedCallback = (command: string | undefined, why: string): UnrecognizedCallback => ({
+export const toUnrecognizedCallback = (command: string | undefined, reason: QuarantineReason): UnrecognizedCallback => ({
   kind: 'unrecognised',
   command: command !== undefined && isSafeInStreamName(command) ? command : 'unnamed',
-  why,
+  ...reason,
 })
 
 /** Converts a callback body to a room event. The body is invalid if the result is undefined or `body.problems` is not empty. */

@@ -6,6 +6,7 @@ import type { Actor, CallbackEvidence, OnAirReport, Seat } from '#room'
 import { coerceToString, type FieldReader } from '../translate/field-reader.js'
 import type { OccurrenceTime } from '../translate/time.js'
 import type { VendorObject } from '../wire/json.js'
+import type { QuarantineReason } from './quarantine-reason.js'
 
 interface CallbackDetails extends OccurrenceTime {
   readonly actor: Actor
@@ -20,9 +21,8 @@ export type SeatsCallback = Extract<OnAirReport, { type: 'SeatsChanged' }> &
 export type PresenceCallback = Extract<OnAirReport, { type: 'PresenceChanged' }> & CallbackDetails
 
 /** A member callback that cannot be parsed. The caller uses `accounts` to decide whether the raw body may be stored. */
-export interface InvalidPresenceCallback {
+export interface InvalidPresenceCallback extends QuarantineReason {
   readonly type: 'InvalidPresence'
-  readonly why: string
   readonly roomId: string | undefined
   /** Every account that the body names, or undefined if the body may name accounts that cannot be identified. */
   readonly accounts: readonly string[] | undefined

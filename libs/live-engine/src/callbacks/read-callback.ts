@@ -16,6 +16,7 @@ import { decodeUtf8, parseVendorJson, type InvalidJson, type VendorJson, type Ve
 import { vendorLimits } from '../wire/limits.js'
 import { classifyCallback, includesCommand, roomEventParsers, toUnrecognizedCallback, type UnrecognizedCallback } from './commands.js'
 import { listAccountsInCallback, readPresence, readSeatList, type OnAirCallback } from './on-air-callbacks.js'
+import type { QuarantineReason } from './quarantine-reason.js'
 import type { VerifiedSender } from '../wire/callback-sign.js'
 
 export interface CallbackRoomEvent extends IncomingFact {
@@ -71,7 +72,7 @@ export const createCallbackReader = (options: CallbackReaderOptions) => {
       callback: toStoredCallback(raw, text, result.command, parsed.value),
     })
     if (!parsed.ok) {
-      return protectViewers(withEvidence(toUnrecognizedCallback(raw.command, parsed.problem)), options)
+      return protectViewers(withEvidence(toUnrecognizedCallback(raw.command, { whyCode: 'unusable-json', why: parsed.problem })), options)
     }
 
     const body = new FieldReader(parsed.value)
@@ -105,7 +106,7 @@ export const createCallbackReader = (options: CallbackReaderOptions) => {
     const actor = readActor(body.account('Operator_Account'), raw.optPlatform, adminAccount)
     const fact = roomEventParsers[classified.command](body, info, roomId ?? '')
     if (roomId === undefined || fact === undefined || body.problems.size > 0) {
-      return withEvidence(toUnrecognizedCallback(command, [...body.problems].join('; ')))
+      return withEvidence(toUnrecognizedCallback(command, describeInvalidFields(body)))
     }
     if (!occurrence) {
       return { kind: 'refused', why: missingTimeReason }
@@ -118,6 +119,11 @@ export const createCallbackReader = (options: CallbackReaderOptions) => {
   }
 }
 export type CallbackReader = ReturnType<typeof createCallbackReader>
+
+const describeInvalidFields = ({ problems }: FieldReader): QuarantineReason => ({
+  whyCode: 'invalid-fields',
+  why: [...problems].join('; '),
+})
 
 /** Returns when the callback was received, or undefined for an imported callback whose receipt time is unknown. */
 const getReceivedAt = ({ receivedAt, receivedFrom }: RawCallback, now: string): string | undefined => {
@@ -136,13 +142,13 @@ const protectViewers = (
   { recordOnAir, keep = [] }: CallbackReaderOptions,
 ): ParsedCallback => {
   const command = memberStateCallbackType
-  const { why, callback } = unrecognized
+  const { why, whyCode, callback } = unrecognized
   // The body and the query string can name different commands.
   const isMemberCallback = [unrecognized.command, callback.command].some((name) => toCanonicalCommand(name) === command)
   if (!recordOnAir || !isMemberCallback || includesCommand(keep, command)) {
     return unrecognized
   }
-  return { kind: 'ignored', command, onAir: { type: 'InvalidPresence', why, roomId: undefined, accounts: undefined, callback } }
+  return { kind: 'ignored', command, onAir: { type: 'InvalidPresence', why, whyCode, roomId: undefined, accounts: undefined, callback } }
 }
 
 interface DecodedCallback {
@@ -168,12 +174,12 @@ const readOnAirCallback = (
   const roomId = readRoomId(body, info)
   const change = command === seatsChangedCallbackType ? readSeatList(body) : readPresence(body)
   if (roomId === undefined || change === undefined || body.problems.size > 0) {
-    const why = [...body.problems].join('; ')
+    const reason = describeInvalidFields(body)
     if (isKept || command === seatsChangedCallbackType) {
-      return { ...toUnrecognizedCallback(command, why), callback: toEvidence() }
+      return { ...toUnrecognizedCallback(command, reason), callback: toEvidence() }
     }
     const accounts = listAccountsInCallback(content, body)
-    return { kind: 'ignored', command, onAir: { type: 'InvalidPresence', why, roomId, accounts, callback: toEvidence() } }
+    return { kind: 'ignored', command, onAir: { type: 'InvalidPresence', ...reason, roomId, accounts, callback: toEvidence() } }
   }
 
   const occurrence = readOccurrenceTime(body, info, {
