@@ -1,10 +1,11 @@
 /** Decides whether to record a client's command. */
 import type { UncommittedRoomEvent } from './decide-vendor-event.js'
+import { isUnchangedSince } from './unchanged-since.js'
 import type { OperationKind, RecordedFact, Request } from '../events/events.js'
 import { getSharedFields, isSameValue } from '../events/compare-values.js'
 import { isOperationOpen, requestTypes, type RequestedChange, type Operation } from '../attribution/operation.js'
 import { precedesRequest } from '../attribution/call-times.js'
-import { FullHistoryRequiredError, type Life, type RoomState } from '../state/room-state.js'
+import type { Life, RoomState } from '../state/room-state.js'
 import { foldFacts } from '../state/fold.js'
 
 type RequestData = Request['data']
@@ -12,8 +13,10 @@ type RequestData = Request['data']
 export interface OperationCommand extends RequestData {
   readonly kind: OperationKind
   readonly requestId: string
-  /** The room's revision must be one of these values. `*` matches any revision of a known room. */
+  /** The room must not have changed since one of these revisions. `*` matches any revision of a known room. */
   readonly ifMatch?: readonly (number | '*')[]
+  /** The number of the broadcast that must still be live. */
+  readonly life?: number | undefined
   /** If set, no other requester may have an open operation on the same value that was requested after this time. */
   readonly conflictsAfter?: string | undefined
   /** The ID of an operation that the vendor throttled, and that this command sends again. */
@@ -26,15 +29,12 @@ export type RequestDecision =
   | { readonly ok: true; readonly events: readonly UncommittedRoomEvent[] }
   | {
       readonly ok: false
-      readonly refusal: 'precondition-failed' | 'conflicting-operation' | 'retry-outdated'
+      readonly refusal: 'precondition-failed' | 'other-life' | 'conflicting-operation' | 'retry-outdated'
       /** The room's current revision, or -1 if the room is unknown. */
       readonly revision: number
     }
 
-/**
- * Decides whether to record a request. A request is recorded once per operation ID, and only if its preconditions hold.
- * @throws FullHistoryRequiredError if the state is compacted and lacks events since the operation that the command sends again
- */
+/** Decides whether to record a request. A request is recorded once per operation ID, and only if its preconditions hold. */
 export const decideRequest = (state: RoomState, command: OperationCommand): RequestDecision => {
   const { operationId, roomId, parameters, reason, requestedBy, ifMatch, retryOf, wasRefused } = command
   if (state.operations.some((operation) => operation.operationId === operationId)) {
@@ -45,8 +45,11 @@ export const decideRequest = (state: RoomState, command: OperationCommand): Requ
   if (retryOf !== undefined && isRetryOutdated(state, retryOf, wasRefused)) {
     return { ok: false, refusal: 'retry-outdated', revision }
   }
-  if (ifMatch && !(revision >= 0 && ifMatch.some((match) => match === '*' || match === revision))) {
+  if (ifMatch && !(revision >= 0 && ifMatch.some((match) => match === '*' || isUnchangedSince(state, match)))) {
     return { ok: false, refusal: 'precondition-failed', revision }
+  }
+  if (command.life !== undefined && (state.life?.life !== command.life || state.life.status !== 'active')) {
+    return { ok: false, refusal: 'other-life', revision }
   }
   if (state.operations.some((operation) => isConflict(operation, command))) {
     return { ok: false, refusal: 'conflicting-operation', revision }
@@ -76,16 +79,10 @@ const isConflict = (operation: Operation, command: OperationCommand): boolean =>
 }
 
 /** True if sending a throttled operation again could undo a later decision, or could reach another life of the room. */
-const isRetryOutdated = (
-  { operations, facts, life, snapshot, emptied }: RoomState,
-  operationId: string,
-  wasRefused: OperationCommand['wasRefused'],
-): boolean => {
+const isRetryOutdated = (state: RoomState, operationId: string, wasRefused: OperationCommand['wasRefused']): boolean => {
+  const { operations, facts, life } = state
   const index = operations.findIndex((operation) => operation.operationId === operationId)
   const throttled = operations[index]
-  if (snapshot && (!throttled || snapshot.last.heardAt >= throttled.requestedAt)) {
-    throw new FullHistoryRequiredError()
-  }
   if (!throttled || operations.slice(index + 1).some((later) => !wasRefused?.(later) && supersedes(later, throttled))) {
     return true
   }
@@ -94,7 +91,7 @@ const isRetryOutdated = (
     return false
   }
   const earlierFacts = facts.filter((fact) => !laterFacts.has(fact))
-  const { life: lifeAtRequest } = foldFacts(earlierFacts, snapshot, emptied)
+  const { life: lifeAtRequest } = foldFacts(earlierFacts, state)
   const isAnotherLife = lifeAtRequest !== undefined && lifeAtRequest.life !== life?.life
   return isAnotherLife || [...laterFacts].some((fact) => changesRequestedValue(fact, throttled, lifeAtRequest))
 }

@@ -9,9 +9,10 @@ import { findFirstFactOfOpenLife } from './recreated-room.js'
 import { getEarliestReadTime, isNewerRoom, isRecordedSinceRead, selectValues, type Observation, type ReadTimes } from './room-read.js'
 import { contradicts, isEmptyValue } from '../events/compare-values.js'
 import type { Fact, RecordedFact, RoomEventMetadata } from '../events/events.js'
-import { getOpenOperations } from '../state/fold.js'
+import { getOpenOperations } from '../state/room-view.js'
 import type { Life, RoomState } from '../state/room-state.js'
-import { addMilliseconds, getReportedInfo, getReportedOwners } from '../time/timeline.js'
+import { getReportedInfo, getReportedOwners } from '../time/timeline.js'
+import { addMilliseconds } from '../time/timestamps.js'
 
 export interface Drift {
   /**
@@ -66,7 +67,9 @@ export const mayLagBehindCallbacks = (state: RoomState, read: Observation, grace
   const lastLifeChange = findLifeChangesNearRead(state, read, graceMs).at(-1)
   const isEarlierLife = (time: string): boolean => read.createdAt !== undefined && read.createdAt < time
   if (life?.status === 'destroyed') {
-    const missesDestroy = lastLifeChange !== undefined && isEarlierLife(lastLifeChange.metadata.occurredAt)
+    // A room that was created after the ended one is another room, even within the second of that end.
+    const isNewRoom = life.createdAt !== null && read.createdAt !== undefined && read.createdAt > life.createdAt
+    const missesDestroy = lastLifeChange !== undefined && isEarlierLife(lastLifeChange.metadata.occurredAt) && !isNewRoom
     const factsAfterDestroy = facts.slice(facts.findLastIndex(({ type }) => type === 'RoomDestroyed') + 1)
     const newestOfEachType = [...new Map(factsAfterDestroy.map((fact) => [fact.type, fact])).values()]
     return read.exists && (missesDestroy || newestOfEachType.some((fact) => isNearRead(read, graceMs, fact) && contradicts(read, fact)))
@@ -105,10 +108,7 @@ export const findDrift = (state: RoomState, read: Observation, graceMs: number):
   return toDrift(owner !== undefined || Object.values(info).some((value) => !isEmptyValue(value)) ? 'new-values' : 'same')
 }
 
-/**
- * Decides what to store for a read whose grace period has passed.
- * @throws FullHistoryRequiredError if the state is compacted and the decision needs older events
- */
+/** Decides what to store for a read whose grace period has passed. */
 export const decideDrift = (state: RoomState, read: Observation, graceMs: number): readonly UncommittedRoomEvent[] => {
   const drift = findDrift(state, read, graceMs)
   if (!drift || drift.kind === 'same') {
@@ -121,7 +121,6 @@ export const decideDrift = (state: RoomState, read: Observation, graceMs: number
 
 /**
  * Decides to store only those values of the open life that no fact has reported. They contradict nothing, so they need no grace period.
- * @throws FullHistoryRequiredError if the state is compacted and the decision needs older events
  */
 export const decideNewValues = (state: RoomState, read: Observation): readonly UncommittedRoomEvent[] =>
   state.life?.status === 'active' && read.exists && !isNewerRoom(state, read)

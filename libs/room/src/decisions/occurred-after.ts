@@ -2,7 +2,8 @@
 import type { Fact } from '../events/events.js'
 import { getSharedFields } from '../events/compare-values.js'
 import type { RoomState } from '../state/room-state.js'
-import { addMilliseconds, buildRoomTimeline, getReportedInfo, maxTimestamp, summarizeFact } from '../time/timeline.js'
+import { buildRoomTimeline, getReportedInfo, summarizeFact } from '../time/timeline.js'
+import { addMilliseconds, maxTimestamp } from '../time/timestamps.js'
 
 /** A reconciliation check that found an active room unchanged, and therefore stored no events. */
 export interface UnchangedRoomObservation {

@@ -3,30 +3,29 @@ import { isNearRead } from './drift.js'
 import type { Observation, RoomField } from './room-read.js'
 import { isSameValue } from '../events/compare-values.js'
 import type { Fact, RecordedFact } from '../events/events.js'
-import type { RoomState } from '../state/room-state.js'
+import type { Life, RoomState } from '../state/room-state.js'
 import { getReportedInfo, getReportedOwners } from '../time/timeline.js'
 
 const getReportedValue = (fact: Fact, field: RoomField): unknown =>
   field === 'owner' ? getReportedOwners(fact).to : getReportedInfo(fact)[field]
 
+const listValues = (room: Life | Observation): Partial<Record<RoomField, unknown>> => ({ ...room.info, owner: room.owner })
+
 /** Returns the fields for which the read has a value that a recent callback has replaced. */
 export const findReversedFields = (state: RoomState, read: Observation, graceMs: number): readonly RoomField[] => {
-  const { life, facts, snapshot } = state
+  const { life, facts } = state
   if (life?.status !== 'active' || !read.exists) {
     return []
   }
-  const known: Partial<Record<RoomField, unknown>> = { ...life.info, owner: life.owner }
-  const shown: Partial<Record<RoomField, unknown>> = { ...read.info, owner: read.owner }
+  const [known, shown] = [listValues(life), listValues(read)]
   const isRecentChange = (fact: RecordedFact): boolean =>
     fact.metadata.source === 'callback' && (fact.type === 'OwnerChanged' || fact.type === 'RoomUpdated') && isNearRead(read, graceMs, fact)
   const isReversed = (field: RoomField): boolean => {
     const reports = facts.filter((fact) => getReportedValue(fact, field) !== undefined)
     return reports.some((fact, index) => {
       const previous = reports[index - 1]
-      const replacedValue = getReportedOwners(fact).from ?? (previous && getReportedValue(previous, field))
-      // Compaction may have removed the fact with the replaced value.
-      const mayBeCompacted = snapshot !== undefined && (previous?.metadata.occurredAt ?? '') <= snapshot.until
-      return isRecentChange(fact) && (mayBeCompacted || isSameValue(replacedValue, shown[field]))
+      const previousValue = getReportedOwners(fact).from ?? (previous && getReportedValue(previous, field))
+      return isRecentChange(fact) && isSameValue(previousValue, shown[field])
     })
   }
   return (Object.keys(shown) as RoomField[]).filter(

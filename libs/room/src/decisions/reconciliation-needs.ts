@@ -3,7 +3,7 @@ import type { Outcome, RecordedFact, RoomEvent } from '../events/events.js'
 import { contradicts } from '../events/compare-values.js'
 import type { Life, RoomState } from '../state/room-state.js'
 import { findLastRecordedFact } from '../state/fold.js'
-import { addMilliseconds } from '../time/timeline.js'
+import { addMilliseconds } from '../time/timestamps.js'
 import { estimateErrorMs, getVendorRequestTime } from '../time/vendor-time.js'
 
 /** True if the room's events contradict each other and no reconciliation check has been recorded since. */

@@ -4,7 +4,8 @@ import { findFirstFactOfOpenLife, wasRecreated, type CreateTimes } from './recre
 import type { ObservedRoom } from '../events/compare-values.js'
 import type { RecordedFact, RoomInfo } from '../events/events.js'
 import type { RoomState } from '../state/room-state.js'
-import { addMilliseconds, isPlausibleTime } from '../time/timeline.js'
+import { isPlausibleTime } from '../time/timeline.js'
+import { addMilliseconds } from '../time/timestamps.js'
 import { estimateErrorMs, getVendorRequestTime, type RequestTimes } from '../time/vendor-time.js'
 
 /** When the vendor was read. */
@@ -92,5 +93,5 @@ export const isCreatedAfterRequest = (state: RoomState, request: RequestTimes, o
 /** True if the ledger has an open life, unless only a check after the request found it. */
 const hasOpenLifeFrom = (state: RoomState, { requestedAt }: RequestTimes): boolean => {
   const { source, recordedAt = '' } = findFirstFactOfOpenLife(state)?.metadata ?? {}
-  return state.life?.status === 'active' && !(source === 'reconciliation' && recordedAt > requestedAt && !state.snapshot)
+  return state.life?.status === 'active' && !(source === 'reconciliation' && recordedAt > requestedAt)
 }

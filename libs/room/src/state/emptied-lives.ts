@@ -2,7 +2,7 @@
  * When a room ID is reused, the retention policy can remove the room's oldest broadcasts (lives). Their events stay in the stream, but are
  * "emptied": their content is deleted.
  */
-import type { EmptiedLives, RoomState } from './room-state.js'
+import type { EmptiedLives, RoomFacts, RoomState } from './room-state.js'
 import { initialLifecycle, type LifecycleState } from '../time/timeline.js'
 
 /** The type that an event is given when the retention policy deletes its content. */
@@ -22,8 +22,8 @@ export type EmptiedEventData = {
 }
 
 /** Returns the room's lifecycle state (its broadcast number and whether it was open) just before the first event in `RoomState.facts`. */
-export const getInitialLifecycle = ({ snapshot, emptied }: Pick<RoomState, 'snapshot' | 'emptied'>): LifecycleState =>
-  snapshot?.from ?? emptied ?? initialLifecycle
+export const getInitialLifecycle = ({ lifecycleBefore, emptied }: Omit<RoomFacts, 'facts'>): LifecycleState =>
+  lifecycleBefore ?? emptied ?? initialLifecycle
 
 /** Updates the record of which broadcasts the retention policy has removed. Returns `previous` if the events show no further removals. */
 export const updateEmptiedLives = (

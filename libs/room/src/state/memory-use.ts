@@ -1,9 +1,8 @@
 /** Estimates the memory of a room's state, so that caches can have a budget in bytes. */
 import type { RoomEvent } from '../events/events.js'
-import type { RoomState } from './room-state.js'
 
 /** Covers an event or an operation with ordinary values. */
-const bytesPerItem = 800
+export const bytesPerItem = 800
 const ordinaryValueBytes = 500
 const bytesPerValue = 16
 
@@ -29,7 +28,3 @@ export const sumLargeDataBytes = (events: readonly Pick<RoomEvent, 'largeDataByt
 
 export const estimateEventsBytes = (events: readonly Pick<RoomEvent, 'largeDataBytes'>[]): number =>
   events.length * bytesPerItem + sumLargeDataBytes(events)
-
-/** Only the snapshot's values are counted beside the facts, because the current ones are the same strings as one of those. */
-export const estimateRoomBytes = ({ facts, operations, calls, snapshot }: RoomState): number =>
-  (1 + operations.length + calls.length) * bytesPerItem + estimateEventsBytes(facts) + estimateValueBytes(snapshot?.life?.metadata)

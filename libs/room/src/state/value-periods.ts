@@ -51,6 +51,8 @@ export const buildFieldValuePeriods = <V, T>(
   const spans: FieldValuePeriod<V, T>[] = []
   /** The last time at which the field's most recent value was confirmed. */
   let lastKnownAt = earliestStart
+  /** The latest findings that only repeated that value, with the time at which it was known before each. */
+  let repetitions: { readonly by: string; readonly knownBefore: string | null }[] = []
   for (const reportedBy of placed) {
     const value = getValue(reportedBy)
     if (value === undefined) {
@@ -67,9 +69,14 @@ export const buildFieldValuePeriods = <V, T>(
       Object.assign(latest, { restsOnOk: false })
     }
     if (latest && !isChange && isSameValue(value, latest.value)) {
+      repetitions = summary.window ? [...repetitions.filter(({ by }) => by >= at), { by: summary.window.by, knownBefore: lastKnownAt }] : []
       lastKnownAt = at
       continue
     }
+    // A read may have followed a callback in its window. If it has the callback's new value, it says nothing about the time before.
+    const overtaken = latest && isSameValue(value, latest.value) ? repetitions.find(({ by }) => by >= at) : undefined
+    lastKnownAt = overtaken ? overtaken.knownBefore : lastKnownAt
+    repetitions = []
     if (
       latest &&
       reportedFrom !== undefined &&

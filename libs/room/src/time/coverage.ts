@@ -50,6 +50,8 @@ export type InstanceRun = {
   readonly withSandbox?: true | undefined
   /** Present unless a socket or a proxy is known to hold callbacks while the process is stopped. The field keeps its released name. */
   readonly onKubernetes?: true | undefined
+  /** The inodes of the inherited sockets, if only they hold callbacks. A socket that was closed comes back with another inode. */
+  readonly socketId?: string | undefined
   /** How long the machine had been up at `startedAt`. Releases up to 0.8.0 omit the field. */
   readonly uptimeMs?: number | undefined
   /** The times of the oldest and the newest valid signature that the run received, if there was one. Release 0.4.0 omits the field. */
@@ -168,9 +170,9 @@ const findUncoveredSpans = (covered: readonly CoveredSpan[]): readonly GapSpan[]
   })
 }
 
-/** A socket or a proxy can hold the callbacks between two runs. Both runs must know of one, and neither outlasts a reboot. */
+/** A socket or a proxy can hold the callbacks between two runs. Both runs must know of the same one, and neither outlasts a reboot. */
 const mayHaveHeldCallbacks = (stopped: InstanceRun, started: InstanceRun | undefined): boolean => {
-  if (stopped.onKubernetes || started?.onKubernetes) {
+  if (stopped.onKubernetes || started?.onKubernetes || (started && started.socketId !== stopped.socketId)) {
     return false
   }
   if (started?.uptimeMs === undefined) {

@@ -1,5 +1,5 @@
 /** Converts the times of an operation, which are on our clock, so that they can be compared with the times of facts. */
-import { addMilliseconds } from './timeline.js'
+import { addMilliseconds } from './timestamps.js'
 
 /** The error that is allowed for when one of our times is compared with one of the vendor's, beyond the known offset of the clocks. */
 export const clockToleranceMs = 5000

@@ -3,6 +3,7 @@ import {
   buildBroadcasts,
   buildSegmentTimeline,
   compactRoom,
+  continueLife,
   createFirstSnapshot,
   evolveRoom,
   findExpiredRoomLives,
@@ -70,9 +71,10 @@ describe('an OK that is dated in another life than its late callback', () => {
   })
 
   it('stays with its callback in a compacted room', () => {
-    const { facts, snapshot } = compactRoom(foldRoom(listFacts()), { min: 1, max: 2 })
+    const room = compactRoom(foldRoom(listFacts()), { min: 1, max: 2 })
+    const buildLife = (timeline) => continueLife(timeline, room.snapshot)
 
-    expect(foldFacts(facts, snapshot).life).toMatchObject({ life: 2, owner: 'anna' })
+    expect(foldFacts(room.facts, room, { buildLife }).life).toMatchObject({ life: 2, owner: 'anna' })
   })
 
   it('stays with its callback if the timeline is split as the facts come in', () => {
@@ -82,10 +84,14 @@ describe('an OK that is dated in another life than its late callback', () => {
       ownerChanged('ben', 'carla').at(9_930),
       observed(true, 'ben').at(10_100, okMetadata),
     ])
-    const { tail } = splitIntoSegments({ snapshot: createFirstSnapshot(initialLifecycle), facts: facts.slice(0, -1), calls: [] }, 1)
+    const { tail } = splitIntoSegments(
+      { snapshot: createFirstSnapshot(initialLifecycle), facts: facts.slice(0, -1), calls: [] },
+      1,
+      at(9_930),
+    )
     const placed = buildSegmentTimeline(tail.snapshot, [...tail.facts, facts.at(-1)])
 
-    expect(placed.map(({ summary }) => summary.to)).toEqual(['ben', 'ben', 'carla'])
+    expect(placed.map(({ summary }) => summary.to)).toEqual(['anna', 'ben', 'ben', 'carla'])
   })
 
   it("expires with its callback's broadcast", () => {

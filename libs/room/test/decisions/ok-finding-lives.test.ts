@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { buildBroadcasts, computeRoomFlags, decideLivesBetweenDestroys, evolveRoom, findRoomAnomalies, foldRoom } from '../../src/index.js'
+import { buildBroadcasts, computeRoomFlags, decideLifeStarts, evolveRoom, findRoomAnomalies, foldRoom } from '../../src/index.js'
 import { append, at, created, destroyed, fact, observed, ownerChanged, updated } from '../support/fixtures.js'
 import { start, transfer, rename, resolve, receive, receiveAll, listBroadcasts, listOwners, exact } from '../support/ok-findings.js'
 
@@ -39,7 +39,7 @@ describe('an OK near the start or the end of a life, whose callbacks arrive afte
   it('keeps a broadcast that the next create follows later', () => {
     const checked = resolve(foldRoom([...firstLife(), ...transfer('op', 'ben', 10_500)]), 'op', { exists: false })
 
-    expect(listOwners(receive(checked, created('anna'), 12_100))).toEqual(['1 anna', '2 ben', '3 anna'])
+    expect(listOwners(receive(checked, created('anna'), 12_200))).toEqual(['1 anna', '2 ben', '3 anna'])
   })
 
   it("follows the start of its life if the vendor's clock is ahead, also for the verifier, which reads no update callback", () => {
@@ -196,7 +196,7 @@ describe('an OK from a reopened room, if the end of the earlier life arrives aft
     const { type, data } = destroyed()
     const metadata = { occurredAt: at(20_000), timeSource: 'eventTime', source: 'callback' }
     const events = [{ id: 'second destroy', event: { type, data }, metadata }]
-    const lifeStarts = decideLivesBetweenDestroys(state, events, () => 'life start')
+    const lifeStarts = decideLifeStarts(state, events, () => 'life start')
 
     expect(listBroadcasts(append(state, [...lifeStarts, ...events], 100_000))).toEqual([exact(0, 8_000), [null, at(20_000), true]])
   })

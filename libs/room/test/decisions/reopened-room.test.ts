@@ -1,5 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import { buildBroadcasts, compactRoom, decideEarlierLifeStart, FullHistoryRequiredError, getOwnerTrailItems } from '../../src/index.js'
+import {
+  buildBroadcasts,
+  compactRoom,
+  decideLifeStarts,
+  decideOnCachedRoom,
+  FullHistoryRequiredError,
+  getOwnerTrailItems,
+} from '../../src/index.js'
 import { adminsChanged, at, created, destroyed, metadataSet, observed, ownerChanged, updated } from '../support/fixtures.js'
 import { decideCheck, given } from '../support/given-when-then.js'
 
@@ -8,7 +15,7 @@ const response = { owner: 'carla', createdAt: at(600_000) }
 const transfer = ownerChanged('ben', 'carla')
 const checkTransferredRoom = () => endedRoom.and(transfer.at(620_000)).when(decideCheck(response))
 const decideForCallback = (event, ms: number) => (state) =>
-  decideEarlierLifeStart(state, [{ id: 'late', event, metadata: event.at(ms).metadata }], (...args) => `start${args.join()}`)
+  decideLifeStarts(state, [{ id: 'late', event, metadata: event.at(ms).metadata }], (...args) => `start${args.join()}`)
 
 describe('a check that finds a destroyed room open again', () => {
   it('puts a transfer that came before it into the new life', () => {
@@ -26,9 +33,9 @@ describe('a check that finds a destroyed room open again', () => {
     [updated({ roomName: 'Second' }), { info: { roomName: 'Second' } }],
     [metadataSet({ score: '1' }), { metadata: { score: '1' } }],
     [adminsChanged('add', 'dora'), { admins: ['dora'] }],
-  ])('puts $type into the new life, but not a change from before CreateTime or in its second', (change, values) => {
+  ])('puts $type into the new life, but not a change from before CreateTime', (change, values) => {
     const room = endedRoom
-      .and(metadataSet({ before: '1' }).at(599_999), metadataSet({ during: '1' }).at(600_999), change.at(601_000))
+      .and(metadataSet({ before: '1' }).at(599_999), change.at(600_500))
       .when(decideCheck(response))
       .records(observed(true), observed(true, 'carla'))
 
@@ -87,12 +94,12 @@ describe('a callback that arrives after the check that began its life', () => {
   })
 
   it("derives no ID from the callback's", () => {
-    expect(reopenedRoom.when(decideForCallback(transfer, 620_000)).decided).toMatchObject([{ id: 'start' }])
+    expect(reopenedRoom.when(decideForCallback(transfer, 620_000)).decided).toMatchObject([{ id: 'start0' }])
   })
 
   it.each([
     ['is about the earlier life', transfer, 40_000],
-    ['lies in the second of CreateTime', transfer, 600_999],
+    ['precedes the second of CreateTime', transfer, 599_999],
     ['is newer than the check', transfer, 630_001],
     ['is the create', created('ben'), 601_500],
   ])('moves nothing if it %s', (_, event, ms) => {
@@ -102,8 +109,9 @@ describe('a callback that arrives after the check that began its life', () => {
   it('needs the full history of a compacted room, but a callback in order does not', () => {
     const changes = Array.from({ length: 70 }, (_, index) => metadataSet({ score: '1' }).at(1_000 + index * 500))
     const state = compactRoom(reopenedRoom.and(...changes).state)
+    const decideAt = (ms: number) => decideOnCachedRoom(state, {}, (room) => ({ events: decideForCallback(transfer, ms)(room) }))
 
-    expect(() => decideForCallback(transfer, 620_000)(state)).toThrow(FullHistoryRequiredError)
-    expect(decideForCallback(transfer, 640_000)(state)).toEqual([])
+    expect(() => decideAt(620_000)).toThrow(FullHistoryRequiredError)
+    expect(decideAt(640_000).events).toEqual([])
   })
 })

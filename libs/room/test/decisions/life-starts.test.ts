@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { buildRoomTimeline, decideLivesBetweenDestroys, decideVendorEvents, foldRoom, summarizeFact } from '../../src/index.js'
+import { buildRoomTimeline, decideLifeStarts, decideVendorEvents, foldRoom, summarizeFact } from '../../src/index.js'
 import { accepted, append, at, created, destroyed, ownerChanged, requested, updated } from '../support/fixtures.js'
 
 let idCount = 0
@@ -15,7 +15,7 @@ const receive = (state, ...callbacks) => {
     ...details,
   }))
   const events = decideVendorEvents(state, batch).flat()
-  return append(state, [...decideLivesBetweenDestroys(state, events, () => `start ${(idCount += 1)}`), ...events], 200_000)
+  return append(state, [...decideLifeStarts(state, events, () => `start ${(idCount += 1)}`), ...events], 200_000)
 }
 const receiveInTurn = (callbacks) => callbacks.reduce((state, callback) => receive(state, callback), foldRoom([created('anna').at(0)]))
 
@@ -47,8 +47,12 @@ describe('two destroy callbacks without a create between them', () => {
     expect(listLives(receive(foldRoom([created('anna').at(0)]), end, edit, secondEnd, [destroyed(), 30_000]))).toEqual([1, 1, 2, 2, 3])
   })
 
-  it('are one end if they are at most 5 s apart', () => {
-    expect(listLives(receiveInTurn([end, [destroyed(), 15_000]]))).toEqual([1, 1, 0])
+  it.each([1, 200, 5_000])('enclose a life if they are only %i ms apart', (ms) => {
+    expect(listLives(receiveInTurn([end, [destroyed(), 10_000 + ms]]))).toEqual([1, 1, 2])
+  })
+
+  it('leave no life before a late create that follows a change', () => {
+    expect(listLives(receiveInTurn([end, edit, secondEnd, [created('ben'), 16_000]]))).toEqual([1, 1, 0, 2, 2])
   })
 
   it('leave no further life if the create arrives after all', () => {
@@ -77,13 +81,13 @@ describe('two destroy callbacks without a create between them', () => {
 })
 
 describe('a destroy callback after a check has ended the life', () => {
-  const check = destroyed(null).at(10_000, { source: 'reconciliation', timeSource: 'observed', recordedAt: at(12_000) })
+  const window = { after: at(8_500), by: at(11_500) }
+  const check = destroyed(null).at(10_000, { source: 'reconciliation', timeSource: 'observed', window })
 
   it.each([
-    ['ends another life if it follows the check by over 5 s', 17_001, {}, [1, 2]],
-    ['reports the same end within 5 s', 17_000, {}, [1, 0]],
-    ["reports the same end if the vendor's clock explains its time", 20_000, { clockOffsetMs: 3_000 }, [1, 0]],
-    ['reports the same end if it is imported', 20_000, { callback: { receivedFrom: 'import' } }, [1, 0]],
+    ["ends another life if it follows the check's window", 11_501, {}, [1, 2]],
+    ["reports the same end within the check's window", 11_500, {}, [1, 1]],
+    ['reports the same end if it has no time of its own', 20_000, { timeSource: 'received' }, [1, 0]],
   ])('%s', (_, ms, details, lives) => {
     expect(listLives(receive(foldRoom([created('anna').at(0), check]), [destroyed(), ms, details]))).toEqual(lives)
   })
