@@ -7,7 +7,7 @@ type Entry = RoomTimelineEntry<RecordedFact>
 
 export interface ChangeAfterDestroy {
   readonly change: Entry
-  /** The destroy that had ended the room. It is undefined if compaction or retention has removed it. */
+  /** The destroy that had ended the room. It is undefined if it is not in the timeline, as after retention. */
   readonly destroy: Entry | undefined
 }
 

@@ -1,12 +1,13 @@
 import { listChangesAfterDestroy } from './change-after-destroy.js'
 import { findFirstTimeOperators } from './operators-new-to-room.js'
+import { findOutsideActions } from './outside-actions.js'
 import { getAnomalyTimes, type AnomalySearchInput } from './search-input.js'
 import { findReconciledOwnerChanges } from './unreported-changes.js'
 import { lacksCallback, wasOwnerChangeRequested } from '../attribution/certainty.js'
 import { notAppliedRejectionCause } from '../attribution/operation.js'
 import { readOwnerTrail, toOwnerTrailEntry } from '../history/owner-trail.js'
 import { getInitialLifecycle } from '../state/emptied-lives.js'
-import { maxTimestamp } from '../time/timeline.js'
+import { maxTimestamp } from '../time/timestamps.js'
 
 export interface AnomalyOptions {
   /** A callback is late if it arrives more than this many milliseconds after the event that it reports. */
@@ -17,8 +18,8 @@ export interface AnomalyOptions {
  * Finds callbacks that reveal a missing owner change. For example, the last known owner is Anna, but a callback reports a change from Ben
  * to Carla. `findUnreportedOwners` handles the changes that only a reconciliation check discovered.
  */
-const findOwnerGaps = ({ facts, snapshot, emptied }: AnomalySearchInput) => {
-  const { items, gaps } = readOwnerTrail(facts.map(toOwnerTrailEntry), {}, getInitialLifecycle({ snapshot, emptied }))
+const findOwnerGaps = (input: AnomalySearchInput) => {
+  const { items, gaps } = readOwnerTrail(input.facts.map(toOwnerTrailEntry), {}, getInitialLifecycle(input))
   return gaps.flatMap(({ life, expected, found, eventId }) => {
     const index = items.findIndex((item) => item.eventId === eventId && item.link === 'inferred')
     if (index < 0) {
@@ -128,6 +129,7 @@ const findMissingEvents = ({ placed, calls, firstRevision: missing }: AnomalySea
  * occurred, ending with the anomalous event.
  */
 export const anomalyFinders = {
+  'outside-action': findOutsideActions,
   'owner-change-unreported': findUnreportedOwners,
   'owner-gap': findOwnerGaps,
   'late-callback': findLateCallbacks,

@@ -8,7 +8,7 @@ import { getInitialLifecycle } from '../state/emptied-lives.js'
 import { groupByRoomLife } from '../state/life-spans.js'
 import type { RoomState } from '../state/room-state.js'
 import { getOwnerPeriodsInLife, isAfterUnreportedChange } from '../state/value-periods.js'
-import { buildRoomTimeline, summarizeFact } from '../time/timeline.js'
+import { buildRoomTimeline, summarizeFact, type RoomTimelineEntry } from '../time/timeline.js'
 
 export type RoomFlag = 'gap' | 'late' | 'uncertain' | 'anomaly'
 
@@ -20,11 +20,10 @@ const hasOnlyNewValues = (fact: RecordedFact): boolean =>
  * Computes the warning flags that depend only on vendor-reported events. The result also contains `foundOwners`, the owner changes that
  * reconciliation checks discovered. Such a change is an anomaly unless it was requested through this service. The running time is
  * proportional to the number of events.
+ * @param after Only facts after this time can raise a flag.
  */
-export const computeFlagsFromVendorEvents = ({ facts, snapshot, emptied }: Pick<RoomState, 'facts' | 'snapshot' | 'emptied'>) => {
-  const placed = buildRoomTimeline(facts, summarizeFact, getInitialLifecycle({ snapshot, emptied }))
-  const isAfterSnapshot = (at: string): boolean => !snapshot || at > snapshot.until
-  const recentFacts = placed.filter(({ at }) => isAfterSnapshot(at))
+export const computeFlagsFromVendorEvents = (placed: readonly RoomTimelineEntry<RecordedFact>[], after = '') => {
+  const recentFacts = placed.filter(({ at }) => at > after)
   const lowestRevisionByLife = new Map<number, number>()
   // Returns true if an event was recorded after a newer event of the same broadcast. Call this function for each event, from newest to
   // oldest.
@@ -34,28 +33,27 @@ export const computeFlagsFromVendorEvents = ({ facts, snapshot, emptied }: Pick<
     return lowest < revision
   }
   return {
-    gap:
-      snapshot?.flags.gap === true ||
-      groupByRoomLife(placed).some((life) =>
-        getOwnerPeriodsInLife(life).some(
-          (owner, index, owners) => isAfterSnapshot(owner.reportedBy.at) && isAfterUnreportedChange(owner, owners[index - 1]),
-        ),
+    gap: groupByRoomLife(placed).some((life) =>
+      getOwnerPeriodsInLife(life).some(
+        (owner, index, owners) => owner.reportedBy.at > after && isAfterUnreportedChange(owner, owners[index - 1]),
       ),
-    late:
-      snapshot?.flags.late === true ||
-      recentFacts.toReversed().some(({ fact, life }) => trackAndCheckLate(life, fact.revision) && !hasOnlyNewValues(fact)) ||
-      (snapshot?.life !== undefined && trackAndCheckLate(snapshot.life.life, snapshot.lifeRevision)),
+    ),
+    late: recentFacts.toReversed().some(({ fact, life }) => trackAndCheckLate(life, fact.revision) && !hasOnlyNewValues(fact)),
     anomaly:
-      snapshot?.flags.anomaly === true ||
-      listChangesAfterDestroy(placed).some(({ change }) => isAfterSnapshot(change.at)) ||
+      listChangesAfterDestroy(placed).some(({ change }) => change.at > after) ||
       recentFacts.some(({ fact }) => fact.metadata.claimedAt !== undefined),
-    foundOwners: findReconciledOwnerChanges(placed).filter(({ occurredAt }) => isAfterSnapshot(occurredAt)),
+    foundOwners: findReconciledOwnerChanges(placed).filter(({ occurredAt }) => occurredAt > after),
   }
 }
 
+export type VendorEventFlags = ReturnType<typeof computeFlagsFromVendorEvents>
+
 /** Returns the flags to show for a room in a room list. */
-export const computeRoomFlags = (state: RoomState): readonly RoomFlag[] => {
-  const { gap, late, anomaly, foundOwners } = computeFlagsFromVendorEvents(state)
+export const computeRoomFlags = (state: RoomState): readonly RoomFlag[] =>
+  listRoomFlags(state, computeFlagsFromVendorEvents(buildRoomTimeline(state.facts, summarizeFact, getInitialLifecycle(state))))
+
+/** Lists the flags of a room's facts together with those of its operations. */
+export const listRoomFlags = (state: RoomState, { gap, late, anomaly, foundOwners }: VendorEventFlags): readonly RoomFlag[] => {
   const { operations } = state
   const flags: Readonly<Record<RoomFlag, boolean>> = {
     gap,

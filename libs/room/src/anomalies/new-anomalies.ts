@@ -1,7 +1,7 @@
 import type { RecordedFact, RoomEvent } from '../events/events.js'
 import { ownerFactTypes } from '../events/fact-types.js'
-import { isOkFinding } from '../events/ok-finding.js'
 import { isAnomalousOperation } from '../attribution/certainty.js'
+import { hasDisownedCallback } from '../attribution/initiator.js'
 import { isRequest } from '../attribution/operation.js'
 import type { RoomState } from '../state/room-state.js'
 import { createNextTimelineEntry, summarizeFact } from '../time/timeline.js'
@@ -13,6 +13,7 @@ import { runAnomalyFinders, type Anomaly } from './room-anomalies.js'
 /**
  * Finds the anomalies that were added between two states of a room, without searching its whole history. This shortcut covers the common
  * case: a callback arrives in order, the room is active, and the account that made the change has acted in the room before.
+ * @param knownActors Actors that are already known to have acted in the room, as keys from `getActorKey`.
  * @returns The new anomalies, or undefined if existing anomalies may have changed and the whole room must be searched.
  */
 export const findNewAnomalies = (
@@ -20,15 +21,15 @@ export const findNewAnomalies = (
   previous: RoomState,
   state: RoomState,
   options: AnomalyOptions,
+  knownActors: readonly string[] = [],
 ): readonly Anomaly[] | undefined => {
   // Search the whole room if its oldest events were deleted, because the existing anomalies may be based on those events.
   if (previous.firstRevision > 0 || state.reviews !== previous.reviews || mayOperationsAffectAnomalies(previous, state)) {
     return undefined
   }
-  const snapshotActors = previous.snapshot?.actors.acted ?? []
   const earlierRequests = previous.calls.filter(isRequest)
   const newCalls = state.calls.slice(previous.calls.length)
-  if (newCalls.some((call) => isRequest(call) && !hasActedBefore(earlierRequests, call, snapshotActors))) {
+  if (newCalls.some((call) => isRequest(call) && !hasActedBefore(earlierRequests, call, knownActors))) {
     return undefined
   }
   if (state.facts === previous.facts) {
@@ -46,8 +47,8 @@ export const findNewAnomalies = (
   for (const fact of newFacts) {
     const { actor, operationId } = fact.metadata
     const confirmsOperation = operationId !== undefined && state.operations.some((operation) => operation.operationId === operationId)
-    const hasKnownActor = confirmsOperation || actor.kind === 'system' || hasActedBefore(earlierFacts, fact, snapshotActors)
-    if (!hasKnownActor || !continuesOwnerChain(fact, owner, newest) || mayMoveOkFinding(fact, earlierFacts)) {
+    const hasKnownActor = confirmsOperation || actor.kind === 'system' || hasActedBefore(earlierFacts, fact, knownActors)
+    if (!hasKnownActor || !continuesOwnerChain(fact, owner, newest) || mayMoveFinding(fact, earlierFacts)) {
       return undefined
     }
     if (fact.type === 'OwnerChanged') {
@@ -56,20 +57,17 @@ export const findNewAnomalies = (
     newest = fact
   }
   const placed = newFacts.map((fact) => createNextTimelineEntry({ life: life.life, isOpen: true }, fact, summarizeFact(fact)))
-  const input = { placed, facts: newFacts, operations: [], calls: [], firstRevision: 0 }
-  return runAnomalyFinders(roomId, input, options, ['late-callback', 'implausible-time'])
+  const input = { placed, facts: newFacts, operations: state.operations, calls: [], firstRevision: 0 }
+  return runAnomalyFinders(roomId, input, options, ['outside-action', 'late-callback', 'implausible-time'])
 }
 
-/**
- * True if the actor who caused this event has acted in the room before. Earlier events that are linked to an operation do not count.
- * @param snapshotActors The actors from the room's compacted history, as keys from `getActorKey`.
- */
+/** True if the actor who caused this event has acted in the room before. Earlier events that are linked to an operation do not count. */
 const hasActedBefore = (
   earlierEvents: readonly RoomEvent[],
   { metadata: { actor, occurredAt } }: RoomEvent,
-  snapshotActors: readonly string[],
+  knownActors: readonly string[],
 ): boolean =>
-  snapshotActors.includes(getActorKey(actor)) ||
+  knownActors.includes(getActorKey(actor)) ||
   earlierEvents.some(
     ({ metadata }) =>
       metadata.operationId === undefined &&
@@ -90,18 +88,24 @@ const continuesOwnerChain = (fact: RecordedFact, owner: string | null, { metadat
   return from === owner && to !== owner && fact.metadata.source === 'callback' && fact.metadata.occurredAt > occurredAt
 }
 
-/** True if the fact's command has an OK finding, which the timeline may then move after that fact. */
-const mayMoveOkFinding = ({ metadata: { operationId } }: RecordedFact, earlierFacts: readonly RecordedFact[]): boolean =>
-  operationId !== undefined && earlierFacts.some(({ metadata }) => metadata.operationId === operationId && isOkFinding(metadata))
+/** True if the fact or its command's finding may be placed elsewhere than at the end of the timeline. */
+const mayMoveFinding = ({ metadata: { operationId, source } }: RecordedFact, earlierFacts: readonly RecordedFact[]): boolean =>
+  source === 'reconciliation' ||
+  (operationId !== undefined &&
+    earlierFacts.some(({ metadata }) => metadata.operationId === operationId && metadata.source === 'reconciliation'))
 
 /**
- * True if the changes to a room's operations could add or remove an anomaly. There are two such cases:
+ * True if the changes to a room's operations could add or remove an anomaly. There are three such cases:
+ * - A callback turns out to be someone else's.
  * - A changed operation is anomalous, or was anomalous before the change.
  * - A changed operation may have caused an owner change that a reconciliation check found.
  */
 const mayOperationsAffectAnomalies = ({ operations: previousOperations }: RoomState, { facts, operations }: RoomState): boolean => {
   if (operations === previousOperations) {
     return false
+  }
+  if (hasDisownedCallback(previousOperations, operations)) {
+    return true
   }
   const lastCheck = facts.findLast(({ type, metadata }) => type === 'RoomObserved' || metadata.source === 'reconciliation')
   return operations.some((operation, index) => {

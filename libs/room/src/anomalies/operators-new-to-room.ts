@@ -2,8 +2,17 @@ import type { Actor, RoomEvent } from '../events/events.js'
 import { listAccountsOfFact } from '../validation/event-rules.js'
 import { isFact } from '../events/fact-types.js'
 import { isRequest } from '../attribution/operation.js'
-import type { RoomActors } from '../state/room-state.js'
 import { getAnomalyTimes, type AnomalySearchInput } from './search-input.js'
+
+/** The accounts and credentials that have made changes to a room, and the accounts that the room's events mention. */
+export interface RoomActors {
+  /** When the first change by an account or credential was recorded. Omitted if there has been no such change. */
+  readonly firstRecordedAt?: string
+  /** The accounts and credentials that have made changes to the room, as keys from `getActorKey`. */
+  readonly acted: readonly string[]
+  /** The accounts that an event has listed as an owner or administrator. */
+  readonly named: readonly string[]
+}
 
 /**
  * Finds the first action that each actor took in a room, in chronological order. An actor is an account or an API credential (for this
@@ -19,21 +28,22 @@ import { getAnomalyTimes, type AnomalySearchInput } from './search-input.js'
  */
 export const findFirstTimeOperators = (input: AnomalySearchInput) => scanActors(input).operatorsNewToRoom
 
-/** Returns the accounts and credentials that have made changes to a room, and the accounts that the room's events mention. */
-export const collectRoomActors = (input: AnomalySearchInput): RoomActors => scanActors(input).actors
-
 export const getActorKey = ({ kind, id }: Actor): string => JSON.stringify([kind, id])
 
-const scanActors = ({ placed, calls, operations, snapshot }: AnomalySearchInput) => {
-  const isAfterSnapshot = ({ metadata }: RoomEvent): boolean => !snapshot || metadata.occurredAt > snapshot.until
+/**
+ * Scans the events that occurred after `after`, and returns the operators that are new among them, and all actors so far.
+ * @param known The actors up to that time.
+ */
+export const scanActors = ({ placed, calls, operations }: AnomalySearchInput, after = '', known: RoomActors = { acted: [], named: [] }) => {
+  const isScanned = ({ metadata }: RoomEvent): boolean => metadata.occurredAt > after
   // The sort is stable, so vendor events keep their order and come before requests with the same timestamp.
-  const events = [...placed.map(({ fact }) => fact), ...calls].filter(isAfterSnapshot).toSorted(compareByEventTime)
+  const events = [...placed.map(({ fact }) => fact), ...calls].filter(isScanned).toSorted(compareByEventTime)
   const lifeByFactId = new Map(placed.map(({ fact, life }) => [fact.id, life]))
   const ownerByFactId = findOwnersAtFacts(placed)
   const operationIds = new Set(operations.map(({ operationId }) => operationId))
-  const actorKeys = new Set(snapshot?.actors.acted)
-  let firstRecordedAt = snapshot?.actors.firstRecordedAt
-  const mentionedAccounts = new Set(snapshot?.actors.named)
+  const actorKeys = new Set(known.acted)
+  let { firstRecordedAt } = known
+  const mentionedAccounts = new Set(known.named)
   const operatorsNewToRoom = events.flatMap((event) => {
     const { id, type, metadata } = event
     const { actor, operationId } = metadata

@@ -24,9 +24,11 @@ export type Anomaly = {
 
 /** Returns a room's current anomalies, newest first. The running time is proportional to the number of events. */
 export const findRoomAnomalies = (roomId: string, state: RoomState, options: AnomalyOptions): readonly Anomaly[] =>
-  runAnomalyFinders(roomId, toAnomalySearchInput(state), options)
-    .map((anomaly) => withReviews(anomaly, state))
-    .toSorted((a, b) => compareAnomalyKeys(getAnomalyKey(b), getAnomalyKey(a)))
+  toAnomalyList(runAnomalyFinders(roomId, toAnomalySearchInput(state), options), state)
+
+/** Adds the room's reviews to its anomalies, and puts the newest first. */
+export const toAnomalyList = (anomalies: readonly Anomaly[], state: RoomState): readonly Anomaly[] =>
+  anomalies.map((anomaly) => withReviews(anomaly, state)).toSorted((a, b) => compareAnomalyKeys(getAnomalyKey(b), getAnomalyKey(a)))
 
 /** Returns the late callbacks in a part of a room's timeline, without their reviews. */
 export const findLateCallbackAnomalies = (

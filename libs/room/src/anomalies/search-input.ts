@@ -1,10 +1,11 @@
 import { getInitialLifecycle } from '../state/emptied-lives.js'
 import type { RecordedFact, RoomEvent } from '../events/events.js'
-import type { RoomState } from '../state/room-state.js'
-import { maxTimestamp, buildRoomTimeline, summarizeFact, type RoomTimelineEntry } from '../time/timeline.js'
+import type { RoomFacts, RoomState } from '../state/room-state.js'
+import { buildRoomTimeline, summarizeFact, type RoomTimelineEntry } from '../time/timeline.js'
+import { maxTimestamp } from '../time/timestamps.js'
 
 /** The input shared by all anomaly detectors. It is computed once from the room's state. */
-export interface AnomalySearchInput extends Pick<RoomState, 'facts' | 'operations' | 'calls' | 'firstRevision' | 'snapshot' | 'emptied'> {
+export interface AnomalySearchInput extends RoomFacts, Pick<RoomState, 'operations' | 'calls' | 'firstRevision'> {
   /** The vendor-reported events in the order they occurred, each with its broadcast number. */
   readonly placed: readonly RoomTimelineEntry<RecordedFact>[]
 }

@@ -1,20 +1,14 @@
 /** Finds changes that were discovered by reconciliation and never reported by a callback. */
 import { isUnprovenOk, wasOwnerChangeRequested } from '../attribution/certainty.js'
-import { foundExistingRoom, type Operation } from '../attribution/operation.js'
+import { foundExistingRoom, hasOk, type Operation } from '../attribution/operation.js'
 import { getErasedFields, getMatchingFields } from '../events/compare-values.js'
 import type { RecordedFact, RoomInfo } from '../events/events.js'
 import { getInitialLifecycle } from '../state/emptied-lives.js'
 import { groupByRoomLife } from '../state/life-spans.js'
-import type { RoomState, TimeBounds } from '../state/room-state.js'
+import type { RoomFacts, RoomState, TimeBounds } from '../state/room-state.js'
 import { getOwnerPeriodsInLife } from '../state/value-periods.js'
-import {
-  buildRoomTimeline,
-  getReportedInfo,
-  maxTimestamp,
-  maxVendorClockLeadMs,
-  summarizeFact,
-  type RoomTimelineEntry,
-} from '../time/timeline.js'
+import { buildRoomTimeline, getReportedInfo, maxVendorClockLeadMs, summarizeFact, type RoomTimelineEntry } from '../time/timeline.js'
+import { maxTimestamp } from '../time/timestamps.js'
 import { clockToleranceMs } from '../time/vendor-time.js'
 
 /** An owner change that a reconciliation check discovered. The last known owner was `expected`, but the check returned `found`. */
@@ -68,16 +62,12 @@ export interface UnreportedChange {
 }
 
 /** Returns the changes to a room whose callbacks are still missing. The running time is proportional to the number of events. */
-export const findUnreportedChanges = ({
-  facts,
-  operations,
-  snapshot,
-  emptied,
-}: Pick<RoomState, 'facts' | 'operations' | 'snapshot' | 'emptied'>): readonly UnreportedChange[] => {
+export const findUnreportedChanges = (room: RoomFacts & Pick<RoomState, 'operations'>): readonly UnreportedChange[] => {
+  const { facts, operations } = room
   if (!facts.some(isFromReconciliation)) {
     return []
   }
-  const placed = buildRoomTimeline(facts, summarizeFact, getInitialLifecycle({ snapshot, emptied }))
+  const placed = buildRoomTimeline(facts, summarizeFact, getInitialLifecycle(room))
   const ownerChanges = findReconciledOwnerChanges(placed).map((change) => ({
     eventId: change.eventIds[1],
     recordedAt: change.recordedAt,
@@ -126,7 +116,7 @@ const expectsUpdateCallback = (changes: RoomInfo): boolean =>
 
 /**
  * True if the finding's operation has a callback, and requested all of the finding's values. That callback can omit a value, such as an
- * empty category, and compaction may have removed it from the facts.
+ * empty category.
  */
 const isReportedByOperation = (operations: readonly Operation[], finding: RecordedFact): boolean =>
   operations.some(
@@ -144,8 +134,7 @@ const isCreatedByUs = (operations: readonly Operation[], { metadata: { operation
 }
 
 /** A create that the vendor accepted made the room, even if reconciliation later found other values and rejected the operation. */
-const mayHaveCreatedRoom = (create: Operation): boolean =>
-  create.vendor?.errorCode === 0 || (create.status !== 'rejected' && !foundExistingRoom(create))
+const mayHaveCreatedRoom = (create: Operation): boolean => hasOk(create) || (create.status !== 'rejected' && !foundExistingRoom(create))
 
 /**
  * True if a callback reports the same change that reconciliation found. The callback's event time must fall after the old value was last

@@ -7,7 +7,7 @@ import {
   getFieldsConfirmedBy,
   getParametersToVerify,
   getRequestedFields,
-  type Finding,
+  type Clue,
   type Operation,
   type OperationEvidence,
   type RequestedChange,
@@ -18,9 +18,9 @@ import { areDifferentSeatTemplates } from '../events/seat-templates.js'
 import { getReportedInfo, getReportedOwners, withPlausibleTime } from '../time/timeline.js'
 import { getVendorRequestTime, type RequestTimes } from '../time/vendor-time.js'
 
-const fieldMatched = (field: string): Finding => ({ kind: 'as-asked', field })
-const lifeEnded: Finding = { kind: 'life-ended' }
-const endReported: Finding = { kind: 'end-reported' }
+const fieldMatched = (field: string): Clue => ({ kind: 'as-asked', field })
+const lifeEnded: Clue = { kind: 'life-ended' }
+const endReported: Clue = { kind: 'end-reported' }
 
 interface PendingOperation extends RequestedChange, RequestTimes {
   /** The fields that the operation's own events have confirmed. A field stays confirmed even if its value changes later. */
@@ -37,7 +37,7 @@ export const addEvidenceFromFact = <Pending extends PendingOperation>(operation:
   const { occurredAt, timeSource } = withPlausibleTime(fact.metadata)
   // If only the receipt time is known, the event may have occurred before the request.
   const isAfterRequest = occurredAt > getVendorRequestTime(operation) && timeSource !== 'received'
-  return isAfterRequest ? addFindings(operation, extractFindings(operation, fact), occurredAt) : operation
+  return isAfterRequest ? addClues(operation, extractClues(operation, fact), occurredAt) : operation
 }
 
 /**
@@ -51,31 +51,31 @@ export const addEvidenceFromAcceptedCommand = <Pending extends PendingOperation>
   at: string,
 ): Pending => {
   if (operation.kind === 'destroy-room') {
-    return addFindings(operation, laterKind === 'create-room' ? [fieldMatched('destroyed')] : [], at)
+    return addClues(operation, laterKind === 'create-room' ? [fieldMatched('destroyed')] : [], at)
   }
-  return addFindings(operation, operation.kind === 'create-room' && laterKind !== 'create-room' ? [fieldMatched('created')] : [], at)
+  return addClues(operation, operation.kind === 'create-room' && laterKind !== 'create-room' ? [fieldMatched('created')] : [], at)
 }
 
-const getFindingKey = ({ kind, field, value }: Finding): string => JSON.stringify([kind, field, value])
+const getClueKey = ({ kind, field, value }: Clue): string => JSON.stringify([kind, field, value])
 
-/** Returns the earliest time at which a finding was true, or undefined if the operation's evidence does not contain the finding. */
-const getFindingTime = ({ evidence }: PendingOperation, finding: Finding): string | undefined =>
-  evidence?.find((known) => getFindingKey(known) === getFindingKey(finding))?.at
+/** Returns the earliest time at which a clue was true, or undefined if the operation's evidence does not contain the clue. */
+const getClueTime = ({ evidence }: PendingOperation, clue: Clue): string | undefined =>
+  evidence?.find((known) => getClueKey(known) === getClueKey(clue))?.at
 
-const addFindings = <Pending extends PendingOperation>(operation: Pending, findings: readonly Finding[], at: string): Pending => {
-  const newFindings = findings.filter((finding) => {
-    const knownTime = getFindingTime(operation, finding)
+const addClues = <Pending extends PendingOperation>(operation: Pending, clues: readonly Clue[], at: string): Pending => {
+  const newClues = clues.filter((clue) => {
+    const knownTime = getClueTime(operation, clue)
     return knownTime === undefined || at < knownTime
   })
-  if (newFindings.length === 0) {
+  if (newClues.length === 0) {
     return operation
   }
-  const combined = [...(operation.evidence ?? []), ...newFindings.map((finding) => ({ ...finding, at }))]
-  const findingsByKey = new Map(combined.map((finding) => [getFindingKey(finding), finding]))
-  return { ...operation, evidence: [...findingsByKey.keys()].toSorted().map((key) => findingsByKey.get(key)!) }
+  const combined = [...(operation.evidence ?? []), ...newClues.map((clue) => ({ ...clue, at }))]
+  const cluesByKey = new Map(combined.map((clue) => [getClueKey(clue), clue]))
+  return { ...operation, evidence: [...cluesByKey.keys()].toSorted().map((key) => cluesByKey.get(key)!) }
 }
 
-const extractFindings = (operation: PendingOperation, fact: RecordedFact): readonly Finding[] => {
+const extractClues = (operation: PendingOperation, fact: RecordedFact): readonly Clue[] => {
   const isGone = fact.type === 'RoomDestroyed' || (fact.type === 'RoomObserved' && !fact.data.exists)
   // A room ID can be reused only after the room is gone, so `RoomCreated` proves that the old room was destroyed.
   if (operation.kind === 'destroy-room') {
@@ -84,18 +84,18 @@ const extractFindings = (operation: PendingOperation, fact: RecordedFact): reado
   if (fact.type === 'RoomCreated' && !matchesCreate(operation, fact.data)) {
     return [lifeEnded, endReported]
   }
-  const findings = [
+  const clues = [
     ...(isGone ? [lifeEnded] : []),
     ...(fact.type === 'RoomDestroyed' ? [endReported] : []),
-    ...extractValueFindings(operation, fact),
+    ...extractValueClues(operation, fact),
   ]
   if (operation.kind !== 'create-room') {
-    return findings
+    return clues
   }
   const provenFields = fact.type === 'RoomObserved' && isGone ? [] : ['created']
   // Once a field has been updated, its value at creation can no longer be checked, so assume that it had the requested value.
   const updatedFields = fact.type === 'RoomUpdated' ? getSharedFields(operation.parameters, fact.data.info) : []
-  return [...findings, ...[...provenFields, ...updatedFields].map(fieldMatched)]
+  return [...clues, ...[...provenFields, ...updatedFields].map(fieldMatched)]
 }
 
 /** True if a room was created with the values that the operation requested. Otherwise, the new room is unrelated to the operation. */
@@ -103,15 +103,15 @@ const matchesCreate = (operation: PendingOperation, { owner, info }: Omit<Observ
   operation.kind === 'create-room' &&
   getMismatchedFields({ ...operation, seen: [] }, { exists: true, owner, info: info && withoutUnknownSeatMode(info) }).length === 0
 
-/** Returns a finding for each requested value that the event confirms, and for each previous value that the event reports. */
-const extractValueFindings = (operation: PendingOperation, fact: RecordedFact): readonly Finding[] => {
+/** Returns a clue for each requested value that the event confirms, and for each previous value that the event reports. */
+const extractValueClues = (operation: PendingOperation, fact: RecordedFact): readonly Clue[] => {
   const previousValues = getPreviousValues(fact)
-  const toFinding = (field: string): Finding =>
+  const toClue = (field: string): Clue =>
     isSameValue(previousValues[field], getRequestedValue(operation, field))
       ? fieldMatched(field)
       : { kind: 'former-value', field, value: previousValues[field] }
   const fieldsWithPreviousValue = getRequestedFields(operation).filter((field) => previousValues[field] !== undefined)
-  return [...getFieldsConfirmedBy(operation, fact).map(fieldMatched), ...fieldsWithPreviousValue.map(toFinding)]
+  return [...getFieldsConfirmedBy(operation, fact).map(fieldMatched), ...fieldsWithPreviousValue.map(toClue)]
 }
 
 /** Returns the values that the room had just before its owner changed or it was destroyed, keyed by parameter name. */
@@ -131,7 +131,7 @@ const getPreviousValues = (fact: RecordedFact): Record<string, unknown> => {
  * shown that it did have the requested value.
  */
 export const getContradictedFields = (operation: PendingOperation, observed: ObservedRoom): readonly string[] =>
-  getMismatchedFields(operation, observed).filter((field) => !isDuringTargetLife(operation, getFindingTime(operation, fieldMatched(field))))
+  getMismatchedFields(operation, observed).filter((field) => !isDuringTargetLife(operation, getClueTime(operation, fieldMatched(field))))
 
 /**
  * Returns the requested fields whose observed value differs from the requested value. Fields that the vendor did not report are ignored. If
@@ -171,8 +171,8 @@ export const isFieldSuperseded = (
   if (kind === 'destroy-room' || hasUnexplainedPreviousValue(operation, field, laterCommands)) {
     return false
   }
-  if (getFindingTime(operation, endReported) !== undefined) {
-    return kind !== 'create-room' || isDuringTargetLife(operation, getFindingTime(operation, fieldMatched('created')))
+  if (getClueTime(operation, endReported) !== undefined) {
+    return kind !== 'create-room' || isDuringTargetLife(operation, getClueTime(operation, fieldMatched('created')))
   }
   if (!observed.exists) {
     return laterCommands.some((command) => command.kind === 'destroy-room')
@@ -192,7 +192,7 @@ export const hasUnexplainedPreviousValue = (
   laterCommands: readonly RequestedChange[],
 ): boolean =>
   (operation.evidence ?? [])
-    .filter((finding) => finding.kind === 'former-value' && finding.field === field && isDuringTargetLife(operation, finding.at))
+    .filter((clue) => clue.kind === 'former-value' && clue.field === field && isDuringTargetLife(operation, clue.at))
     .some(({ value }) => !laterCommands.some((command) => isSameValue(getValueSetBy(command, field), value)))
 
 /**
@@ -200,7 +200,7 @@ export const hasUnexplainedPreviousValue = (
  * does not matter whether the room had ended.
  */
 const isDuringTargetLife = (operation: PendingOperation, at: string | undefined): boolean => {
-  const end = getFindingTime(operation, lifeEnded)
+  const end = getClueTime(operation, lifeEnded)
   return at !== undefined && (operation.kind === 'destroy-room' || end === undefined || at <= end)
 }
 
@@ -240,7 +240,7 @@ export const getUnexplainedFields = (operation: Operation, observed: ObservedRoo
 
 /** Returns the commands that were requested after the operation and were not rejected. */
 export const getLaterCommands = ({ operationId }: Operation, operations: readonly Operation[]): readonly Operation[] =>
-  operations.slice(operations.findIndex((other) => other.operationId === operationId) + 1).filter(({ status }) => status !== 'rejected')
+  operations.slice(operations.findLastIndex((other) => other.operationId === operationId) + 1).filter(({ status }) => status !== 'rejected')
 
 /**
  * True if a reconciliation check shows that the operation took effect.

@@ -14,44 +14,43 @@ import type { RecordedFact, Request, RoomEvent, RoomEventMetadata } from '../eve
 import { isFact } from '../events/fact-types.js'
 import { isOkFinding } from '../events/ok-finding.js'
 
-/** Applies one event to a room's operations. Events must be applied in recording order. */
-export const evolveOperations = (operations: readonly Operation[], event: RoomEvent): readonly Operation[] => {
-  if (isRequest(event)) {
-    const isRepeated = operations.some(({ requestEventId }) => requestEventId === event.id)
-    return isRepeated ? operations : [...operations, createOperation(event)]
-  }
-  const operationId = getOperationId(event)
+/** Applies events, given in recording order, to a room's operations. Each event visits only its own operation and the open ones. */
+export const foldIntoOperations = (initial: readonly Operation[], events: readonly RoomEvent[]): readonly Operation[] => {
   // Fast path: most events arrive when no operation is pending.
-  if (operationId === undefined && !operations.some(isOperationOpen)) {
-    return operations
+  if (events.every((event) => getOperationId(event) === undefined) && !initial.some(isOperationOpen)) {
+    return initial
   }
-  return operations.map((operation) => {
-    if (operation.operationId === operationId) {
-      return dropEvidenceIfEnded(evolveOperation(operation, event, operations))
+  const operations = [...initial]
+  const indexById = new Map<string | undefined, number>(operations.map(({ operationId }, index) => [operationId, index]))
+  const openIndexes = new Set(operations.flatMap((operation, index) => (isOperationOpen(operation) ? index : [])))
+  for (const event of events) {
+    const ownIndex = indexById.get(getOperationId(event))
+    if (isRequest(event)) {
+      if (ownIndex === undefined) {
+        indexById.set(event.data.operationId, operations.length)
+        openIndexes.add(operations.length)
+        operations.push(createOperation(event))
+      }
+      continue
     }
-    return isOperationOpen(operation) ? collectEvidence(operation, event, operations) : operation
-  })
+    for (const index of openIndexes) {
+      if (index !== ownIndex) {
+        const laterOperation = ownIndex !== undefined && ownIndex > index ? operations[ownIndex] : undefined
+        operations[index] = collectEvidence(operations[index]!, event, laterOperation)
+      }
+    }
+    if (ownIndex !== undefined) {
+      operations[ownIndex] = dropEvidenceIfEnded(evolveOperation(operations[ownIndex]!, event, operations))
+      if (!isOperationOpen(operations[ownIndex])) {
+        openIndexes.delete(ownIndex)
+      }
+    }
+  }
+  return operations
 }
 
-/**
- * Builds all operations from a stream's events, which must be in recording order. A room may have thousands of operations, so an operation
- * is built from its own events alone whenever other events cannot affect its result.
- */
-export const buildOperations = (events: readonly RoomEvent[]): readonly Operation[] => {
-  let fullyFolded: readonly Operation[] | undefined
-  const eventsByOperationId = Map.groupBy(events, getOperationId)
-  eventsByOperationId.delete(undefined)
-  return [...eventsByOperationId].flatMap(([id, ownEvents]) => {
-    const foldedAlone = ownEvents.reduce(evolveOperations, [])
-    // An operation can normally be built from its own events alone. The exception is an operation that is still pending or was resolved by
-    // reconciliation, because its result also depends on the room's other events.
-    if (!foldedAlone.some(isOperationOpen) && !ownEvents.some(({ type }) => type === 'RoomObserved')) {
-      return foldedAlone
-    }
-    fullyFolded ??= events.reduce(evolveOperations, [])
-    return fullyFolded.filter(({ operationId }) => operationId === id)
-  })
-}
+/** Builds all operations from a stream's events, which must be in recording order. */
+export const buildOperations = (events: readonly RoomEvent[]): readonly Operation[] => foldIntoOperations([], events)
 
 /** Drops an operation's `evidence` once it is confirmed or rejected, because the evidence is no longer needed. */
 const dropEvidenceIfEnded = (operation: Operation): Operation => {
@@ -62,19 +61,16 @@ const dropEvidenceIfEnded = (operation: Operation): Operation => {
   return ended
 }
 
-/** Collects evidence from an event that does not belong to the operation, such as a callback or the acceptance of a later command. */
-const collectEvidence = (operation: Operation, event: RoomEvent, operations: readonly Operation[]): Operation => {
+/**
+ * Collects evidence from an event that does not belong to the operation, such as a callback or the acceptance of a later command.
+ * @param laterOperation The operation that the event belongs to, if that was requested later.
+ */
+const collectEvidence = (operation: Operation, event: RoomEvent, laterOperation: Operation | undefined): Operation => {
   if (isFact(event)) {
     return addEvidenceFromFact(operation, event)
   }
-  if (event.type !== 'RequestAccepted' || event.data.vendor.errorCode !== 0) {
-    return operation
-  }
-  const acceptedIndex = operations.findIndex(({ operationId }) => operationId === event.data.operationId)
-  if (acceptedIndex <= operations.indexOf(operation)) {
-    return operation
-  }
-  return addEvidenceFromAcceptedCommand(operation, operations[acceptedIndex]!.kind, event.metadata.occurredAt)
+  const isOk = event.type === 'RequestAccepted' && event.data.vendor.errorCode === 0
+  return isOk && laterOperation ? addEvidenceFromAcceptedCommand(operation, laterOperation.kind, event.metadata.occurredAt) : operation
 }
 
 const readClockOffset = ({ occurredAt, recordedAt }: RoomEventMetadata): Pick<Operation, 'clockOffsetMs'> =>

@@ -5,7 +5,8 @@ import type { KnownRoom } from './match-candidates.js'
 import { setsValues, type Operation } from './operation.js'
 import type { ObservedRoom } from '../events/compare-values.js'
 import type { RecordedFact } from '../events/events.js'
-import { addMilliseconds, getReportedInfo } from '../time/timeline.js'
+import { getReportedInfo } from '../time/timeline.js'
+import { addMilliseconds } from '../time/timestamps.js'
 import { estimateErrorMs, getVendorRequestTime } from '../time/vendor-time.js'
 
 /** A read of the room, and what the ledger knows beside it. */
@@ -29,15 +30,21 @@ export const seemsIgnored = (operation: Operation, { facts, operations, observed
   const isSetSince = (field: string): boolean =>
     laterFacts.slice(0, end < 0 ? undefined : end).some((fact) => isUpdateByOthers(fact, operation) && field in getReportedInfo(fact))
   const hasPreviousValue = (field: string): boolean =>
-    operation.evidence?.some((finding) => finding.kind === 'former-value' && finding.field === field) === true
+    operation.evidence?.some((clue) => clue.kind === 'former-value' && clue.field === field) === true
   const isExplained = (field: string): boolean =>
     (hasEnded || end >= 0 || hasPreviousValue(field)) &&
     !hasUnexplainedPreviousValue(operation, field, getLaterCommands(operation, operations))
-  return fields.some((field) => !isSetSince(field) && !isExplained(field))
+  // The vendor's clock can date the next transfer just before the request.
+  const isPreviousOwner = (field: string): boolean =>
+    field === 'newOwner' && laterFacts.some((fact) => isTransferFrom(fact, operation.parameters.newOwner))
+  return fields.some((field) => !isSetSince(field) && !isPreviousOwner(field) && !isExplained(field))
 }
 
 const mayFollowRequest = ({ metadata }: RecordedFact, operation: Operation): boolean =>
   metadata.occurredAt >= addMilliseconds(getVendorRequestTime(operation), -estimateErrorMs)
+
+const isTransferFrom = (fact: RecordedFact, owner: string | undefined): boolean =>
+  fact.type === 'OwnerChanged' && fact.metadata.source === 'callback' && fact.data.from === owner
 
 const isUpdateByOthers = ({ type, metadata }: RecordedFact, { operationId }: Operation): boolean =>
   type === 'RoomUpdated' && metadata.source === 'callback' && metadata.operationId !== operationId

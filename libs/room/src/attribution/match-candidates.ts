@@ -1,16 +1,10 @@
 /** Finds the operations that may have caused a fact. `match-operations.ts` chooses among them. */
 import { isStrictlyDuringCall, wasCallInProgress } from './call-times.js'
 import { foundExistingRoom, getParametersToVerify, isOperationOpen, wasRejectedByCheck, type Operation } from './operation.js'
-import {
-  getMatchingFields,
-  getSharedFields,
-  isEmptyValue,
-  isSameValue,
-  withoutUnknownSeatMode,
-  type ObservedRoom,
-} from '../events/compare-values.js'
+import { getMatchingFields, getSharedFields, isEmptyValue, isSameValue, withoutUnknownSeatMode } from '../events/compare-values.js'
 import type { Fact, OperationParameters, RecordedFact, RoomEventMetadata, RoomInfo } from '../events/events.js'
-import { addMilliseconds, getReportedInfo, getReportedOwners } from '../time/timeline.js'
+import { getReportedInfo, getReportedOwners } from '../time/timeline.js'
+import { addMilliseconds } from '../time/timestamps.js'
 import { clockToleranceMs, estimateErrorMs, wasRequestedBy } from '../time/vendor-time.js'
 
 export interface FactToMatch extends Pick<RoomEventMetadata, 'source' | 'occurredAt' | 'timeSource' | 'clockOffsetMs'> {
@@ -23,7 +17,6 @@ export interface FactToMatch extends Pick<RoomEventMetadata, 'source' | 'occurre
 export interface KnownRoom {
   readonly facts: readonly RecordedFact[]
   readonly operations: readonly Operation[]
-  readonly snapshot?: { readonly until: string; readonly life: Pick<ObservedRoom, 'owner' | 'info'> | undefined }
 }
 
 export interface Candidate {
@@ -143,18 +136,18 @@ const mayOmitRequest = (room: KnownRoom, operation: Operation, incoming: FactToM
 }
 
 /** True if the fact differs from what the facts before it say about the room. */
-export const changesRoom = ({ facts, snapshot }: KnownRoom, { fact, occurredAt }: FactToMatch): boolean => {
+export const changesRoom = ({ facts }: KnownRoom, { fact, occurredAt }: FactToMatch): boolean => {
   const findLast = <Value>(getValue: (known: RecordedFact) => Value | undefined): Value | undefined => {
     const last = facts.findLast((known) => known.metadata.occurredAt <= occurredAt && getValue(known) !== undefined)
-    return last && last.metadata.occurredAt > (snapshot?.until ?? '') ? getValue(last) : undefined
+    return last && getValue(last)
   }
   switch (fact.type) {
     case 'OwnerChanged':
-      return fact.data.to !== (findLast((known) => getReportedOwners(known).to) ?? snapshot?.life?.owner)
+      return fact.data.to !== findLast((known) => getReportedOwners(known).to)
     case 'RoomUpdated': {
       const info = withoutUnknownSeatMode(fact.data.info)
       return getSharedFields(info, info).some((field) => {
-        const knownValue = findLast((known) => withoutUnknownSeatMode(getReportedInfo(known))[field]) ?? snapshot?.life?.info?.[field]
+        const knownValue = findLast((known) => withoutUnknownSeatMode(getReportedInfo(known))[field])
         return knownValue !== undefined && knownValue !== null && !isSameValue(knownValue, info[field])
       })
     }

@@ -34,7 +34,7 @@ export interface Confirmation extends Pick<RoomEventMetadata, 'source' | 'occurr
  * - `life-ended`: the room that the command targeted no longer exists. Not used for destroy commands.
  * - `end-reported`: a callback reported that the targeted room had ended.
  */
-export interface Finding {
+export interface Clue {
   readonly kind: 'as-asked' | 'former-value' | 'life-ended' | 'end-reported'
   readonly field?: string
   readonly value?: unknown
@@ -42,9 +42,9 @@ export interface Finding {
 
 /**
  * Evidence of whether an operation took effect, collected from room events that are not linked to the operation. `at` is the first time
- * after the request at which each finding was true (RFC 3339). The list is sorted, so the arrival order of the events does not matter.
+ * after the request at which each clue was true (RFC 3339). The list is sorted, so the arrival order of the events does not matter.
  */
-export type OperationEvidence = readonly (Finding & { readonly at: string })[]
+export type OperationEvidence = readonly (Clue & { readonly at: string })[]
 
 /** A command, tracked from the request through the vendor's response to its confirmation or rejection. */
 export interface Operation {
@@ -117,14 +117,22 @@ export const notAppliedRejectionCause = 'accepted-but-not-done'
 export const notAsRequestedRejectionCause = 'not-as-requested'
 
 /** True if the operation was rejected only because a read did not show its effect. Its callback can still prove the read misleading. */
-export const wasRejectedByCheck = ({ status, cause }: Operation): boolean =>
-  status === 'rejected' && (cause === notAppliedRejectionCause || cause === notAsRequestedRejectionCause)
+export const wasRejectedByCheck = ({ status, cause }: Operation): boolean => status === 'rejected' && isCauseOfCheck(cause)
+
+const isCauseOfCheck = (cause: string | null | undefined): boolean =>
+  cause === notAppliedRejectionCause || cause === notAsRequestedRejectionCause
+
+/** True for a rejection that no callback can overturn. */
+export const isVendorRejection = (event: RoomEvent): boolean => event.type === 'RequestRejected' && !isCauseOfCheck(event.data.cause)
 
 /** True for a transfer or an edit. */
 export const setsValues = ({ kind }: Pick<Operation, 'kind'>): boolean => kind === 'change-owner' || kind === 'update-room'
 
 /** True if the operation is still pending, meaning that it has not been confirmed or rejected yet. */
 export const isOperationOpen = ({ status }: Pick<Operation, 'status'>): boolean => status !== 'confirmed' && status !== 'rejected'
+
+/** True if the vendor responded to the command with OK. */
+export const hasOk = ({ vendor }: Pick<Operation, 'vendor'>): boolean => vendor?.errorCode === 0
 
 /** The vendor's response to a create if the same owner already has a live room with that ID. */
 export const roomExistsErrorCode = 100010
