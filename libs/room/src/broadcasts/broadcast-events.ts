@@ -1,7 +1,7 @@
 /** Selects the events of some of a room's broadcasts, so that evidence about them discloses no other broadcast. */
 import { precedesRequest } from '../attribution/call-times.js'
 import { getOperationId, type Operation } from '../attribution/operation.js'
-import { hadBegun } from './endings.js'
+import { hadBegun } from '../attribution/commands-of-lives.js'
 import { getInitialLifecycle } from '../state/emptied-lives.js'
 import { groupByRoomLife } from '../state/life-spans.js'
 import type { RoomState } from '../state/room-state.js'

@@ -1,8 +1,8 @@
 /** Builds the API representation of a broadcast by adding the values that depend on the current time, the requested range, or coverage. */
 import type { Broadcast, StoredBroadcast } from './broadcasts.js'
-import { idleTimeoutCause } from './endings.js'
+import { idleTimeoutCause } from '../attribution/initiator.js'
 import { findLongestServingOwner, getEarliestBroadcastEnd, getKnownOwnerPeriods, getLatestBroadcastStart } from './known-periods.js'
-import { sumOnAirTime } from '../on-air/certain-time.js'
+import { sumOnAirTime, sumOnAirTimeOf } from '../on-air/certain-time.js'
 import { overlapsAnyInterval, type Interval } from '../time/intervals.js'
 
 /**
@@ -10,7 +10,7 @@ import { overlapsAnyInterval, type Interval } from '../time/intervals.js'
  * @param now The current time in Unix milliseconds. The duration of a live broadcast is measured up to this time.
  * @param range If set, the result includes `secondsInRange` and `totalsInRange`. Use `-Infinity` or `Infinity` for an unbounded side.
  * @param gaps The coverage gaps that put a broadcast in doubt, as a result of `mergeIntervals`.
- * @param owners If set, the result includes `ownerSeconds` and `ownerHasTotals`.
+ * @param owners If set, the result includes `ownerSeconds`, `ownerOnAirSeconds`, and `ownerHasTotals`.
  */
 export const toBroadcastView = (
   { onAirPeriods, onAirWarnings = [], ...stored }: StoredBroadcast,
@@ -46,6 +46,7 @@ export const toBroadcastView = (
     ...broadcast,
     ...inRange,
     ownerSeconds: ownedMs / 1000,
+    ownerOnAirSeconds: onAirPeriods ? sumOnAirTimeOf(onAirPeriods, owners, { from, to }, now) : null,
     ownerHasTotals: totalsInRange && isRequested(findLongestServingOwner(periods)),
   }
 }

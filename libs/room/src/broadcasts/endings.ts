@@ -1,17 +1,13 @@
 /** Says who ended each broadcast. */
 import { precedesRequest } from '../attribution/call-times.js'
-import type { Operation } from '../attribution/operation.js'
-import { unknownActor, type Actor, type RecordedFact, type Requester } from '../events/events.js'
-import { isOkFinding } from '../events/ok-finding.js'
+import { findUnreportedDestroy, mayHaveEndedUnreported } from '../attribution/commands-of-lives.js'
+import { getFactInitiator, mayNameInternalId, type Initiator } from '../attribution/initiator.js'
+import { hasOk, type Operation } from '../attribution/operation.js'
+import { isImported, unknownActor, type Actor, type RecordedFact, type Requester } from '../events/events.js'
 import type { RoomLifeSpan } from '../state/life-spans.js'
-import { getReportedOwners, maxTimestamp, type RoomTimelineEntry } from '../time/timeline.js'
-import { getVendorRequestTime, toVendorTime } from '../time/vendor-time.js'
-
-export const endingKinds = ['owner', 'command', 'other', 'system', 'unknown'] as const
-export type EndingKind = (typeof endingKinds)[number]
-
-/** The `cause` that the vendor reports when it closes a room after an idle period. */
-export const idleTimeoutCause = 'DestroyBySystem'
+import type { RoomTimelineEntry } from '../time/timeline.js'
+import { maxTimestamp } from '../time/timestamps.js'
+import { toVendorTime } from '../time/vendor-time.js'
 
 /** Who ended a broadcast, and why. */
 export interface Ending {
@@ -22,9 +18,14 @@ export interface Ending {
    * - `system`: the vendor's auto-destroy rules.
    * - `unknown`: the end was not reported, or the record does not show whether its actor owned the room.
    */
-  readonly kind: EndingKind
-  /** The operator that the destroy callback names. Without one, this is the system actor `unknown`. */
-  readonly actor: Actor
+  readonly kind: Initiator
+  /**
+   * The operator that the destroy callback names. Without one, this is the system actor `unknown`. For the kind `other`, the list for
+   * dashboards has it only with `include=requester`, like `requestedBy` and `reason`.
+   */
+  readonly actor?: Actor
+  /** Present if the last owner ended the broadcast, or had it ended, after someone other than the owner before had given them the room. */
+  readonly afterTakeover?: true
   /** Present for a command. */
   readonly operationId?: string
   readonly requestedBy?: Requester
@@ -33,6 +34,8 @@ export interface Ending {
   readonly reasonErased?: true
   /** `ambiguous` if the command is only the probable cause. */
   readonly attribution?: 'unique' | 'ambiguous'
+  /** Present if the destroy callback came from an imported file. An import is only as trustworthy as its file. */
+  readonly imported?: true
 }
 
 export interface FoundEnding {
@@ -60,10 +63,10 @@ export const findEndings = (
     const ends = factsByLife.get(span.life)!.filter(({ summary }) => summary.type === 'RoomDestroyed')
     const callback = ends.find(({ summary }) => summary.source === 'callback')?.fact
     if (callback) {
-      return describeReportedEnd(callback, span, destroys)
+      const ending = describeReportedEnd(callback, span, destroys)
+      return { ending: isImported(callback) ? { ...ending, imported: true } : ending, fact: callback }
     }
-    const candidates = destroys.filter((destroy) => mayHaveEndedUnreported(destroy) && isDuringLife(destroy, spans, index, operations))
-    const command = candidates.findLast(({ vendor }) => vendor?.errorCode === 0) ?? candidates[0]
+    const command = findUnreportedDestroy(destroys, spans, index, operations)
     return {
       ending: command ? toCommandEnding(command, unknownActor, 'ambiguous') : { kind: 'unknown', actor: unknownActor },
       fact: ends[0]?.fact,
@@ -80,7 +83,7 @@ export const endAtAcceptedDestroy = (span: Span, operations: readonly Operation[
   const destroy = operations.find(
     (operation) =>
       operation.kind === 'destroy-room' &&
-      operation.vendor?.errorCode === 0 &&
+      hasOk(operation) &&
       mayHaveEndedUnreported(operation) &&
       precedesRequest(fact, operation, operations),
   )
@@ -90,47 +93,18 @@ export const endAtAcceptedDestroy = (span: Span, operations: readonly Operation[
   return { ...span, end: { untilWithin: { after: at, by: maxTimestamp(at, toVendorTime(destroy, destroy.answeredAt)) } } }
 }
 
-/** True if the life had begun when the operation was requested, or if that operation's OK has revealed the life. */
-export const hadBegun = (span: Span | undefined, operation: Operation, operations: readonly Operation[]): boolean => {
-  if (!span) {
-    return false
-  }
-  const { fact, at } = span.placed[0]!
-  const wasUnknownBefore = span.life === 1 && fact.type !== 'RoomCreated'
-  return (
-    wasUnknownBefore ||
-    precedesRequest(fact, operation, operations) ||
-    (isOkFinding(fact.metadata) && at <= getVendorRequestTime(operation))
-  )
-}
+export const findLastOwner = ({ placed }: Span): string | undefined =>
+  placed.findLast(({ fact, summary }) => summary.to !== undefined && !mayNameInternalId(fact))?.summary.to
 
-/** True if the operation was requested after the life at `index` had begun, and before the next one began. */
-export const isDuringLife = (operation: Operation, spans: readonly Span[], index: number, operations: readonly Operation[]): boolean =>
-  hadBegun(spans[index], operation, operations) && !hadBegun(spans[index + 1], operation, operations)
-
-const mayHaveEndedUnreported = ({ status, confirmation, hasCallback }: Operation): boolean =>
-  (status === 'accepted' || confirmation?.source === 'reconciliation') && !hasCallback
-
-const describeReportedEnd = (callback: RecordedFact, { placed }: Span, destroys: readonly Operation[]): FoundEnding => {
+const describeReportedEnd = (callback: RecordedFact, span: Span, destroys: readonly Operation[]): Ending => {
   const { actor, operationId, attribution = 'unique' } = callback.metadata
   const command = destroys.find((destroy) => destroy.operationId === operationId)
-  if (operationId !== undefined && command?.status !== 'rejected') {
-    // An export can have the callback without its request.
-    const ending = command ? toCommandEnding(command, actor, attribution) : ({ kind: 'command', actor, operationId, attribution } as const)
-    return { ending, fact: callback }
+  const kind = getFactInitiator(callback, findLastOwner(span), command?.status === 'rejected')!
+  if (kind !== 'command') {
+    return { kind, actor }
   }
-  const owner = getReportedOwners(callback).to ?? placed.findLast(({ summary }) => summary.to !== undefined)?.summary.to
-  return { ending: { kind: classifyActor(callback, owner), actor }, fact: callback }
-}
-
-const classifyActor = ({ data, metadata: { actor } }: RecordedFact, owner: string | undefined): EndingKind => {
-  if (('cause' in data && data.cause === idleTimeoutCause) || (actor.kind === 'system' && actor.id !== unknownActor.id)) {
-    return 'system'
-  }
-  if (actor.kind === 'system' || (actor.kind === 'account' && owner === undefined)) {
-    return 'unknown'
-  }
-  return actor.id === owner ? 'owner' : 'other'
+  // An export can have the callback without its request.
+  return command ? toCommandEnding(command, actor, attribution) : { kind, actor, operationId, attribution }
 }
 
 const toCommandEnding = (

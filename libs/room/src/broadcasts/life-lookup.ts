@@ -4,7 +4,8 @@ import { earlySeatToleranceMs } from '../on-air/periods.js'
 import { getOperationId, isRequestOrOutcome } from '../attribution/operation.js'
 import { extractReviews } from '../events/reviews.js'
 import { foldRoom } from '../state/fold.js'
-import { addMilliseconds, buildRoomTimeline, summarizeFact } from '../time/timeline.js'
+import { buildRoomTimeline, summarizeFact } from '../time/timeline.js'
+import { addMilliseconds } from '../time/timestamps.js'
 import { getVendorRequestTime } from '../time/vendor-time.js'
 
 /** Tells which broadcast (life) of a room an event belongs to. */

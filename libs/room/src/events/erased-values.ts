@@ -60,7 +60,9 @@ export const noCallbackTime = ''
 /** Returns the times under which a duplicate can find an erased callback, or an empty list for any other event. */
 export const listErasedCallbackTimes = ({ data, metadata, foreign }: StoredEvent): readonly string[] => {
   const { erasure, source, claimedAt, occurredAt, callback } = (foreign === undefined ? metadata : {}) as RoomEventMetadata
-  if (erasure === undefined || source !== 'callback') {
+  // An import records the lines of an erased account without their bodies.
+  const isErased = erasure !== undefined || ('roomId' in data && callback?.receivedFrom === 'import' && callback.body === '')
+  if (!isErased || source !== 'callback') {
     return []
   }
   if ('roomId' in data) {

@@ -1,5 +1,6 @@
 /** Builds a room's change history from the entries of the `room-history` projection. */
-import { getFactAttribution } from '../attribution/certainty.js'
+import { getFactAttribution, isUnprovenOk } from '../attribution/certainty.js'
+import { isSameValue } from '../events/compare-values.js'
 import type { RecordedFact } from '../events/events.js'
 import { matchesKnownAtFilter, type PointInTimeFilter } from '../state/as-of.js'
 import {
@@ -46,7 +47,7 @@ export interface FieldChange {
 }
 
 /** An entry in a room's history. Its fields, such as the previous values, are computed using all of the room's known events. */
-export interface HistoryEntry extends Omit<HistoryProjectionEntry, 'from' | 'to' | 'exists' | 'values'> {
+export interface HistoryEntry extends Omit<HistoryProjectionEntry, 'from' | 'to' | 'exists' | 'values' | 'window' | 'roomCreatedAt'> {
   /**
    * The number of the room's life (creation to destruction) that the event belongs to. It is 0 for a reconciliation check of a room that
    * never existed.
@@ -59,6 +60,8 @@ export interface HistoryEntry extends Omit<HistoryProjectionEntry, 'from' | 'to'
   readonly late: boolean
   /** Whether the room had already been destroyed, in which case the event had no effect. */
   readonly afterDestroy: boolean
+  /** Present if only the vendor's OK showed these values, and the command was probably not applied. No later `before` has them. */
+  readonly possible?: true
 }
 
 /**
@@ -129,7 +132,7 @@ export const readHistory = (
   const valuesByLife = new Map<number, Map<string, HistoryValue>>(context && [[context.lifecycle.life, new Map(context.values)]])
   return placed
     .map(({ fact, at, life, afterDestroy }, index) => {
-      const { from: _from, to: _to, exists: _exists, values, omitted, ...entry } = fact
+      const { from: _from, to: _to, exists: _exists, window: _window, roomCreatedAt: _roomCreatedAt, values, omitted, ...entry } = fact
       const { isLate, outdatedFields } = lateness[index]!
       // A late change is not applied if a newer value of the same field was recorded before it.
       const isApplied = (field: string): boolean => !afterDestroy && !outdatedFields.has(field)
@@ -142,7 +145,8 @@ export const readHistory = (
         currentValues,
         isApplied,
       )
-      if (!afterDestroy) {
+      const isPossible = isOnlyPossible(fact, values, currentValues)
+      if (!afterDestroy && !isPossible) {
         for (const [field, value] of values) {
           currentValues.set(field, value)
         }
@@ -152,12 +156,17 @@ export const readHistory = (
         entry,
         { occurredAt: at, life, changes, omitted, late: isLate, afterDestroy },
         erasedFields.length > 0 ? { erasedFields } : undefined,
+        isPossible ? { possible: true as const } : undefined,
         fact.attribution && { attribution: getFactAttribution(fact, listClaimedFields(fact, changes)) },
       )
     })
     .filter(({ occurredAt }) => asOf.at === undefined || occurredAt <= asOf.at)
     .toSorted((a, b) => a.revision - b.revision)
 }
+
+/** True for an OK finding that contradicts a known value without claiming a change. */
+export const isOnlyPossible = (fact: FactSummary, values: readonly FieldValue[], known: ReadonlyMap<string, HistoryValue>): boolean =>
+  isUnprovenOk(fact) && values.some(([field, value]) => !isSameValue(known.get(field) ?? value, value))
 
 /** Returns the fields that a fact says were changed. A `RoomObserved` also repeats values, and adds those that were unknown. */
 const listClaimedFields = ({ type, values }: HistoryProjectionEntry, changes: readonly FieldChange[]): readonly string[] => {

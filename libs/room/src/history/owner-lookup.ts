@@ -5,7 +5,7 @@ import { isWithinBounds, matchesKnownAtFilter, type PointInTimeFilter } from '..
 import { groupByRoomLife } from '../state/life-spans.js'
 import type { TimeBounds } from '../state/room-state.js'
 import type { TimeInterval } from '../state/value-periods.js'
-import { isDestroyEventFromReconciliation } from '../time/estimated-times.js'
+import { isDestroyEventFromReconciliation } from '../time/dated-fact.js'
 import { buildRoomTimeline, summarizeFact, type LifecycleState, type RoomTimelineEntry } from '../time/timeline.js'
 
 /** What is known about a room's owner at a given time. `evidence` lists the IDs of the events that support the result. */

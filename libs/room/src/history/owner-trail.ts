@@ -1,10 +1,11 @@
 /** Builds the owner trail, which is the chronological list of a room's owners, from the entries of the `owner-trail` projection. */
-import { getFactAttribution } from '../attribution/certainty.js'
+import { getFactAttribution, isUnprovenOk } from '../attribution/certainty.js'
+import { getInitiator, getRejectedIds, type Initiator } from '../attribution/initiator.js'
 import { isImported, unknownActor, type RecordedFact, type Requester } from '../events/events.js'
 import { isWithinBounds, matchesKnownAtFilter, matchesOccurredAtFilter, type PointInTimeFilter } from '../state/as-of.js'
 import { getInitialLifecycle } from '../state/emptied-lives.js'
 import { groupByRoomLife, type RoomLifeSpan } from '../state/life-spans.js'
-import type { RoomState, TimeBounds } from '../state/room-state.js'
+import type { RoomFacts, RoomState, TimeBounds } from '../state/room-state.js'
 import { getOwnerPeriodsInLife, isAfterUnreportedChange, type FieldValuePeriod, type TimeInterval } from '../state/value-periods.js'
 import {
   buildRoomTimeline,
@@ -45,12 +46,22 @@ export const toOwnerTrailEntry = (fact: RecordedFact): OwnerTrailEntry => {
  * A period in which an account owned the room. `since` is `null` if the exact start is unknown. `until` is `null` if the period is ongoing
  * or its exact end is unknown.
  */
-export interface OwnerTrailItem extends TimeInterval, Omit<RoomProjectionEntry, 'type' | 'occurredAt' | 'exists' | 'from' | 'to'> {
+export interface OwnerTrailItem
+  extends TimeInterval, Omit<RoomProjectionEntry, 'type' | 'occurredAt' | 'exists' | 'from' | 'to' | 'window' | 'roomCreatedAt'> {
   readonly life: number
   readonly from: string | null
   readonly to: string
   readonly requestedBy?: Requester
   readonly reason?: string
+  /**
+   * Who changed the owner. The first owner of a broadcast has none.
+   * - `owner`: the previous owner.
+   * - `command`: a command through this service, also if its callback was lost.
+   * - `other`: another account, such as another program's admin account.
+   * - `system`: the vendor.
+   * - `unknown`: the change was not reported, or its callback names nobody.
+   */
+  readonly initiator?: Initiator
   /**
    * How this entry relates to the previous entry.
    * - `gap`: an owner change is missing. Either the vendor reported an unexpected previous owner, or a reconciliation check discovered this
@@ -64,10 +75,12 @@ export interface OwnerTrailItem extends TimeInterval, Omit<RoomProjectionEntry, 
    * change before its callback arrived.
    */
   readonly late: boolean
+  /** Present if only the vendor's OK showed this owner, and the command was probably not applied. */
+  readonly possible?: true
 }
 
 /** A period in which an account owned a room, taken from the room's owner trail. */
-export interface Ownership extends TimeInterval, Pick<OwnerTrailItem, 'life' | 'timeSource' | 'eventId' | 'link'> {
+export interface Ownership extends TimeInterval, Pick<OwnerTrailItem, 'life' | 'timeSource' | 'eventId' | 'link' | 'possible'> {
   readonly roomId: string
 }
 export type AccountOwnership = Ownership & { readonly account: string }
@@ -109,29 +122,36 @@ export const buildTrailItems = (lives: readonly RoomLifeSpan<OwnerTrailEntry>[],
     const spans = getOwnerPeriodsInLife(life)
     const occurred = life.placed.filter((placed) => matchesOccurredAtFilter(placed.at, { at }))
     const lateChanges = findLateChanges(occurred, new Set(spans.map(({ reportedBy }) => reportedBy)))
-    return spans.map((span) => toTrailItem(life.life, span, lateChanges.has(span.reportedBy)))
+    return spans.map((span, index) => toTrailItem(life.life, span, lateChanges.has(span.reportedBy), index > 0))
   })
 
 /** Returns the owner trail as of time `at`. Periods that began later are dropped, and a period that was ongoing at that time has no end. */
 export const getOwnerTrailAsOf = (items: readonly OwnerTrailItem[], at: string | undefined): readonly OwnerTrailItem[] =>
   at === undefined ? items : items.filter((item) => hasBegun(item, at) !== 'no').map((item) => reopenIfNotEnded(item, at))
 
-/** Returns the owner trail of a room's state. If the state is compacted, the trail is complete only from the end of its snapshot. */
+/** Returns the owner trail of a room's state. */
 export const getOwnerTrailItems = (
-  { facts, snapshot, emptied }: Pick<RoomState, 'facts' | 'snapshot' | 'emptied'>,
+  room: RoomFacts & Partial<Pick<RoomState, 'operations'>>,
   asOf: PointInTimeFilter = {},
-): readonly OwnerTrailItem[] => readOwnerTrail(facts.map(toOwnerTrailEntry), asOf, getInitialLifecycle({ snapshot, emptied })).items
+): readonly OwnerTrailItem[] => {
+  const rejectedIds = getRejectedIds(room.operations ?? [])
+  const { items } = readOwnerTrail(room.facts.map(toOwnerTrailEntry), asOf, getInitialLifecycle(room))
+  return items.map((item) => (rejectedIds.has(item.operationId) ? withRejectedCommand(item) : item))
+}
+
+/** Returns an item whose command was rejected. Its callback has then reported someone else's change. */
+export const withRejectedCommand = <Item extends Omit<OwnerTrailItem, 'revision'>>(item: Item): Item =>
+  item.initiator && item.source === 'callback'
+    ? { ...item, initiator: getInitiator(item, item.from, true), operationId: undefined, attribution: undefined }
+    : item
 
 /** Returns one ownership period for each item in a room's owner trail. */
-export const getRoomOwnerships = (
-  roomId: string,
-  state: Pick<RoomState, 'facts' | 'snapshot' | 'emptied'>,
-  asOf: PointInTimeFilter = {},
-): readonly AccountOwnership[] => getOwnerTrailItems(state, asOf).map((item) => toAccountOwnership(roomId, item))
+export const getRoomOwnerships = (roomId: string, state: RoomFacts, asOf: PointInTimeFilter = {}): readonly AccountOwnership[] =>
+  getOwnerTrailItems(state, asOf).map((item) => toAccountOwnership(roomId, item))
 
 export const toAccountOwnership = (roomId: string, item: OwnerTrailItem): AccountOwnership => {
-  const { to: account, life, since, sinceWithin, until, untilWithin, timeSource, eventId, link } = item
-  return { account, roomId, life, since, sinceWithin, until, untilWithin, timeSource, eventId, link }
+  const { to: account, life, since, sinceWithin, until, untilWithin, timeSource, eventId, link, possible } = item
+  return { account, roomId, life, since, sinceWithin, until, untilWithin, timeSource, eventId, link, ...(possible && { possible }) }
 }
 
 /**
@@ -157,7 +177,7 @@ const findLateChanges = <T extends OwnerTrailEntry>(
   return late
 }
 
-const toTrailItem = (life: number, span: FieldValuePeriod<string, OwnerTrailEntry>, isLate: boolean): OwnerTrailItem => {
+const toTrailItem = (life: number, span: FieldValuePeriod<string, OwnerTrailEntry>, isLate: boolean, isChange: boolean): OwnerTrailItem => {
   const { value: to, from, since, sinceWithin, until, untilWithin, link, reportedBy } = span
   const { timeSource, occurredAfter, claimedAt, source, imported, eventId, recordedAt, clockOffsetMs, revision } = reportedBy.fact
   const isInferred = link === 'inferred'
@@ -185,6 +205,8 @@ const toTrailItem = (life: number, span: FieldValuePeriod<string, OwnerTrailEntr
     revision,
     link,
     late: !isInferred && isLate,
+    ...(isChange && { initiator: getInitiator({ actor, source, operationId }, from) }),
+    ...(isChange && isUnprovenOk(reportedBy.summary) && { possible: true }),
   }
 }
 

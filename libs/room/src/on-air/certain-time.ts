@@ -50,3 +50,14 @@ export const sumOnAirTime = (periods: readonly OnAirPeriod[] | undefined, now: n
     .toSorted((a, b) => b.seconds - a.seconds)
   return { onAir, onAirSeconds: toSeconds(intervals) }
 }
+
+/** Returns how many seconds these accounts are known to have been on air within a range. Each account's time counts. */
+export const sumOnAirTimeOf = (periods: readonly OnAirPeriod[], accounts: readonly string[], range: Interval, now: number): number => {
+  const intervals = periods
+    .filter(({ account }) => accounts.includes(account))
+    .map(getKnownOnAirInterval)
+    .map(({ account, from, to }) => ({ account, from: Math.max(from, range.from), to: Math.min(to ?? now, range.to) }))
+    .filter(({ from, to }) => from < to)
+  const intervalsByAccount = Map.groupBy(intervals, ({ account }) => account)
+  return [...intervalsByAccount.values()].reduce((sum, ownIntervals) => sum + getTotalCoveredMs(ownIntervals), 0) / 1000
+}

@@ -1,6 +1,6 @@
 /** Determines who was on air during a broadcast. An account is on air while it occupies a seat and has not been reported as offline. */
 import type { TimeBounds } from '../state/room-state.js'
-import { addMilliseconds, maxTimestamp } from '../time/timeline.js'
+import { addMilliseconds, maxTimestamp } from '../time/timestamps.js'
 import { copyEntries } from './copy-entries.js'
 import { isLostHeartbeat, sortOnAirEvents, type OnAirEvent, type Seat } from './events.js'
 import { DoubtTracker, type ActionLookup, type OnAirWarning } from './warnings.js'

@@ -4,7 +4,7 @@ import { getLatestReadTime, type ReadTimes } from '../decisions/room-read.js'
 import { matchesErasedText } from '../events/erased-values.js'
 import type { OnAirEvent, Seat } from './events.js'
 import { getOccupiedSeats, type RoomLifeBounds } from './periods.js'
-import { maxTimestamp } from '../time/timeline.js'
+import { maxTimestamp } from '../time/timestamps.js'
 
 export interface SeatObservation extends ReadTimes {
   /** The room's complete seat list. Any seat that is missing from the list is free or no longer exists. */

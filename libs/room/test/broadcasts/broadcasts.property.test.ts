@@ -13,7 +13,7 @@ describe('buildBroadcasts', () => {
       fc.property(arbitraryLedgers, (ledgerFacts) => {
         const facts = ledgerFacts.map(withStatistics)
         const rows = buildBroadcasts('r', foldRoom([...facts, ...facts.filter((_, index) => index % 3 === 0)])).map(
-          ({ roomId: _id, statisticsSource: _source, recordedAt: _at, category: _category, ending, ...row }) => ({
+          ({ roomId: _id, statisticsSource: _source, recordedAt: _at, category: _category, isTakedown: _isTakedown, ending, ...row }) => ({
             ...row,
             hasEnding: ending !== null,
           }),

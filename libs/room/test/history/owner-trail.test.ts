@@ -87,6 +87,7 @@ describe("a room's owner trail", () => {
         life: 1,
         from: 'anna',
         to: 'ben',
+        initiator: 'command',
         since: at(10),
         until: null,
         timeSource: 'eventTime',

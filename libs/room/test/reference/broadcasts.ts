@@ -1,5 +1,5 @@
 import type { RecordedFact, Statistics } from '../../src/index.js'
-import { getLowerBound, buildSteps } from './lives.js'
+import { findCallbacksAfterEnd, getEffectiveTime, getLowerBound, buildSteps } from './lives.js'
 import { buildTrailItems, type ReferenceBounds } from './owners.js'
 
 export interface ReferenceBroadcast {
@@ -25,6 +25,14 @@ export const referenceBroadcasts = (facts: readonly RecordedFact[]): ReferenceBr
   const steps = buildSteps(facts)
   const items = buildTrailItems(steps)
   const lives = [...new Set(steps.map(({ life }) => life))].filter((life) => life > 0)
+  /** The broadcast's create was moved after a destroy, and its own end was not reported. Nothing later shows the room. */
+  const mayHaveOwnDestroy = (life: number): boolean => {
+    const [create, ...others] = steps.filter((step) => step.life === life && !step.isAfterDestroy && step.fact.data.exists !== false)
+    const destroy = others.find(({ fact }) => fact.type === 'RoomDestroyed')
+    const isEndUnreported = destroy ? destroy.fact.metadata.source === 'reconciliation' : lives.includes(life + 1)
+    const isMoved = create?.fact.type === 'RoomCreated' && create.time !== getEffectiveTime(create.fact)
+    return isMoved && isEndUnreported && others.every((step) => step === destroy || step.time === create.time)
+  }
   return lives.map((life): ReferenceBroadcast => {
     const lifeSteps = steps.filter(
       (step) => step.life === life && !step.isAfterDestroy && !(step.fact.type === 'RoomObserved' && !step.fact.data.exists),
@@ -38,14 +46,14 @@ export const referenceBroadcasts = (facts: readonly RecordedFact[]): ReferenceBr
       .findLast(({ fact }) => fact.type === 'RoomDestroyed' || (fact.type === 'RoomObserved' && !fact.data.exists))
     const lastStep = lifeSteps.filter((step) => step !== destroy).at(-1)
     const isEndFoundByCheck = destroy?.fact.metadata.source === 'reconciliation'
-    const isDestroyLost = !destroy && next !== undefined && lastStep!.time < next.time
+    const isDestroyLost = !destroy && next !== undefined
     const endedWithin = isEndFoundByCheck
       ? { after: lastStep ? getLowerBound(destroy, lastStep.time) : null, by: destroy.time }
       : isDestroyLost
         ? { after: lastStep!.time, by: next.time }
         : undefined
     const startedAt = hasCreateEvent ? first.time : null
-    const endedAt = endedWithin ? null : (destroy?.time ?? next?.time ?? null)
+    const endedAt = endedWithin ? null : (destroy?.time ?? null)
     const owners: ReferenceBroadcast['owners'] = []
     const addPeriod = (account: string | null, since: string | null, until: string | null, keepIfEmpty = false) => {
       if (!since || !until || since < until || keepIfEmpty) {
@@ -61,7 +69,12 @@ export const referenceBroadcasts = (facts: readonly RecordedFact[]): ReferenceBr
       const since = isOwnerAtDiscovery ? item.since : knownSince
       const unownedSince = before ? (before.until ?? before.untilWithin?.after ?? null) : startedAt
       if (!isOwnerAtDiscovery) {
-        addPeriod(null, unownedSince, since)
+        addPeriod(
+          null,
+          unownedSince,
+          since,
+          (since === startedAt || item.link === 'gap') && facts.find(({ id }) => id === item.eventId)!.metadata.source === 'reconciliation',
+        )
       }
       addPeriod(item.to, since, item.until ?? item.untilWithin?.after ?? null, item === lifeItems.at(-1) && item.untilWithin !== undefined)
     })
@@ -90,7 +103,11 @@ export const referenceBroadcasts = (facts: readonly RecordedFact[]): ReferenceBr
       owners,
       statistics: destroyWithCause?.type === 'RoomDestroyed' ? (destroyWithCause.data.statistics ?? null) : null,
       uncertain:
-        !hasCreateEvent || endedWithin !== undefined || owners.some(({ account, since: from }) => account === null || from === null),
+        !hasCreateEvent ||
+        endedWithin !== undefined ||
+        findCallbacksAfterEnd(steps, life).length > 0 ||
+        mayHaveOwnDestroy(life + 1) ||
+        owners.some(({ account, since: from }) => account === null || from === null),
     }
   })
 }
@@ -275,5 +292,6 @@ export const referenceTotals = (
     stillOpen: [...counted].filter(({ status }) => status === 'live').length,
     withOnAirWarnings: [...involved].filter(({ hasWarnings }) => hasWarnings).length,
     withGaps: [...involved].filter(({ overlapsGap }) => overlapsGap).length,
+    withSeveralOwners: [...counted].filter(({ owners }) => new Set(owners.flatMap(({ account }) => account ?? [])).size > 1).length,
   }))
 }

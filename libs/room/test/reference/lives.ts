@@ -146,7 +146,11 @@ export const getLowerBound = ({ fact: { metadata }, time }: ReferenceStep, lastR
 /** Returns the events in chronological order, each with its broadcast number. */
 export const buildSteps = (facts: readonly RecordedFact[]): ReferenceStep[] => {
   const sorted = [...new Map(facts.map((fact) => [fact.id, fact])).values()].toSorted(
-    (a, b) => getEffectiveTime(a).localeCompare(getEffectiveTime(b)) || getTypeRank(a.type) - getTypeRank(b.type) || (a.id < b.id ? -1 : 1),
+    (a, b) =>
+      getEffectiveTime(a).localeCompare(getEffectiveTime(b)) ||
+      getTypeRank(a.type) - getTypeRank(b.type) ||
+      Number(hasSecondPrecision(b)) - Number(hasSecondPrecision(a)) ||
+      (a.id < b.id ? -1 : 1),
   )
   const replacingCallbacks = sorted.map((fact, i) => findReplacingCallback(fact, sorted.slice(i + 1)))
   const queue = sorted.filter((_, i) => !replacingCallbacks[i])
@@ -214,4 +218,11 @@ export const buildSteps = (facts: readonly RecordedFact[]): ReferenceStep[] => {
     }
   }
   return steps
+}
+
+/** Returns the callbacks that the vendor dated after the end of this broadcast. They show that the room may have been open again. */
+export const findCallbacksAfterEnd = (steps: readonly ReferenceStep[], life: number): ReferenceStep[] => {
+  const end = steps.find((step) => step.life === life && step.fact.type === 'RoomDestroyed')
+  const hasEventTime = (fact: RecordedFact): boolean => fact.metadata.timeSource === 'eventTime' && hasExactTime(fact)
+  return steps.filter((step) => end && step.life === life && step.isAfterDestroy && step.time > end.time && hasEventTime(step.fact))
 }

@@ -138,8 +138,8 @@ const closeLastItem = (
   const stepBeforeDestroy = destroy && lifeSteps[lifeSteps.indexOf(destroy) - 1]
   if (destroy?.fact.metadata.source === 'reconciliation') {
     last.untilWithin = { after: stepBeforeDestroy ? getLowerBound(destroy, stepBeforeDestroy.time) : null, by: destroy.time }
-  } else if (destroy || !next || lifeSteps.at(-1)!.time === next.time) {
-    last.until = destroy?.time ?? next?.time ?? null
+  } else if (destroy || !next) {
+    last.until = destroy?.time ?? null
   }
   // The broadcast's destroy callback was lost.
   else {

@@ -1,5 +1,5 @@
 import type { RecordedFact } from '../../src/index.js'
-import { getLowerBound, getReportedOwner, buildSteps, type ReferenceStep } from './lives.js'
+import { findCallbacksAfterEnd, getLowerBound, getReportedOwner, buildSteps, type ReferenceStep } from './lives.js'
 import { buildTrailItems, type ReferenceTrailItem } from './owners.js'
 
 export interface ReferenceRoom {
@@ -53,6 +53,7 @@ export const referenceRoom = (
   const items = buildTrailItems(steps)
   const uncertainties = [
     ...findUncertainStatus(steps),
+    ...findPossibleReopening(steps, room.life),
     ...findUncertainOwner(items, steps, room),
     ...findUnnamedOwner(items, steps, room),
     ...findUncertainInfo(steps, room.life),
@@ -161,6 +162,20 @@ const findUncertainStatus = (steps: readonly ReferenceStep[]): ReferenceUncertai
       },
     ]
   })
+
+/** After a callback for a destroyed room, the status is uncertain until the room is next reported as gone, or else until that callback. If it is over 5 s after the end, the doubt lasts until the next broadcast. */
+const findPossibleReopening = (steps: readonly ReferenceStep[], life: number): ReferenceUncertainty[] => {
+  const last = findCallbacksAfterEnd(steps, life).at(-1)
+  if (!last) {
+    return []
+  }
+  const after = steps.find((step) => step.life === life && step.fact.type === 'RoomDestroyed')!.time
+  const isLongAfter = Date.parse(last.time) - Date.parse(after) > 5_000
+  const next = steps
+    .slice(steps.indexOf(last))
+    .find((step) => (step.life === life ? findLastAbsence([step]) !== null : isLongAfter && step.beginsLife))
+  return [{ field: 'status', candidates: ['destroyed', 'active'], after, by: (next ?? last).time }]
+}
 
 export const findLastAbsence = (steps: readonly ReferenceStep[]): string | null =>
   steps.findLast(({ fact }) => fact.type === 'RoomDestroyed' || (fact.type === 'RoomObserved' && !fact.data.exists))?.time ?? null

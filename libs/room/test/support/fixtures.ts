@@ -126,6 +126,7 @@ export const toHistoryEntry = (recordedFact: RecordedFact): HistoryProjectionEnt
     occurredAt,
     timeSource,
     ...(occurredAfter !== undefined && { occurredAfter }),
+    ...(recordedFact.metadata.window && { window: recordedFact.metadata.window, roomCreatedAt: recordedFact.metadata.roomCreatedAt }),
     ...(claimedAt !== undefined && { claimedAt }),
     recordedAt,
     source,

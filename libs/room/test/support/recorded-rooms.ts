@@ -16,6 +16,21 @@ const operation = fc.constantFrom(...operationIds)
 /** Generates requests and outcomes. Each operation is requested at most once. */
 const calls = fc.array(fc.tuple(operation, clients, fc.constantFrom('asked', 'accepted', 'rejected', 'not-done')), { maxLength: 6 })
 
+/** Gives most findings a window, as a check does, and some reads a `CreateTime`. */
+export const withWindow = <Event extends RoomEvent>(event: Event): Event => {
+  const { source, occurredAt } = event.metadata
+  if (source !== 'reconciliation' || event.revision % 4 === 0 || occurredAt > '2100') {
+    return event
+  }
+  const shift = (ms: number): string => new Date(Date.parse(occurredAt) + ms).toISOString()
+  const window = {
+    after: shift([-1, -700, -1_500, -5_000, -1_500][event.revision % 5]),
+    by: shift([1_500, 300, 5_000][event.revision % 3]),
+  }
+  const roomCreatedAt = event.data.exists && event.revision % 3 === 1 ? shift(-500).replace(/\d+Z/, '000Z') : undefined
+  return { ...event, metadata: { ...event.metadata, window, ...(roomCreatedAt && { roomCreatedAt }) } }
+}
+
 /** Generates a room's recorded events. Half of the rooms are recorded in event-time order, as most real rooms are. */
 export const arbitraryRecordedRooms = fc
   .record({
@@ -101,18 +116,22 @@ const withMonotonicRecordingTimes = (events: readonly RoomEvent[]): readonly Roo
 }
 
 /**
- * Timestamps a reconciliation event with its recording time. Its lower bound is after all earlier events, so no earlier callback can
- * report the same change.
+ * Timestamps a reconciliation event with its recording time. Every other one keeps its time among the callbacks, which can move it. Its
+ * lower bound is after all earlier events, so no earlier callback can report the same change.
  */
 const withCheckTimes = (event: RoomEvent, index: number, events: readonly RoomEvent[]): RoomEvent => {
-  const { source, recordedAt } = event.metadata
-  if (source !== 'reconciliation') {
+  if (event.metadata.source !== 'reconciliation') {
     return event
   }
+  const occurredAt = index % 2 === 1 && followsCallback(event, events) ? event.metadata.occurredAt : event.metadata.recordedAt
   const earlierTimes = events.slice(0, index).map(({ metadata }) => Date.parse(withPlausibleTime(metadata).occurredAt))
-  const last = Math.max(0, ...earlierTimes.filter((time) => time <= Date.parse(recordedAt)))
-  return { ...event, metadata: { ...event.metadata, occurredAt: recordedAt, occurredAfter: new Date(last + 1).toISOString() } }
+  const last = Math.max(0, ...earlierTimes.filter((time) => time <= Date.parse(occurredAt)))
+  return { ...event, metadata: { ...event.metadata, occurredAt, occurredAfter: new Date(last + 1).toISOString() } }
 }
+
+const followsCallback = ({ metadata: { occurredAt, recordedAt } }: RoomEvent, events: readonly RoomEvent[]): boolean =>
+  occurredAt <= recordedAt &&
+  events.some(({ metadata }) => metadata.source === 'callback' && withPlausibleTime(metadata).occurredAt < occurredAt)
 
 /** An outcome must follow its request, and no outcome may follow a rejection. */
 const isPossible = ({ type, data }: RoomEvent, index: number, events: readonly RoomEvent[]): boolean => {
@@ -133,5 +152,7 @@ export const arbitraryLongRooms: fc.Arbitrary<readonly RoomEvent[]> = fc
     bursts.reduce<readonly RoomEvent[]>((before, events, burstIndex) => [...before, ...shiftEvents(events, burstIndex, before.length)], []),
   )
   .map((events) =>
-    withMonotonicRecordingTimes(events.filter(isPossible).map((event, revision) => ({ ...event, revision }))).map(withCheckTimes),
+    withMonotonicRecordingTimes(events.filter(isPossible).map((event, revision) => ({ ...event, revision })))
+      .map(withCheckTimes)
+      .map(withWindow),
   )

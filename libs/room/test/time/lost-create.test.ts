@@ -8,6 +8,7 @@ import {
   initialRoomState,
   readHistory,
   compactRoom,
+  evolveCachedRoom,
   findOwnerAt,
   type RecordedFact,
 } from '../../src/index.js'
@@ -67,7 +68,7 @@ describe('a room that receives two destroy callbacks with no create callback in 
     const listKinds = (roomFacts: readonly RecordedFact[]): string[] =>
       findRoomAnomalies('r', foldRoom(roomFacts), { lateMs: minute })
         .map(({ kind }) => kind)
-        .filter((kind) => kind !== 'events-missing')
+        .filter((kind) => kind !== 'events-missing' && kind !== 'outside-action')
     expect(listKinds(facts)).toEqual(['changed-after-destroy'])
     expect(listKinds([...facts, destroyed().at(3 * hour)])).toEqual([])
   })
@@ -100,8 +101,8 @@ describe('a room that receives two destroy callbacks with no create callback in 
     const before = foldRoom([...firstLife(), ...strayFacts, ...checks])
     const secondDestroy = [destroyed().at(2 * hour + 2 * minute + 2000)]
     const compacted = compactRoom(before, { min: 3, max: 4 })
-    expect(evolveRoom(compacted, secondDestroy).life).toEqual(evolveRoom(before, secondDestroy).life)
-    expect(evolveRoom(compacted, secondDestroy).life?.info).toEqual({ roomName: 'Encore' })
+    expect(evolveCachedRoom(compacted, secondDestroy).life).toEqual(evolveRoom(before, secondDestroy).life)
+    expect(evolveCachedRoom(compacted, secondDestroy).life?.info).toEqual({ roomName: 'Encore' })
   })
 
   it("sets the broadcast's start time when the missing create callback arrives late", () => {

@@ -13,7 +13,8 @@ import {
   type TimelineSegment,
 } from './segment.js'
 import { applyUncertainty, matchesOccurredAtFilter, type RoomStateAsOf } from '../../state/as-of.js'
-import { evolveRoomLife, findLastRecordedFact } from '../../state/fold.js'
+import { evolveRoomLife } from '../../state/evolve-life.js'
+import { findLastRecordedFact } from '../../state/fold.js'
 import { groupByRoomLife } from '../../state/life-spans.js'
 import { initialRoomState } from '../../state/room-state.js'
 import { buildRoomTimeline, withPlausibleTime } from '../../time/timeline.js'

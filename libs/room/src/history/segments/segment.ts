@@ -5,7 +5,7 @@
  */
 import type { RecordedFact, RoomEvent } from '../../events/events.js'
 import { ownerFactTypes } from '../../events/fact-types.js'
-import { getReportedValues, type HistoryValue, type LowestRevisions } from '../history.js'
+import { getReportedValues, isOnlyPossible, type HistoryValue, type LowestRevisions } from '../history.js'
 import {
   buildTrailItems,
   findUncertainOwnershipPeriods,
@@ -14,18 +14,14 @@ import {
   type UncertainOwnershipPeriod,
 } from '../owner-trail.js'
 import { findUncertainPeriods, type UncertainPeriod } from '../../state/as-of.js'
-import { evolveRoomLife, findLastRecordedFact } from '../../state/fold.js'
+import { evolveRoomLife } from '../../state/evolve-life.js'
+import { findLastRecordedFact } from '../../state/fold.js'
 import { groupByRoomLife } from '../../state/life-spans.js'
 import type { Life, RoomState } from '../../state/room-state.js'
 import { getOwnerPeriodsInLife, type TimeInterval } from '../../state/value-periods.js'
-import {
-  buildRoomTimeline,
-  getReportedInfo,
-  maxTimestamp,
-  summarizeFact,
-  type LifecycleState,
-  type RoomTimelineEntry,
-} from '../../time/timeline.js'
+import { buildRoomTimeline, getReportedInfo, summarizeFact, type LifecycleState, type RoomTimelineEntry } from '../../time/timeline.js'
+import { maxTimestamp } from '../../time/timestamps.js'
+import { mayBeMoved } from '../../time/windows.js'
 
 export type TimelineFact = RoomTimelineEntry<RecordedFact>
 
@@ -68,6 +64,8 @@ export interface TimelineSegment {
   /** When the first fact occurred, or undefined if the segment has no facts. */
   readonly firstFactAt: string | undefined
   readonly firstFactType: RecordedFact['type'] | undefined
+  /** Whether the segment has a fact without an exact time, which a fact in a later segment can still affect. */
+  readonly hasMovableFacts: boolean
   /** Whether an ownership period begins in the segment. */
   readonly hasOwnerships: boolean
   /** The periods in which a field's value is unknown. Each period ends in this segment, but may begin in an earlier segment. */
@@ -133,6 +131,7 @@ export const createSegment = (snapshot: SegmentSnapshot, placed: readonly Timeli
     lastFactRecordedAt: placed.map(({ fact }) => fact.metadata.recordedAt).reduce(maxTimestamp, ''),
     firstFactAt: placed[0]?.at,
     firstFactType: placed[0]?.fact.type,
+    hasMovableFacts: placed.some(({ summary }) => mayBeMoved(summary)),
     hasOwnerships: ownerships.length > 0,
     // Discard periods that end before this segment. They are unreliable, because the snapshot contains only a few of the earlier facts.
     uncertainPeriods: findUncertainPeriods(groupByRoomLife(timeline)).filter(({ by }) => by >= start),
@@ -143,13 +142,17 @@ export const createSegment = (snapshot: SegmentSnapshot, placed: readonly Timeli
   }
 }
 
-/** A fact that names no owner matters only at the edge of a broadcast, where it can be the bound of an unreported start or end. */
+/**
+ * A fact that names no owner matters only at the edge of a broadcast, where it can be the bound of an unreported start or end, and if it
+ * takes part in placing the findings.
+ */
 const findOwnerRevisions = (placed: readonly TimelineFact[]): readonly number[] =>
   placed
-    .filter(({ fact, beginsLife, afterDestroy }, index) => {
-      const nextType = placed[index + 1]?.fact.type
-      const mayPrecedeEnd = nextType !== undefined && nextType !== 'OwnerChanged' && ownerFactTypes.has(nextType)
-      return ownerFactTypes.has(fact.type) || beginsLife || afterDestroy || mayPrecedeEnd
+    .filter(({ fact, summary, beginsLife, afterDestroy }, index) => {
+      const next = placed[index + 1]?.summary
+      const mayPrecedeEnd = next !== undefined && next.type !== 'OwnerChanged' && ownerFactTypes.has(next.type)
+      const placesFindings = mayBeMoved(summary) || (next !== undefined && mayBeMoved(next))
+      return ownerFactTypes.has(fact.type) || beginsLife || afterDestroy || mayPrecedeEnd || placesFindings
     })
     .map(({ fact }) => fact.revision)
     .toSorted((a, b) => a - b)
@@ -190,12 +193,15 @@ export const createNextSnapshot = (previous: SegmentSnapshot, placed: readonly T
   const lifeFacts = placed.filter((entry) => entry.life === life.life)
   const isSameLife = life.life === previous.life?.life
   const values = new Map(isSameLife ? previous.values : [])
-  for (const [field, value] of lifeFacts.flatMap(({ fact }) => getReportedValues(fact))) {
-    // Drop deleted metadata keys to keep later snapshots small. The history treats a deleted key the same as a key that was never set.
-    if (value === null) {
-      values.delete(field)
-    } else {
-      values.set(field, value)
+  for (const { fact, summary } of lifeFacts) {
+    const reported = getReportedValues(fact)
+    for (const [field, value] of isOnlyPossible(summary, reported, values) ? [] : reported) {
+      // Drop deleted metadata keys to keep later snapshots small. The history treats a deleted key the same as a key that was never set.
+      if (value === null) {
+        values.delete(field)
+      } else {
+        values.set(field, value)
+      }
     }
   }
   return {

@@ -3,8 +3,12 @@ import { describe, expect, it } from 'vitest'
 import {
   findRoomAnomalies,
   buildBroadcasts,
-  evolveRoom,
+  evolveCachedRoom,
+  buildRecentBroadcasts,
+  computeCachedRoomFlags,
   computeRoomFlags,
+  findRecentAnomalies,
+  findRecentLifeBounds,
   foldRoom,
   initialRoomState,
   needsReconciliation,
@@ -15,28 +19,32 @@ import {
   toRoomView,
   type RoomEvent,
   type RoomState,
-} from '../src/index.js'
-import { created, fact, ownerChanged, requested, updated } from './support/fixtures.js'
-import { arbitraryLongRooms } from './support/recorded-rooms.js'
-import { scaleCaseCount } from '../../../test/support/runner/random-cases.js'
+} from '../../src/index.js'
+import { created, fact, ownerChanged, requested, updated } from '../support/fixtures.js'
+import { arbitraryLongRooms } from '../support/recorded-rooms.js'
+import { scaleCaseCount } from '../../../../test/support/runner/random-cases.js'
 
 const limits = { min: 1, max: 2 }
 
 /** Returns the rows that the room index would store for a room, by key. */
-const getIndexRows = (state: RoomState): ReadonlyMap<string, string> =>
+const getIndexRows = (
+  state: RoomState,
+  toBroadcasts = buildRecentBroadcasts,
+  toAnomalies = findRecentAnomalies,
+): ReadonlyMap<string, string> =>
   new Map(
     [
       ...getRoomOwnerships('r', state).map((row) => [`ownership ${row.account} ${row.since} ${row.eventId}`, row]),
-      ...buildBroadcasts('r', state).map((row) => [`broadcast ${row.life}`, row]),
+      ...toBroadcasts('r', state).map((row) => [`broadcast ${row.life}`, row]),
       ...findUnreportedChanges(state).map((row) => [`unreported ${row.eventId}`, row]),
-      ...findRoomAnomalies('r', state, { lateMs: 60_000 }).map((row) => [`anomaly ${row.kind} ${row.eventIds.at(-1)}`, row]),
+      ...toAnomalies('r', state, { lateMs: 60_000 }).map((row) => [`anomaly ${row.kind} ${row.eventIds.at(-1)}`, row]),
     ].map(([key, row]) => [key as string, JSON.stringify(row)]),
   )
 
 /** Applies events, falling back to the full history if necessary. Returns the state before and after the events. */
 const applyEvents = (state: RoomState, events: readonly RoomEvent[], from: number, to: number): readonly [RoomState, RoomState] => {
   try {
-    return [state, evolveRoom(state, events.slice(from, to))]
+    return [state, evolveCachedRoom(state, events.slice(from, to))]
   } catch (error) {
     if (!(error instanceof FullHistoryRequiredError)) {
       throw error
@@ -74,11 +82,12 @@ describe('compactRoom', () => {
             expect(toRoomView('r', state)).toEqual(toRoomView('r', fullState))
             // These must match exactly: any difference is treated as corruption, and each broadcast is written to the index unchanged.
             expect(state.life).toEqual(fullState.life)
-            expect(buildBroadcasts('r', fullState)).toEqual(expect.arrayContaining([...buildBroadcasts('r', state)]))
+            expect(buildBroadcasts('r', fullState)).toEqual(expect.arrayContaining([...buildRecentBroadcasts('r', state)]))
+            expect(findRecentLifeBounds(state, state.life?.life)).toEqual(findRecentLifeBounds(fullState, state.life?.life))
             expect(needsReconciliation(state)).toBe(needsReconciliation(fullState))
-            expect(computeRoomFlags(state)).toEqual(computeRoomFlags(fullState))
+            expect(computeCachedRoomFlags(state)).toEqual(computeRoomFlags(fullState))
           }
-          expect([...rows].toSorted()).toEqual([...getIndexRows(fullState)].toSorted())
+          expect([...rows].toSorted()).toEqual([...getIndexRows(fullState, buildBroadcasts, findRoomAnomalies)].toSorted())
         }
       }),
       { numRuns: scaleCaseCount(300) },
@@ -91,11 +100,11 @@ describe('compactRoom', () => {
       created('anna', { category: [1] }).at(0),
       requested('RoomUpdateRequested', 'edit', { roomName: 'New', category: [] }, 1_000),
       updated({ roomName: 'New' }).at(1_100, { operationId: 'edit' }),
-      ...[2, 3, 4, 5].map((second) => updated({ activityStatus: second }).at(second * 1_000)),
+      ...[2, 3, 4, 5].map((second) => updated({ roomName: `Title ${second}` }).at(second * 1_000)),
     ].map((event, revision) => ({ ...event, revision }))
     const finding = updated({ category: [] }).at(20_000, { source: 'reconciliation', operationId: 'edit' }, { revision: events.length })
 
-    const room = evolveRoom(compactRoom(foldRoom(events), limits), [finding])
+    const room = evolveCachedRoom(compactRoom(foldRoom(events), limits), [finding])
 
     expect(room.facts.map(({ id }) => id)).not.toContain(events[2].id)
     expect(findUnreportedChanges(room)).toEqual([])
@@ -119,7 +128,7 @@ describe('compactRoom', () => {
     expect(compactRoom(room, limits).snapshot).toBeUndefined()
     const owners = ['ben', 'emil', 'fred', 'gina', 'hugo', 'ida', 'jon']
     const laterChanges = owners.slice(1).map((to, n) => ownerChanged(owners[n], to).at(3_000 + n * 1_000))
-    const resolvedRoom = evolveRoom(room, numberFrom(4, laterChanges))
+    const resolvedRoom = evolveCachedRoom(room, numberFrom(4, laterChanges))
     expect(compactRoom(resolvedRoom, limits).snapshot).toBeDefined()
   })
 })

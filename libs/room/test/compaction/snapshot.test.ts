@@ -1,14 +1,19 @@
-import { expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import {
   buildBroadcasts,
+  buildRecentBroadcasts,
   compactRoom,
+  decideOnCachedRoom,
+  decideVendorEvent,
   estimateRoomBytes,
-  evolveRoom,
+  evolveCachedRoom,
   findReversedFields,
   foldRoom,
   FullHistoryRequiredError,
-} from '../src/index.js'
-import { accepted, at, created, destroyed, metadataSet, observed, ownerChanged, recorded, requested, updated } from './support/fixtures.js'
+  needsFullHistory,
+  restoreRemovedFacts,
+} from '../../src/index.js'
+import { accepted, at, created, destroyed, metadataSet, observed, ownerChanged, recorded, requested, updated } from '../support/fixtures.js'
 
 const scoreEvent = (revision: number, ms = revision * 100) => metadataSet({ score: String(revision) }).at(ms, {}, { revision })
 const largeEvent = (revision: number, ms: number) => metadataSet({ value: String(revision).padEnd(16_000, '.') }).at(ms, {}, { revision })
@@ -17,11 +22,11 @@ const buildCompactedRoom = (length: number) => compactRoom(foldRoom(Array.from({
 it("applies a slightly late event to a busy room without loading the room's full history", () => {
   const room = buildCompactedRoom(1_200)
   expect(room.facts.length).toBeLessThan(100)
-  expect(evolveRoom(room, [scoreEvent(1_200, 115_550)]).life?.metadata).toEqual({ score: '1199' })
+  expect(evolveCachedRoom(room, [scoreEvent(1_200, 115_550)]).life?.metadata).toEqual({ score: '1199' })
 })
 
 it('requires the full history to apply a late event to a room with few events', () => {
-  expect(() => evolveRoom(buildCompactedRoom(200), [scoreEvent(200, 15_550)])).toThrow(FullHistoryRequiredError)
+  expect(() => evolveCachedRoom(buildCompactedRoom(200), [scoreEvent(200, 15_550)])).toThrow(FullHistoryRequiredError)
 })
 
 it('counts two bytes for each character of a value that is not Latin-1', () => {
@@ -33,7 +38,7 @@ it('keeps few updates of large metadata in memory, and counts their bytes', () =
   const updates = Array.from({ length: 60 }, (_, revision) => largeEvent(revision, revision * 5_000))
   const fullRoom = foldRoom(updates)
 
-  const room = updates.reduce((state, update) => compactRoom(evolveRoom(state, [update])), foldRoom([]))
+  const room = updates.reduce((state, update) => compactRoom(evolveCachedRoom(state, [update])), foldRoom([]))
 
   expect(room.life).toEqual(fullRoom.life)
   expect(room.facts.length).toBeLessThan(9)
@@ -45,7 +50,7 @@ it('applies a slightly late event to a busy room with large metadata without loa
   const room = compactRoom(foldRoom(Array.from({ length: 1_200 }, (_, revision) => largeEvent(revision, revision * 500))))
 
   expect(room.facts.length).toBeLessThan(25)
-  expect(evolveRoom(room, [largeEvent(1_200, 596_400)]).life).toEqual(room.life)
+  expect(evolveCachedRoom(room, [largeEvent(1_200, 596_400)]).life).toEqual(room.life)
 })
 
 it('keeps a recent change that large metadata follows, so that a read that lags cannot reverse it', () => {
@@ -61,6 +66,80 @@ it('keeps a recent change that large metadata follows, so that a read that lags 
   expect(findReversedFields(room, read, 10_000)).toEqual(['roomName'])
 })
 
+it.each([
+  ['old 79', ['roomName']],
+  ['never reported', []],
+])('finds the same reversed fields in a compacted room for a read of the title "%s"', (roomName, expected) => {
+  const room = foldRoom([
+    created('anna').at(0, {}, { revision: 0 }),
+    ...Array.from({ length: 79 }, (_, index) =>
+      updated({ roomName: `old ${index + 1}` }).at(1_000 * (index + 1), {}, { revision: index + 1 }),
+    ),
+    ...Array.from({ length: 30 }, (_, index) => updated({ notice: `${index}` }).at(100_000 + 1_000 * index, {}, { revision: 80 + index })),
+    updated({ roomName: 'new' }).at(200_000, {}, { revision: 110 }),
+  ])
+  const read = { roomId: 'r', exists: true, info: { roomName }, sentAt: at(201_000), knownRevision: 110, eventId: String }
+
+  expect(compactRoom(room).snapshot).toBeDefined()
+  expect([room, compactRoom(room)].map((state) => findReversedFields(state, read, 10_000))).toEqual([expected, expected])
+})
+
+it.each([
+  ['the last titles remain', (index: number) => ({ roomName: `${index}` })],
+  ['only other changes remain', (index: number) => (index < 5 ? { roomName: `${index}` } : { notice: `new ${index}` })],
+])('finds a reversed title whose callback compaction has just removed, if %s', (_, toInfo) => {
+  const fullRoom = foldRoom([
+    created('anna').at(0, {}, { revision: 0 }),
+    ...Array.from({ length: 40 }, (__, index) => updated({ notice: `${index}` }).at(1_000 * (index + 1), {}, { revision: index + 1 })),
+    ...Array.from({ length: 24 }, (__, index) => updated(toInfo(index)).at(100_000 + 125 * index, {}, { revision: 41 + index })),
+  ])
+  const room = compactRoom(fullRoom)
+  const read = { roomId: 'r', exists: true, info: { roomName: '2' }, sentAt: at(104_000), knownRevision: 64, eventId: String }
+
+  expect(needsFullHistory(room, { read, graceMs: 10_000 })).toBe(true)
+  expect(findReversedFields(restoreRemovedFacts(room, fullRoom), read, 10_000)).toEqual(['roomName'])
+})
+
+it('compares a read with a room whose metadata changes constantly without loading its full history', () => {
+  const read = { sentAt: at(120_000), knownRevision: 1_199 }
+
+  expect(needsFullHistory(buildCompactedRoom(1_200), { read, graceMs: 10_000 })).toBe(false)
+})
+
+it('rejects an outdated revision of a changed room without loading its full history', () => {
+  expect(needsFullHistory(buildCompactedRoom(200), { revisions: [3] })).toBe(false)
+})
+
+describe('the callback after an update of the notice', () => {
+  const fullRoom = foldRoom(
+    [
+      created('anna', { coverUrl: 'old' }).at(0),
+      updated({ coverUrl: 'last' }).at(1_000),
+      destroyed().at(10_000),
+      created('anna', { roomName: 'Show' }).at(100_000),
+      ...[101, 102, 103].map((second) => metadataSet({ score: `${second}` }).at(second * 1_000)),
+      requested('RoomUpdateRequested', 'edit', { notice: 'New' }, 110_000),
+      accepted('edit', 110_100),
+    ].map((event, revision) => ({ ...event, revision })),
+  )
+  const room = compactRoom(fullRoom, { min: 1, max: 2 })
+  const decideFor = (info: object) => (state) => ({
+    events: decideVendorEvent(state, { ...updated(info).at(113_000).metadata, id: 'new', fact: updated(info), ours: true }),
+  })
+
+  it('needs the full history if only an earlier broadcast has reported one of its fields', () => {
+    expect(decideFor({ coverUrl: 'new' })(fullRoom).events[0].metadata.operationId).toBeUndefined()
+    expect(() => decideOnCachedRoom(room, {}, decideFor({ coverUrl: 'new' }))).toThrow(FullHistoryRequiredError)
+  })
+
+  it.each([
+    ['Show', 'edit'],
+    ['Other', undefined],
+  ])('is attributed without the full history if it has the title "%s"', (roomName, operationId) => {
+    expect(decideOnCachedRoom(room, {}, decideFor({ roomName })).events[0].metadata.operationId).toBe(operationId)
+  })
+})
+
 it('keeps the callback that says who ended a broadcast, between a check and a repeated destroy', () => {
   const byAccount = (id: string) => ({ actor: { kind: 'account', id } })
   const fullRoom = foldRoom([
@@ -74,7 +153,7 @@ it('keeps the callback that says who ended a broadcast, between a check and a re
   const room = compactRoom(fullRoom, { min: 1, max: 2 })
 
   expect(room.snapshot).toBeDefined()
-  expect(buildBroadcasts('r', room)[0]!.ending).toEqual({ kind: 'owner', ...byAccount('anna') })
+  expect(buildRecentBroadcasts('r', room)[0]!.ending).toEqual({ kind: 'owner', ...byAccount('anna') })
 })
 
 it('leaves an ended broadcast unchanged once an OK has proven the next one, because compaction may have removed it', () => {
@@ -101,7 +180,7 @@ it('requires the full history for the callback of a rejected command whose event
   const room = compactRoom(foldRoom(events.slice(0, -1)), { min: 1, max: 2 })
 
   expect(room.operations.map(({ status }) => status)).toEqual(['requested', 'rejected'])
-  expect(() => evolveRoom(room, events.slice(-1))).toThrow(FullHistoryRequiredError)
+  expect(() => evolveCachedRoom(room, events.slice(-1))).toThrow(FullHistoryRequiredError)
 })
 
 it("applies the vendor's response without the full history if compaction has removed only the request", () => {
@@ -115,7 +194,7 @@ it("applies the vendor's response without the full history if compaction has rem
   const room = compactRoom(foldRoom(events.slice(0, -1)), { min: 1, max: 2 })
 
   expect(room.calls).toEqual([])
-  expect(evolveRoom(room, events.slice(-1)).operations).toMatchObject([{ status: 'confirmed', vendor: { errorCode: 0 } }])
+  expect(evolveCachedRoom(room, events.slice(-1)).operations).toMatchObject([{ status: 'confirmed', vendor: { errorCode: 0 } }])
 })
 
 it('can still update a broadcast whose destroy command is resolved after the room was opened again', () => {
@@ -130,7 +209,7 @@ it('can still update a broadcast whose destroy command is resolved after the roo
   ].map((event, revision) => ({ ...event, revision }))
   const room = compactRoom(foldRoom(events.slice(0, -1)), { min: 1, max: 2 })
 
-  expect(buildBroadcasts('r', evolveRoom(room, events.slice(-1)))).toEqual(buildBroadcasts('r', foldRoom(events)))
+  expect(buildRecentBroadcasts('r', evolveCachedRoom(room, events.slice(-1)))).toEqual(buildBroadcasts('r', foldRoom(events)))
 })
 
 it.each([0, 3_000])("requires the full history for a destroy's response after its broadcast, with our clock %i ms ahead", (leadMs) => {
@@ -146,5 +225,5 @@ it.each([0, 3_000])("requires the full history for a destroy's response after it
   const room = compactRoom(foldRoom(events.slice(0, -1)), { min: 1, max: 2 })
 
   expect(room.snapshot.life.life).toBe(2)
-  expect(() => evolveRoom(room, events.slice(-1))).toThrow(FullHistoryRequiredError)
+  expect(() => evolveCachedRoom(room, events.slice(-1))).toThrow(FullHistoryRequiredError)
 })
