@@ -21,16 +21,15 @@ export { bisectStream } from './log/bisect.js'
 export { createClock, createThrottle, maxInstanceSkewMs, pauseFor, type Clock } from './port/time.js'
 export type * from './port/event.js'
 export {
-  canHideEvents,
-  isSharedStore,
   LogReplacedError,
-  type LogReplacements,
   StoreUnavailableError,
   StreamAccessDeniedError,
   StreamDeleted,
   UnreadableLedgerError,
 } from './port/event-store.js'
 export type * from './port/event-store.js'
+export type * from './port/shared-access.js'
+export type * from './port/stream-restrictions.js'
 export { createLogGrowthSignal, followLog, type LogGrowthSignal } from './log/follow-log.js'
 export type { VersionedState } from './aggregates/aggregate.js'
 export { AggregateStore, ConcurrencyExhaustedError, type AggregateStoreOptions, type CommandOptions } from './aggregates/aggregate-store.js'
@@ -48,6 +47,8 @@ export {
   type CursorCipher,
 } from './log/cursor-codec.js'
 export { markErrorAsSensitive } from './port/personal-data.js'
-export { missingProjectionReason } from './port/missing-projection.js'
+export { hangingProjectionRemedy, isProjectionStopping, missingProjectionReason } from './port/missing-projection.js'
+export { createLocalLogMembers } from './log/local-log.js'
+export { readLastRevision } from './log/read-last-revision.js'
 export { StreamPoller } from './log/stream-poller.js'
 export { recheckOnLeader } from './log/recheck-on-leader.js'

@@ -41,7 +41,7 @@ export class AggregateLoader<State> {
   /** Returns the current state, which may be compacted. Skips the read if the store can confirm that the cached state is up to date. */
   async load(stream: string): Promise<VersionedState<State>> {
     const cached = this.#cache.get(stream)?.confirmed
-    if (cached && this.#options.store.revisionOf?.(stream) === cached.revision) {
+    if (cached && this.#options.store.peekRevision(stream) === cached.revision) {
       return cached
     }
     return this.#readMutex.runExclusive(stream, () => this.#catchUp(stream))
@@ -132,7 +132,7 @@ export class AggregateLoader<State> {
     if (batch.length > 0) {
       return this.fold(current, batch)
     }
-    if (store.isDeleted?.(stream)) {
+    if (store.isDeleted(stream)) {
       this.#cache.delete(stream)
       return this.empty
     }

@@ -3,7 +3,7 @@ import type { EventStore } from '../port/event-store.js'
 import type { EventToAppend } from '../port/event.js'
 import { chunkForAppend } from '../port/append-rules.js'
 import { StreamCache } from './stream-cache.js'
-import { preferredTailLength, StreamTail, type SearchLimit } from './stream-tail.js'
+import { preferredTailLength, StreamTail, type EventRefresher, type SearchLimit } from './stream-tail.js'
 
 /**
  * Appends events to a stream that has many writers, and stores each event ID only once. Resolves when all events are durable.
@@ -19,6 +19,8 @@ export interface DeduplicatingAppenderOptions {
    * and caches all IDs. If false, every call must use new IDs, and only the last event of the stream is read. Default: true.
    */
   readonly repeats?: boolean
+  /** Runs before each attempt. On a shared store, no other writer's event can come between that call and the append. */
+  readonly refresh?: EventRefresher
 }
 
 interface AppendCall {
@@ -37,10 +39,11 @@ const tailOverhead = 100
  */
 export const createDeduplicatingAppender = (
   store: EventStore,
-  { repeats = true }: DeduplicatingAppenderOptions = {},
+  { repeats = true, refresh }: DeduplicatingAppenderOptions = {},
 ): DeduplicatingAppender => {
   if (store.alwaysDeduplicates) {
-    return (stream, events) => forEachConcurrent(events, (event) => store.append(stream, [event], 'any'))
+    return (stream, events) =>
+      forEachConcurrent(events, async (event) => store.append(stream, [refresh ? await refresh(event) : event], 'any'))
   }
 
   const tails = new StreamCache<StreamTail>({
@@ -55,7 +58,7 @@ export const createDeduplicatingAppender = (
     tails.delete(stream)
     const uniqueEvents = [...new Map(calls.flatMap(({ events }) => events).map((event) => [event.id, event])).values()]
     for (const chunk of chunkForAppend(uniqueEvents, getJsonLength)) {
-      await tail.appendMissing(chunk, (event) => calls.every(({ isSearchLimit }) => isSearchLimit(event)))
+      await tail.appendMissing(chunk, (event) => calls.every(({ isSearchLimit }) => isSearchLimit(event)), refresh)
     }
     tails.set(stream, tail, source)
     return calls.map(() => undefined)

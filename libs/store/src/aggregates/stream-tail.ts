@@ -7,6 +7,9 @@ import { waitForRevision } from '../log/wait-for-revision.js'
 /** Returns true if no duplicate needs to be looked for among the events before this one. */
 export type SearchLimit = (event: RecordedEvent) => boolean
 
+/** Returns an event as it should be written now. It must keep the event's ID. */
+export type EventRefresher = (event: EventToAppend) => Promise<EventToAppend>
+
 const eventsPerRead = 500
 const maxAttempts = 20
 /** Above this number of IDs, a tail is read again if that makes it shorter. Each ID takes about 100 bytes. */
@@ -34,7 +37,7 @@ export class StreamTail {
   }
 
   /** Appends the events that the stream does not have. When two writers race, the slower one reads the other's events and retries. */
-  async appendMissing(events: readonly EventToAppend[], isLimit: SearchLimit): Promise<void> {
+  async appendMissing(events: readonly EventToAppend[], isLimit: SearchLimit, refresh?: EventRefresher): Promise<void> {
     if (this.length > preferredTailLength && this.#anchor && isLimit(this.#anchor)) {
       this.#revision = undefined
     }
@@ -45,7 +48,8 @@ export class StreamTail {
       if (missing.length === 0) {
         return
       }
-      const result = await this.#store.append(this.#stream, missing, revision < 0 ? 'noStream' : revision)
+      const current = refresh ? await Promise.all(missing.map(refresh)) : missing
+      const result = await this.#store.append(this.#stream, current, revision < 0 ? 'noStream' : revision)
       if (result.ok) {
         missing.forEach(({ id }) => this.#ids.add(id))
         this.#revision = result.revision

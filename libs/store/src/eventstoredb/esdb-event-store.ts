@@ -12,6 +12,7 @@ import {
 } from '#store'
 import { createRevisionGapAppender, skipPlaceholdersInBatches, isRealEvent } from './appending/append-after-gap.js'
 import { createRetryingAppender } from './appending/append.js'
+import { findCopyObstacle } from './appending/copy-obstacle.js'
 import type { EsdbConnection } from './client/connection.js'
 import { createStreamInspector } from './reading/inspect-stream.js'
 import type { EsdbReader } from './reading/read.js'
@@ -22,7 +23,7 @@ import { createLogFollower, type LogFollowerOptions } from './reading/log-follow
 import { LogReplacementDetector } from './reading/log-replacement.js'
 import { StreamChangeDetector } from './reading/stream-changes.js'
 
-/** The server cannot rewrite events. `createRewritableStore` adds that method. */
+/** The server cannot rewrite events. `createRewritableStore` adds that. */
 export type ServerStore = Omit<RawEventStore, 'rewrite'>
 
 /** Limits pending appends, because each one may wait for up to `retryForMs`. Further appends are rejected immediately. */
@@ -89,7 +90,22 @@ export const createEsdbEventStore = (deps: EsdbEventStoreDeps): ServerStore => {
     engine: 'eventstoredb',
     invalidation,
     logReplacements,
+    isShared: true,
+    canHideEvents: true,
     alwaysDeduplicates: false,
+    movesStreamsAtomically: true,
+    keepsOriginals: true,
+    peekRevision: () => undefined,
+    peekIds: () => undefined,
+    findCopyObstacle,
+    lockStream: () => new DisposableStack(),
+    hasLockedStreams: () => false,
+    compact: async () => undefined,
+    // The server itself has no rewrites.
+    syncRewrites: async () => -1n,
+    getNewestSeenRewrite: () => -1n,
+    isVacated: async () => false,
+    isMasked: () => false,
     append: async (stream, events, expected) => {
       assertAppendable(stream, events, expected)
       if (appendsInFlight.size >= maxAppendsInFlight) {

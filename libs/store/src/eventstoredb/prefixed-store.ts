@@ -51,7 +51,7 @@ export const withStreamPrefix = (store: ServerStore, namePrefix: string): Server
     // An empty name must stay invalid.
     append: (stream, events, expected) => store.append(stream && addPrefix(stream), events, expected).catch(rethrow),
     appendAfterGap: (stream, ...args) => store.appendAfterGap(addPrefix(stream), ...args).catch(rethrow),
-    expireStream: (stream, maxAgeMs) => store.expireStream!(addPrefix(stream), maxAgeMs).catch(rethrow),
+    expireStream: (stream, maxAgeMs) => store.expireStream(addPrefix(stream), maxAgeMs).catch(rethrow),
     readStream: (stream, options) => toLedgerEvents(store.readStream(addPrefix(stream), options)),
     readAll: (options = {}) => toLedgerEvents(store.readAll({ ...options, prefixes: toServerFilter(options.prefixes) })),
     follow,
@@ -59,10 +59,10 @@ export const withStreamPrefix = (store: ServerStore, namePrefix: string): Server
       const event = await store.last(toServerFilter(prefixes))
       return event && toLedgerEvent(event)
     },
-    readStreamsVersion: (streams) => store.readStreamsVersion!(streams.map(addPrefix)),
-    isDeleted: (stream) => store.isDeleted!(addPrefix(stream)),
-    inspectStream: (stream) => store.inspectStream!(addPrefix(stream)),
+    readStreamsVersion: (streams) => store.readStreamsVersion(streams.map(addPrefix)),
+    isDeleted: (stream) => store.isDeleted(addPrefix(stream)),
+    inspectStream: (stream) => store.inspectStream(addPrefix(stream)),
     listConfiguredStreams: async (prefixes, options) =>
-      (await store.listConfiguredStreams!(toServerFilter(prefixes), options)).map(removePrefix),
+      (await store.listConfiguredStreams(toServerFilter(prefixes), options)).map(removePrefix),
   }
 }

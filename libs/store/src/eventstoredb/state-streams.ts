@@ -21,7 +21,7 @@ export const withCompleteStateStreams = (store: ServerStore, stateStreams: reado
     if (cached !== undefined) {
       return cached
     }
-    const hasRestriction = (await store.inspectStream?.(stream))?.restriction !== undefined
+    const hasRestriction = (await store.inspectStream(stream)).restriction !== undefined
     restrictions.set(stream, hasRestriction)
     return hasRestriction
   }

@@ -34,8 +34,8 @@ export const readVisibleEventAt = async (
   if (result !== undefined && result !== 'hidden') {
     return result
   }
-  const inspection = await store.inspectStream?.(stream)
-  if (inspection?.restriction !== undefined) {
+  const inspection = await store.inspectStream(stream)
+  if (inspection.restriction !== undefined) {
     return 'hidden'
   }
   // A denial that ended before the inspection says nothing about whether the event exists.

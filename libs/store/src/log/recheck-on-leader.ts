@@ -7,12 +7,12 @@ import type { LogReader } from '../port/event-store.js'
  * @throws StoreUnavailableError
  */
 export const recheckOnLeader = async <Result>(
-  store: Pick<LogReader, 'confirmLeader'>,
+  store: Pick<LogReader, 'isShared' | 'confirmLeader'>,
   read: () => Promise<Result>,
   isDoubtful: (result: Result) => boolean,
 ): Promise<Result> => {
   const result = await read()
-  if (!store.confirmLeader || !isDoubtful(result)) {
+  if (!store.isShared || !isDoubtful(result)) {
     return result
   }
   await store.confirmLeader()

@@ -26,7 +26,7 @@ export class StreamPoller {
     const { lastRead } = this
     // After a failure, the next poll reads in any case.
     this.lastRead = undefined
-    const version = await this.store.readStreamsVersion?.(this.streams)
+    const version = await this.store.readStreamsVersion(this.streams)
     const startedAt = performance.now()
     if (version !== undefined && version === lastRead?.version && startedAt - lastRead.startedAt < maxSkippingMs) {
       this.lastRead = lastRead

@@ -22,7 +22,7 @@ export const waitForRevision = async (log: RawEventLog, stream: string, revision
     if (event) {
       return 'readable'
     }
-    const inspection = elapsedMs >= restrictedStreamGraceMs ? await log.inspectStream?.(stream) : undefined
+    const inspection = elapsedMs >= restrictedStreamGraceMs ? await log.inspectStream(stream) : undefined
     if (inspection?.restriction !== undefined && inspection.firstRevision < 0) {
       return 'hidden'
     }

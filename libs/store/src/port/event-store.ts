@@ -1,5 +1,7 @@
 import type { EventToAppend, RecordedEvent } from './event.js'
 import type { CacheInvalidation } from './cache-invalidation.js'
+import type { SharedAccess } from './shared-access.js'
+import type { StreamRestrictions } from './stream-restrictions.js'
 
 /** The expected state of a stream: anything (`any`), empty (`noStream`), not empty (`exists`), or the revision of its last event. */
 export type ExpectedRevision = 'any' | 'noStream' | 'exists' | number
@@ -91,155 +93,41 @@ export interface LogBatch {
   readonly rewritten?: RewriteSummary
 }
 
-/**
- * How the server restricts a stream.
- *
- * - `hard-deleted`: the stream was permanently deleted.
- * - `access-denied`: an ACL prevents the ledger's user from reading the stream.
- * - `soft-deleted`: all events are hidden. New events can still be appended.
- * - `read-only`: an ACL prevents the ledger's user from appending to the stream.
- * - `limited`: `$maxAge` or `$maxCount` hides old events, now or in the future.
- * - `truncated`: the first events are hidden or gone.
- */
-export type StreamRestriction = 'hard-deleted' | 'access-denied' | 'soft-deleted' | 'read-only' | 'limited' | 'truncated'
+/** Lookups that need no read. A shared store cannot answer them, and returns undefined, so that the caller reads the stream. */
+interface InstantLookups {
+  /**
+   * Returns the revision of the stream's last event, or -1 if the stream is empty. See `readLastRevision`.
+   *
+   * @throws StoreUnavailableError
+   */
+  readonly peekRevision: (stream: string) => number | undefined
 
-export interface StreamInspection {
-  /** The most severe restriction, or undefined if there is none. */
-  readonly restriction: StreamRestriction | undefined
-  /** The revision of the first event that can be read, or -1 if there is none. */
-  readonly firstRevision: number
+  /** Returns those of the event IDs that the stream contains. */
+  readonly peekIds: (stream: string, ids: readonly string[]) => ReadonlySet<string> | undefined
 }
 
-/** The capability of a server on which an administrator can hide, delete, or protect streams. See `canHideEvents`. */
-export interface StreamRestrictions {
-  /** Returns true if the last read of the stream found it permanently deleted. */
-  readonly isDeleted: (stream: string) => boolean
+/** Changes or copies recorded history, for erasure, retention, and migration. */
+interface HistoryEditing {
+  /** True if `rewrite` must move a stream in one call. Otherwise, it can move a locked stream in several calls, oldest events first. */
+  readonly movesStreamsAtomically: boolean
 
-  /**
-   * Returns a value that changes whenever the server may have run a scavenge, which removes deleted and truncated events from the log.
-   * Returns undefined if no scavenge has run.
-   */
-  readonly lastScavenge: () => Promise<string | undefined>
-
-  /**
-   * Checks whether the server hides a stream's events or restricts access to them. Does not write anything.
-   *
-   * @throws StoreUnavailableError
-   */
-  readonly inspectStream: (stream: string) => Promise<StreamInspection>
-
-  /**
-   * Lists the streams that match a prefix and have ever had a retention limit, an ACL, a truncation, or a soft delete.
-   */
-  readonly listConfiguredStreams: (prefixes: readonly string[], options?: ConfiguredStreamsOptions) => Promise<readonly string[]>
-
-  /**
-   * Returns true if a rewrite has moved all of a stream's events to another stream. Its name may then contain an erased account ID. If any
-   * events were moved, this searches the log, so that an ACL does not affect the result.
-   *
-   * @throws StoreUnavailableError
-   */
-  readonly isVacated: (stream: string) => Promise<boolean>
-}
-
-export interface ConfiguredStreamsOptions {
-  /**
-   * Ignores the settings that a projection gives its output streams. Use it only for the output of the ledger's own projections, because
-   * another projection can truncate a room's stream with the same settings.
-   */
-  readonly ignoreProjectionSettings?: boolean
-}
-
-/** Tracks whether the server was restored from an older backup while the store was open. */
-export interface LogReplacements {
-  /** The number of replacements detected so far. Each one invalidates all caches. */
-  readonly count: number
-  /** When the last replacement was detected, in Unix milliseconds. */
-  readonly lastDetectedAt?: number | undefined
-  /**
-   * Updates `count`, with one small read if the log has not changed.
-   *
-   * @throws StoreUnavailableError
-   */
-  check(): Promise<void>
-}
-
-/** The capability of a server that other instances write to as well. See `isSharedStore`. */
-export interface SharedAccess {
-  /**
-   * Loads the rewrites that other processes have made, and applies them to all later reads.
-   *
-   * @returns The position of the last rewrite, or -1n if there is none. A subscriber that has passed this position has been notified of
-   * every rewrite.
-   * @throws StoreUnavailableError
-   */
-  readonly syncRewrites: () => Promise<bigint>
-
-  /** Returns the position of the newest rewrite that this process has begun to load, or -1n. It does not read the store. */
-  readonly getNewestSeenRewrite: () => bigint
-
-  readonly logReplacements: LogReplacements
-
-  /**
-   * Returns a version that changes when one of the streams receives an event, when any event is rewritten, and when the server is restored.
-   * It can also change for other reasons. Returns undefined if the streams must be read in any case. Concurrent calls share their reads.
-   * See `StreamPoller`.
-   *
-   * @throws StoreUnavailableError
-   */
-  readonly readStreamsVersion: (streams: readonly string[]) => Promise<number | undefined>
-
-  /**
-   * Appends a small event, which only the cluster's current leader can commit. Later reads then include every acknowledged event. It
-   * appends at most once a second, so a call can wait that long.
-   *
-   * @throws StoreUnavailableError
-   */
-  readonly confirmLeader: () => Promise<void>
-
-  /** Makes all subscriptions read new events now, instead of waiting for a larger batch. */
-  readonly wakeFollowers: () => void
-
-  /**
-   * Wakes the subscriptions, and returns a position at which they have all their events from before this call. Waiting for `head` would
-   * take more reads, because a busy log usually ends with a projection's entry, which no subscription receives.
-   *
-   * @throws StoreUnavailableError
-   */
-  readonly readFollowedEnd: () => Promise<bigint>
-}
-
-/** The capability of a local file that only this process writes to. */
-export interface ExclusiveAccess {
-  /**
-   * Returns the revision of the stream's last event, or -1 if the stream is empty. This is usually an in-memory lookup.
-   *
-   * @throws StoreUnavailableError
-   */
-  readonly revisionOf: (stream: string) => number
-
-  /** Checks whether the stream contains an event with this ID. */
-  readonly hasEvent: (stream: string, id: string) => boolean
-
-  /**
-   * Delays appends to a stream until the result is disposed. In the meantime, `rewrite` can move the stream in several calls, oldest events
-   * first.
-   */
+  /** Delays appends to a stream until the result is disposed. A store that moves streams atomically needs no lock, and delays nothing. */
   readonly lockStream: (stream: string) => Disposable
 
   /** Returns true while `lockStream` delays the appends to any stream. */
   readonly hasLockedStreams: () => boolean
 
   /**
-   * Removes the old content of rewritten events from the disk. Reads and appends continue in the meantime.
+   * Removes the old content of rewritten events from the disk, unless the store `keepsOriginals`. Reads and appends continue in the
+   * meantime.
    *
    * @throws StoreUnavailableError in which case nothing has changed
    */
   readonly compact: () => Promise<void>
-}
 
-/** Changes or copies recorded history, for erasure, retention, and migration. */
-interface HistoryEditing {
+  /** Says why the store could not hold an event of another store unchanged, or returns undefined if it can. */
+  readonly findCopyObstacle: (event: RecordedEvent) => string | undefined
+
   /**
    * Replaces the ID, type, data, and metadata of recorded events. It can also move all events of a stream to a different stream. The
    * change is atomic, and can block other work, so pass few events.
@@ -269,9 +157,15 @@ interface HistoryEditing {
 }
 
 /** The read methods that `EventLog` and `RawEventLog` share. */
-export interface LogReader extends Partial<StreamRestrictions>, Partial<SharedAccess> {
-  /** The name of the storage engine, for logs and test output. */
+export interface LogReader extends StreamRestrictions, SharedAccess {
+  /** The name of the storage engine, for messages only. To decide something, use the property that names the difference. */
   readonly engine: string
+
+  /** True if the original content of rewritten events stays on the disk, even after `compact`. Reads then mask it. */
+  readonly keepsOriginals: boolean
+
+  /** Returns true if reads replace the original event at this position, as of the last `syncRewrites`. */
+  readonly isMasked: (position: bigint) => boolean
 
   /** The signal that every cache of this log's events observes. */
   readonly invalidation: CacheInvalidation
@@ -300,7 +194,7 @@ export interface LogReader extends Partial<StreamRestrictions>, Partial<SharedAc
   close(): Promise<void>
 }
 
-interface LogWriter extends HistoryEditing, Partial<ExclusiveAccess> {
+interface LogWriter extends HistoryEditing, InstantLookups {
   /**
    * True if the store always detects a duplicate event ID when the expected revision is `any`. EventStoreDB detects such a duplicate only
    * while the ID is in its in-memory cache. With a specific expected revision, it always detects duplicates.
@@ -309,11 +203,11 @@ interface LogWriter extends HistoryEditing, Partial<ExclusiveAccess> {
 
   /**
    * Makes the server hide the stream's events at the given age, and remove them in its next scavenge. It does nothing if the stream
-   * already has settings. Only a shared store has this method.
+   * already has settings, or if the store cannot hide events.
    *
    * @throws StoreUnavailableError
    */
-  readonly expireStream?: (stream: string, maxAgeMs: number) => Promise<void>
+  readonly expireStream: (stream: string, maxAgeMs: number) => Promise<void>
 
   /**
    * Appends all events or none. The events are durable when the promise resolves.
@@ -344,8 +238,8 @@ export interface RawEventLog extends LogReader {
 }
 
 /**
- * The event store port. Every adapter passes the same conformance suite (`libs/store/test/port/conformance.ts`), and implements each capability
- * completely or not at all.
+ * The event store port. Every adapter implements all of it, and passes the same conformance suite
+ * (`libs/store/test/port/conformance.ts`).
  */
 export interface RawEventStore extends RawEventLog, LogWriter {}
 
@@ -357,10 +251,6 @@ export interface EventLog extends LogReader {
 
 /** The store that features use. */
 export interface EventStore extends EventLog, LogWriter {}
-
-export const canHideEvents = <Log extends LogReader>(log: Log): log is Log & StreamRestrictions => log.inspectStream !== undefined
-
-export const isSharedStore = <Log extends LogReader>(log: Log): log is Log & SharedAccess => log.syncRewrites !== undefined
 
 /** The store is unreachable or cannot write. Clients get a 503 response. */
 export class StoreUnavailableError extends Error {

@@ -56,6 +56,7 @@ export const createEmbeddedProjections = (store: EventLog, definitions: readonly
       }))
     },
     enable: async (name) => assertKnownProjection(name),
+    restartAll: async () => undefined,
     rebuild: async (name) => assertKnownProjection(name),
   }
 }

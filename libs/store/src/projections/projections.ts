@@ -68,6 +68,8 @@ export interface Projections {
    * @throws if the name is unknown
    */
   enable(name: string): Promise<void>
+  /** Restarts all projections of the server from their checkpoints. Nothing else frees one that hangs without a fault. */
+  restartAll(): Promise<void>
 }
 
 /** The projections of a server, which stores their output. */

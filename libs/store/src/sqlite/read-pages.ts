@@ -1,7 +1,7 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import { yieldIfBusy } from '#async'
 import {
-  type ExclusiveAccess,
+  createLocalLogMembers,
   followLog,
   CacheInvalidation,
   type RawEventLog,
@@ -18,31 +18,27 @@ import type { SqliteLogReader } from './read-log.js'
  *
  * @param closing Ends all subscriptions when it aborts.
  */
-export const createPagedEventLog = (
-  reader: SqliteLogReader,
-  growth: LogGrowthSignal,
-  closing: AbortSignal,
-): Omit<RawEventLog, 'close'> & Pick<ExclusiveAccess, 'hasEvent'> => ({
-  engine: 'sqlite',
-  invalidation: new CacheInvalidation(),
-  readStream: (stream, options = {}) => readStreamPages(reader, stream, options),
-  readAll: (options = {}) => readLogPages(reader, options),
-  follow: ({ after, prefixes, signal } = {}) => {
-    const read = (position: bigint): LogBatch => {
-      const end = reader.head()
-      if (position >= end) {
-        return { events: [], position, caughtUp: true }
+export const createPagedEventLog = (reader: SqliteLogReader, growth: LogGrowthSignal, closing: AbortSignal): Omit<RawEventLog, 'close'> => {
+  const reads: Pick<RawEventLog, 'readStream' | 'readAll' | 'follow' | 'wakeFollowers' | 'head' | 'last'> = {
+    readStream: (stream, options = {}) => readStreamPages(reader, stream, options),
+    readAll: (options = {}) => readLogPages(reader, options),
+    follow: ({ after, prefixes, signal } = {}) => {
+      const read = (position: bigint): LogBatch => {
+        const end = reader.head()
+        if (position >= end) {
+          return { events: [], position, caughtUp: true }
+        }
+        const page = reader.logPage(Number(position), end, prefixes, Number.MAX_SAFE_INTEGER)
+        return { events: page.events, position: BigInt(page.position), caughtUp: page.position >= end }
       }
-      const page = reader.logPage(Number(position), end, prefixes, Number.MAX_SAFE_INTEGER)
-      return { events: page.events, position: BigInt(page.position), caughtUp: page.position >= end }
-    }
-    return followLog({ read, growth, signal: signal ? AbortSignal.any([signal, closing]) : closing }, after)
-  },
-  wakeFollowers: growth.notify,
-  head: async () => BigInt(reader.head()),
-  last: async (prefixes) => reader.lastEvent(prefixes),
-  hasEvent: reader.hasEvent,
-})
+      return followLog({ read, growth, signal: signal ? AbortSignal.any([signal, closing]) : closing }, after)
+    },
+    wakeFollowers: growth.notify,
+    head: async () => BigInt(reader.head()),
+    last: async (prefixes) => reader.lastEvent(prefixes),
+  }
+  return { engine: 'sqlite', invalidation: new CacheInvalidation(), ...reads, ...createLocalLogMembers(reads) }
+}
 
 async function* readStreamPages(reader: SqliteLogReader, stream: string, options: ReadStreamOptions): AsyncGenerator<RecordedEvent> {
   const { direction = 'forwards', from, limit = Number.MAX_SAFE_INTEGER, neededRevisions } = options

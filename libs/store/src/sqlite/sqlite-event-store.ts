@@ -87,7 +87,7 @@ export const createSqliteEventStore = (
   const mutex = new Mutex()
   const streamLocks = new StreamLocks()
   let lastWriteAt = -Infinity
-  /** Caches the latest revision of each stream that `revisionOf` was called for. */
+  /** Caches the latest revision of each stream that `peekRevision` was called for. */
   const revisions = new LRUCache<string, number>({ max: maxCachedRevisions, memoMethod: (stream) => reader.revisionOf(stream) })
 
   const groupCommit = createGroupCommit((appends) => {
@@ -239,10 +239,14 @@ export const createSqliteEventStore = (
   return {
     ...log,
     alwaysDeduplicates: true,
-    revisionOf: (stream) => {
+    movesStreamsAtomically: false,
+    peekRevision: (stream) => {
       assertOpen()
       return revisions.memo(stream)
     },
+    peekIds: (stream, ids) => new Set(ids.filter((id) => reader.hasEvent(stream, id))),
+    findCopyObstacle: () => undefined,
+    expireStream: async () => undefined,
     append: async (stream, events, expected) => {
       const append = prepareAppend(stream, events, expected)
       return retryWhileBusy(async () => {

@@ -91,5 +91,5 @@ it.each([
   await appendOnce('long', [createEvent(20_000)], isSearchLimit)
 
   expect(readStream).toHaveBeenCalledTimes(readCount)
-  expect(store.revisionOf!('long')).toBe(10_001)
+  expect(store.peekRevision('long')).toBe(10_001)
 })

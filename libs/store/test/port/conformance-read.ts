@@ -44,15 +44,21 @@ export const describeReadConformance = (store: () => EventStore): void => {
       expect(getEventNumbers(await collect(store().readStream(stream, options)))).toEqual(expected)
     })
 
-    it('returns the last revision from revisionOf, if the store supports it', async () => {
-      const { revisionOf } = store()
-      if (!revisionOf) {
-        return
-      }
+    it('answers a lookup correctly, unless it is shared and leaves that to a read', async () => {
       const growingStream = `${createUniqueCategory()}-1`
-      expect([revisionOf(stream), revisionOf(growingStream)]).toEqual([count - 1, -1])
+      const unlessShared = (value) => (store().isShared ? undefined : value)
+      expect([store().peekRevision(stream), store().peekRevision(growingStream)]).toEqual([unlessShared(count - 1), unlessShared(-1)])
       await appendOk(store(), growingStream, numberedEvents(3))
-      expect(revisionOf(growingStream)).toBe(2)
+      expect(store().peekRevision(growingStream)).toBe(unlessShared(2))
+    })
+
+    it('reports no restriction, rewrite, or restore for an untouched stream', async () => {
+      expect(await store().inspectStream(stream)).toEqual({ restriction: undefined, firstRevision: 0 })
+      expect(await store().inspectStream(`${createUniqueCategory()}-1`)).toEqual({ restriction: undefined, firstRevision: -1 })
+      expect(await store().listConfiguredStreams([stream])).toEqual([])
+      expect([store().isDeleted(stream), await store().isVacated(stream), store().hasLockedStreams()]).toEqual([false, false, false])
+      await store().logReplacements.check()
+      expect(store().logReplacements.count).toBe(0)
     })
 
     it('reads across pages when the limit exceeds the page size', async () => {

@@ -74,7 +74,7 @@ describe('replacing the database file while other threads use it', () => {
     const countEvents = otherProgram.prepare('SELECT count(*) AS events FROM events')
     expect(countEvents.get()).toEqual({ events: 40 })
 
-    await store.compact!()
+    await store.compact()
     await appendOk(store, 'room-new', numberedEvents(1))
 
     expect(() => countEvents.get()).toThrow(/file was replaced .* reopen it/)
@@ -90,7 +90,7 @@ describe('replacing the database file while other threads use it', () => {
     onTestFinished(() => store.close())
     const reader = openSqliteEventLog(join(link, 'store.db'))
     onTestFinished(() => reader.close())
-    await store.compact!()
+    await store.compact()
     await appendOk(store, 'room-1', numberedEvents(3))
     await expect.poll(() => collect(reader.readAll())).toHaveLength(3)
   })

@@ -48,7 +48,7 @@ describe('rewriting events', () => {
     const before = await collect(store.readAll())
     expect(await collect(reader.readAll())).toEqual(before)
 
-    const getRevisions = () => [`room-${accountName}0`, 'room-nobody0'].map(store.revisionOf!)
+    const getRevisions = () => [`room-${accountName}0`, 'room-nobody0'].map(store.peekRevision)
     expect(getRevisions()).toEqual([19, -1])
 
     const replacements = accountEvents.map(anonymize)
@@ -94,7 +94,7 @@ describe('compacting the store', () => {
     const size = statSync(path).size + statSync(`${path}-wal`).size
 
     const compactionFinished = new AbortController()
-    const compacting = store.compact!().finally(() => compactionFinished.abort())
+    const compacting = store.compact().finally(() => compactionFinished.abort())
     let appendCount = 0
     while (!compactionFinished.signal.aborted) {
       await appendOk(store, 'meanwhile', [numberedEvent(appendCount)])
@@ -126,7 +126,7 @@ describe('compacting the store', () => {
     const { path, store } = await openForTest()
     await fillStore(store, 60, 60)
     const onRejected = vi.fn<() => void>()
-    void store.compact!().catch(onRejected)
+    void store.compact().catch(onRejected)
     await store.close()
     expect(onRejected).toHaveBeenCalledOnce()
     expect(existsSync(`${path}-new`)).toBe(false)

@@ -2,6 +2,7 @@ import { CacheInvalidation } from '#store'
 import {
   assertAppendable,
   checkAppend,
+  createLocalLogMembers,
   createLogGrowthSignal,
   followLog,
   StoreUnavailableError,
@@ -59,8 +60,16 @@ export const createMemoryStore = ({ alwaysDeduplicates = true } = {}): EventStor
   return withRawView({
     engine: 'memory',
     invalidation: new CacheInvalidation(),
+    ...createLocalLogMembers({ readStream, head: async () => head(), wakeFollowers: growth.notify }),
     alwaysDeduplicates,
-    revisionOf: (stream) => {
+    movesStreamsAtomically: true,
+    lockStream: () => new DisposableStack(),
+    hasLockedStreams: () => false,
+    compact: async () => undefined,
+    expireStream: async () => undefined,
+    findCopyObstacle: () => undefined,
+    peekIds: () => undefined,
+    peekRevision: (stream) => {
       assertOpen()
       return getStreamEvents(stream).length - 1
     },

@@ -106,6 +106,8 @@ export const createProjectionAdminClient = (connection: EsdbConnection, retryFor
     reset: (name: string) => sendChange((client, options) => client.resetProjection(toServerName(name), options)),
     enable,
     disable: (name: string) => sendChange((client, options) => client.disableProjection(toServerName(name), options)),
+    restartAll: () => sendChange((client, options) => client.restartSubsystem(options)),
+    isStopping,
     status: fetchStatus,
     /** Returns the history of a projection's definition on the server, oldest first. The list is empty for an unknown projection. */
     records: async (name: string): Promise<ProjectionRecord[]> => {

@@ -1,5 +1,5 @@
 import type { Logger } from 'pino'
-import { StoreUnavailableError, missingProjectionReason, type RawEventStore } from '#store'
+import { StoreUnavailableError, hangingProjectionRemedy, missingProjectionReason, type RawEventStore } from '#store'
 import type { ProjectionDefinition, ServerProjections, ProjectionStatus } from '#store/projections'
 import { createCategoryReader } from '../reading/categories.js'
 import type { EsdbConnection } from '../client/connection.js'
@@ -190,7 +190,13 @@ export const createEsdbProjections = (
       await ensureCategoryProjectionRunning(admin, connection)
       await resume(name)
     },
+    restartAll: admin.restartAll,
     rebuild: async (name) => {
+      requireProjection(name)
+      // The server would not respond to the commands.
+      if (await admin.isStopping(name)) {
+        throw new Error(`Projection ${name} was not rebuilt, because it is still stopping. If that lasts, ${hangingProjectionRemedy}`)
+      }
       await reset(name)
       await sendCommand('enable', name)
       await waitForRebuild(() => getStatus(name), connection.closing)

@@ -178,8 +178,8 @@ export class OverlayLoader {
   }
 
   private async assertNotScavenged(): Promise<void> {
-    const restriction = (await this.store.inspectStream?.(overlayStream))?.restriction
-    if (restriction && ['hard-deleted', 'soft-deleted', 'truncated'].includes(restriction) && (await this.store.lastScavenge?.())) {
+    const restriction = (await this.store.inspectStream(overlayStream)).restriction
+    if (restriction && ['hard-deleted', 'soft-deleted', 'truncated'].includes(restriction) && (await this.store.lastScavenge())) {
       throw createLostRewritesError()
     }
   }
@@ -218,6 +218,6 @@ export class OverlayLoader {
   }
 
   private countReplacements(): number {
-    return this.store.logReplacements?.count ?? 0
+    return this.store.logReplacements.count
   }
 }

@@ -2,7 +2,7 @@ import { mapWithoutBlocking } from '#async'
 import { chunkForAppend, getStreamPrefix, type JsonObject, type RecordedEvent, type RewriteSummary, type EventReplacement } from '#store'
 import { OverlayFile } from './overlay-file.js'
 import { ReplacementPages, type StoredReplacement } from './replacement-pages.js'
-import { StreamMoves, type StreamMove, type StreamSegment } from './stream-moves.js'
+import { StreamMoves, type StreamMove, type StreamPiece } from './stream-moves.js'
 
 /** A rewrite, or one part of a rewrite, as it is stored. A large rewrite is split into several chunks, which are appended separately. */
 type RewriteChunk = {
@@ -122,7 +122,7 @@ export const createRewriteOverlay = (onRewritten?: (streams: readonly string[]) 
         serverCategories: [...serverCategories],
       } satisfies OverlayState),
 
-    getSegments: (stream: string): readonly StreamSegment[] => moves.getSegments(stream),
+    getPieces: (stream: string): readonly StreamPiece[] => moves.getPieces(stream),
 
     /** Extends a prefix filter to cover moved events, which the server may store under a stream name with a different prefix. */
     toServerPrefixes: (prefixes: readonly string[]): readonly string[] => {

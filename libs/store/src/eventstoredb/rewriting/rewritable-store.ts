@@ -18,7 +18,7 @@ import {
 import type { ServerStore } from '../esdb-event-store.js'
 import { OverlayLoader, overlayStream } from './overlay-loader.js'
 import { splitRewriteIntoChunks } from './overlay.js'
-import type { StreamSegment } from './stream-moves.js'
+import type { StreamPiece } from './stream-moves.js'
 
 const matchesPrefixes = (stream: string, prefixes: readonly string[] | undefined): boolean =>
   stream !== overlayStream && (!prefixes || prefixes.some((prefix) => stream.startsWith(prefix)))
@@ -27,7 +27,7 @@ const matchesPrefixes = (stream: string, prefixes: readonly string[] | undefined
  * Converts an expected revision from the numbering that readers see to the numbering on the server. Returns undefined if the append is
  * certain to conflict.
  */
-const toServerRevision = ({ first, shift }: StreamSegment, expected: ExpectedRevision): ExpectedRevision | undefined => {
+const toServerRevision = ({ first, shift }: StreamPiece, expected: ExpectedRevision): ExpectedRevision | undefined => {
   if (expected === 'any' || expected === 'exists') {
     return expected
   }
@@ -52,15 +52,15 @@ export const createRewritableStore = async (store: ServerStore, logger?: Logger,
    * A denial names the stream that the caller reads, because that stream is the one to read again once the ACL is corrected. The name of
    * the server stream may also contain an erased account ID, which must not reach the service's log.
    */
-  async function* readSegment(stream: string, segment: StreamSegment, options: ReadStreamOptions): AsyncGenerator<RecordedEvent> {
+  async function* readPiece(stream: string, piece: StreamPiece, options: ReadStreamOptions): AsyncGenerator<RecordedEvent> {
     try {
-      yield* store.readStream(segment.stream, options)
+      yield* store.readStream(piece.stream, options)
     } catch (error) {
       if (!(error instanceof StreamAccessDeniedError)) {
         throw error
       }
       // The message ends with the stream's name on the server. Replace it with the name that the caller used.
-      const message = error.message.endsWith(segment.stream) ? error.message.slice(0, -segment.stream.length) + stream : error.message
+      const message = error.message.endsWith(piece.stream) ? error.message.slice(0, -piece.stream.length) + stream : error.message
       throw new StreamAccessDeniedError(stream, message, { cause: error.cause })
     }
   }
@@ -71,20 +71,18 @@ export const createRewritableStore = async (store: ServerStore, logger?: Logger,
   ): AsyncGenerator<RecordedEvent> {
     await loader.finishBacklog()
     const isForward = direction === 'forwards'
-    const segments = loader.overlay.getSegments(stream)
+    const pieces = loader.overlay.getPieces(stream)
     let remaining = limit
-    for (const segment of isForward ? segments : segments.toReversed()) {
+    for (const piece of isForward ? pieces : pieces.toReversed()) {
       // Infinity means the end of the server stream.
-      const start = isForward
-        ? Math.max(segment.first, (from ?? 0) - segment.shift)
-        : Math.min(segment.end - 1, (from ?? Infinity) - segment.shift)
-      const isOutsideSegment = start < segment.first || (start >= segment.end && start < Infinity)
-      if (remaining <= 0 || isOutsideSegment) {
+      const start = isForward ? Math.max(piece.first, (from ?? 0) - piece.shift) : Math.min(piece.end - 1, (from ?? Infinity) - piece.shift)
+      const isOutsidePiece = start < piece.first || (start >= piece.end && start < Infinity)
+      if (remaining <= 0 || isOutsidePiece) {
         continue
       }
       const options = { direction, from: finiteOrUndefined(start), limit: finiteOrUndefined(remaining) }
-      for await (const event of readSegment(stream, segment, options)) {
-        if (event.revision < segment.first || event.revision >= segment.end) {
+      for await (const event of readPiece(stream, piece, options)) {
+        if (event.revision < piece.first || event.revision >= piece.end) {
           break
         }
         remaining -= 1
@@ -112,15 +110,15 @@ export const createRewritableStore = async (store: ServerStore, logger?: Logger,
   }
 
   const append: RawEventStore['append'] = async (stream, events, expected) => {
-    const lastSegment = loader.overlay.getSegments(stream).at(-1)!
-    const { first, shift } = lastSegment
+    const lastPiece = loader.overlay.getPieces(stream).at(-1)!
+    const { first, shift } = lastPiece
     if (first === 0 && shift === 0) {
       return store.append(stream, events, expected)
     }
     // The server cannot check the expected revision `exists`. After a move, the stream that readers see may be empty while the stream on
     // the server is not, or vice versa.
     const existsAsExpected = expected === 'exists' && (await readLastRevision(stream)) >= 0
-    const serverRevision = existsAsExpected ? 'any' : toServerRevision(lastSegment, expected)
+    const serverRevision = existsAsExpected ? 'any' : toServerRevision(lastPiece, expected)
     if (serverRevision === undefined || serverRevision === 'exists') {
       return { ok: false, expected, actual: await readLastRevision(stream) }
     }
@@ -145,7 +143,7 @@ export const createRewritableStore = async (store: ServerStore, logger?: Logger,
       if (replacements.length === 0) {
         return true
       }
-      await store.logReplacements?.check()
+      await store.logReplacements.check()
       for (const chunk of await splitRewriteIntoChunks(randomUUID(), replacements)) {
         const event = createNonRoomEvent('EventsRewritten', chunk, new Date().toISOString())
         let isWritten = false
@@ -175,16 +173,16 @@ export const createRewritableStore = async (store: ServerStore, logger?: Logger,
     })
 
   /** Returns false if the stream's events were moved to another stream, in which case its name may contain an erased account ID. */
-  const hasOwnName = (stream: string): boolean => loader.overlay.getSegments(stream).at(-1)!.first === 0
+  const hasOwnName = (stream: string): boolean => loader.overlay.getPieces(stream).at(-1)!.first === 0
 
   const isVacated = async (stream: string): Promise<boolean> => {
     await loader.finishBacklog()
-    const [segment, ...laterSegments] = loader.overlay.getSegments(stream)
-    if (segment!.stream !== stream || segment!.first === 0 || laterSegments.length > 0) {
+    const [piece, ...laterPieces] = loader.overlay.getPieces(stream)
+    if (piece!.stream !== stream || piece!.first === 0 || laterPieces.length > 0) {
       return false
     }
     for await (const { revision } of readStreamFromLog(store, stream)) {
-      if (revision >= segment!.first) {
+      if (revision >= piece!.first) {
         return false
       }
     }
@@ -226,8 +224,9 @@ export const createRewritableStore = async (store: ServerStore, logger?: Logger,
     readStream: (stream, options = {}) => (hasRewrites() ? readStream(stream, options) : store.readStream(stream, options)),
     readAll: (options = {}) => (hasRewrites() || !options.prefixes ? readAll(options) : store.readAll(options)),
     follow,
-    listConfiguredStreams: async (prefixes, options) => ((await store.listConfiguredStreams?.(prefixes, options)) ?? []).filter(hasOwnName),
+    listConfiguredStreams: async (prefixes, options) => (await store.listConfiguredStreams(prefixes, options)).filter(hasOwnName),
     isVacated,
+    isMasked: (position) => loader.overlay.isReplaced(position),
     last: async (prefixes) => {
       const last = await store.last(prefixes)
       return last && loader.overlay.apply(last)
@@ -235,7 +234,7 @@ export const createRewritableStore = async (store: ServerStore, logger?: Logger,
     rewrite,
     syncRewrites,
     readStreamsVersion: async (streams) => {
-      const version = await store.readStreamsVersion!([...streams, overlayStream])
+      const version = await store.readStreamsVersion([...streams, overlayStream])
       return loader.needsReload ? undefined : version
     },
     getNewestSeenRewrite: () => loader.newestSeenPosition,
@@ -244,9 +243,7 @@ export const createRewritableStore = async (store: ServerStore, logger?: Logger,
   return {
     store: rewritableStore,
     rewritten: {
-      upTo: () => loader.overlay.position,
       isIn: (stream: string) => loader.overlay.isRewritten(stream),
-      isAt: (position: bigint) => loader.overlay.isReplaced(position),
     },
   }
 }

@@ -4,14 +4,14 @@ import { OverlayFile } from './overlay-file.js'
 
 /**
  * A range of revisions in a server stream, which is a stream as it is physically stored. A rewrite can move events to another stream. The
- * stream that readers see may therefore consist of segments from several server streams.
+ * stream that readers see may therefore consist of pieces from several server streams.
  */
-export interface StreamSegment {
+export interface StreamPiece {
   /** The name of the stream on the server. */
   readonly stream: string
-  /** The first revision in the segment (inclusive), as numbered on the server. */
+  /** The first revision in the piece (inclusive), as numbered on the server. */
   readonly first: number
-  /** The end of the segment (exclusive), or Infinity for the segment that receives new events. */
+  /** The end of the piece (exclusive), or Infinity for the piece that receives new events. */
   readonly end: number
   /** The offset to add to an event's revision on the server to get the revision that readers see. */
   readonly shift: number
@@ -25,16 +25,16 @@ type EventLocation = Pick<RecordedEvent, 'stream' | 'revision'>
 
 const maxCachedStreams = 2_000
 
-const isNonEmpty = ({ first, end }: StreamSegment): boolean => first < end
+const isNonEmpty = ({ first, end }: StreamPiece): boolean => first < end
 
-const takeEvents = (segments: readonly StreamSegment[], count: number): StreamSegment[] =>
-  segments.map((segment) => ({ ...segment, end: Math.min(segment.end, count - segment.shift) })).filter(isNonEmpty)
+const takeEvents = (pieces: readonly StreamPiece[], count: number): StreamPiece[] =>
+  pieces.map((piece) => ({ ...piece, end: Math.min(piece.end, count - piece.shift) })).filter(isNonEmpty)
 
-const dropEvents = (segments: readonly StreamSegment[], count: number): StreamSegment[] =>
-  segments.map((segment) => ({ ...segment, first: Math.max(segment.first, count - segment.shift) })).filter(isNonEmpty)
+const dropEvents = (pieces: readonly StreamPiece[], count: number): StreamPiece[] =>
+  pieces.map((piece) => ({ ...piece, first: Math.max(piece.first, count - piece.shift) })).filter(isNonEmpty)
 
-const renumber = (segments: readonly StreamSegment[], offset: number): StreamSegment[] =>
-  segments.map((segment) => ({ ...segment, shift: segment.shift + offset }))
+const renumber = (pieces: readonly StreamPiece[], offset: number): StreamPiece[] =>
+  pieces.map((piece) => ({ ...piece, shift: piece.shift + offset }))
 
 /**
  * Translates between the streams on the server and the streams that readers see. Every expired room adds a move and is rarely read again,
@@ -62,15 +62,15 @@ export class StreamMoves {
   }
 
   /** Returns where the server stores the events of a stream that readers see, before the move with the number `nextMove`. */
-  getSegments(stream: string, nextMove = Infinity): readonly StreamSegment[] {
-    let segments: readonly StreamSegment[] = [{ stream, first: 0, end: Infinity, shift: 0 }]
+  getPieces(stream: string, nextMove = Infinity): readonly StreamPiece[] {
+    let pieces: readonly StreamPiece[] = [{ stream, first: 0, end: Infinity, shift: 0 }]
     for (const { from, end, number } of this.#list(stream).filter((move) => move.number < nextMove)) {
-      segments =
+      pieces =
         from === stream
-          ? renumber(dropEvents(segments, end), -end)
-          : [...takeEvents(this.getSegments(from, number), end), ...renumber(segments, end)]
+          ? renumber(dropEvents(pieces, end), -end)
+          : [...takeEvents(this.getPieces(from, number), end), ...renumber(pieces, end)]
     }
-    return segments
+    return pieces
   }
 
   /** Returns where readers see an event, given its location before the move `nextMove`. By default, that is on the server. */

@@ -59,9 +59,9 @@ describe.each([1, 2, 3, 10])('a starting server that denies its first %i calls',
     await appendOk(store, 'room-1', [numberedEvent()], 'noStream')
 
     await restart(double, denials)
-    expect(await store.inspectStream!('room-1')).toEqual({ restriction: undefined, firstRevision: 0 })
+    expect(await store.inspectStream('room-1')).toEqual({ restriction: undefined, firstRevision: 0 })
     await restart(double, denials)
-    expect(await store.lastScavenge!()).toBeUndefined()
+    expect(await store.lastScavenge()).toBeUndefined()
   })
 
   it("passes the guard's check", async () => {

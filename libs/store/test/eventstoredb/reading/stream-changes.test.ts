@@ -90,5 +90,5 @@ it('fails instead of reporting no change while the server is unavailable', async
   const double = await start()
   const store = await openStore(double, { retryForMs: 100 })
   await double.stop()
-  await expect(store.readStreamsVersion!(['webhooks'])).rejects.toThrow(StoreUnavailableError)
+  await expect(store.readStreamsVersion(['webhooks'])).rejects.toThrow(StoreUnavailableError)
 })

@@ -40,7 +40,7 @@ describe.each(esdbTestServers)('reading a log with permanently deleted streams o
         await collect(store.readStream(`${prefix}0`))
         const nextRead = collect(store.readStream(`${prefix}0`))
         await setImmediate()
-        results.push(store.isDeleted!(`${prefix}0`))
+        results.push(store.isDeleted(`${prefix}0`))
         await nextRead
       }
       return results

@@ -71,7 +71,7 @@ describe('rewriting events on EventStoreDB', () => {
     const rewrittenEvents = await anonymizeStream(store, 'room-ann')
     const expected = before.map((event) => rewrittenEvents.find(({ position }) => position === event.position) ?? event)
 
-    expect(await other.syncRewrites!()).toBe(await store.syncRewrites!())
+    expect(await other.syncRewrites()).toBe(await store.syncRewrites())
     for (const reader of [store, other, await doubles.openStore(server)]) {
       expect(await collect(reader.readAll())).toEqual(expected)
       expect(await collect(reader.readAll({ prefixes: ['room-n'], limit: 3 }))).toEqual(rewrittenEvents.slice(0, 3))

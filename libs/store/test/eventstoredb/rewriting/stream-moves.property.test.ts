@@ -27,7 +27,7 @@ it('finds each event in both directions after any sequence of appends and moves'
 
       for (const name of names) {
         const read = moves
-          .getSegments(name)
+          .getPieces(name)
           .flatMap(({ stream, first, end, shift }) => stored[stream].slice(first, end).map((event) => [event.revision + shift, event]))
         expect(read).toEqual([...visible[name].entries()])
         expect(visible[name].map((event) => moves.locate(event))).toEqual(visible[name].map((_, revision) => ({ stream: name, revision })))
