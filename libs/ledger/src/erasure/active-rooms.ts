@@ -11,8 +11,7 @@ import {
   selectFactTypes,
   type OnAirEvent,
 } from '#room'
-import type { EventLog, EventReplacement, JsonObject, RecordedEvent } from '#store'
-import { listEventFields } from '../stored-events/event-fields.js'
+import type { EventLog, RecordedEvent } from '#store'
 import { isAccountOrItsBot } from '../stored-events/named-accounts.js'
 import { readOptionalStream, toOutline, type EventPage } from '../stored-events/stream-pages.js'
 import type { Eraser } from './eraser.js'
@@ -25,17 +24,20 @@ export interface ErasureBlocker {
     | 'admin-of-active-room'
     | 'seated-in-active-room'
     | 'renames-active-room'
+    | 'text-of-active-room'
+    | 'destroy-callback-missing'
     | 'open-operation'
+    | 'mentions-undecided'
     | 'admin-account'
     | 'decisions-unconfirmed'
-  /** The affected room. It is null for `admin-account` and `decisions-unconfirmed`. */
+  /** The affected room. It is null for `admin-account` and `decisions-unconfirmed`. For `mentions-undecided`, it is the first such room. */
   readonly roomId: string | null
 }
 
 const attributeFactTypes = selectFactTypes('info', 'metadata')
 
 /** Drops the facts that affect neither the room's status, its owner and admins, nor an operation. The first one stays, because it can open the room. */
-const withoutAttributeChanges = (events: EventPage): EventPage => {
+export const withoutAttributeChanges = (events: EventPage): EventPage => {
   const isAttributeChange = ({ type, metadata, foreign }: RecordedEvent): boolean =>
     foreign === undefined && attributeFactTypes.has(type) && metadata['operationId'] === undefined
   // Whether an update was confirmed can depend on the updates around it.
@@ -89,24 +91,4 @@ export const findSeatBlockers = async (log: EventLog, roomId: string, account: s
     seatEvents as unknown as OnAirEvent[],
   )
   return seats.some((seat) => isAccountOrItsBot(seat.account, account)) ? [{ cause: 'seated-in-active-room', roomId }] : []
-}
-
-const listTexts = ({ type, data }: Pick<RecordedEvent, 'type' | 'data'>): readonly string[] =>
-  listEventFields({ type, data, metadata: {} })
-    .filter(({ kind, value }) => ['appearance', 'free-text', 'text'].includes(kind) && value !== '')
-    .map(({ value }) => value)
-
-export const listRemovedTexts = ({ before, after }: EventReplacement): readonly string[] => {
-  const keptTexts = listTexts(after)
-  return before.foreign === undefined ? listTexts(before).filter((text) => !keptTexts.includes(text)) : []
-}
-
-/** Returns true if the room is active, and one of the texts is in its current information or metadata. */
-export const showsAnyText = async (events: EventPage, texts: ReadonlySet<string>): Promise<boolean> => {
-  // The first fold is much shorter, and rules out most rooms.
-  if (texts.size === 0 || (await foldRoomWithoutBlocking(withoutAttributeChanges(events))).life?.status !== 'active') {
-    return false
-  }
-  const { info, metadata } = (await foldRoomWithoutBlocking(events)).life!
-  return listTexts({ type: 'RoomObserved', data: { info: info as JsonObject, entries: metadata } }).some((text) => texts.has(text))
 }

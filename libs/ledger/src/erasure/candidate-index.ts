@@ -1,4 +1,4 @@
-import { isSharedStore, loadCursorCipher, type EventStore, type RecordedEvent } from '#store'
+import { loadCursorCipher, type EventStore, type RecordedEvent } from '#store'
 import { erasableStreamPrefixes, isOwnEvent } from '../stored-events/own-events.js'
 import {
   addScanSlice,
@@ -6,15 +6,17 @@ import {
   createScanMatcher,
   eventsPerSlice,
   isDeliveryProgressStream,
-  isInEveryScan,
+  listReferencedIds,
   scanEvents,
   type AccountScan,
 } from './find-account.js'
+import { hasLegacyCursor } from './legacy-cursors.js'
+import { ProgressIndex } from './progress-index.js'
 
 /**
  * Candidates that are at most this many events apart are fetched with one read. A read from a server costs as much as about 100 events.
  */
-const getMaxSkippedEvents = (store: EventStore): number => (isSharedStore(store) ? 200 : 10)
+const getMaxSkippedEvents = (store: EventStore): number => (store.isShared ? 200 : 10)
 
 /** Consecutive events among those that an erasure searches. `start` and `end` count these events, and `end` is exclusive. */
 interface LogRange {
@@ -47,9 +49,11 @@ export class CandidateIndex {
   readonly #maxSkippedEvents: number
   readonly #matchAccounts: (event: RecordedEvent) => readonly string[]
   readonly #rangesByAccount: ReadonlyMap<string, LogRange[]>
-  /** The events that every erasure reads, because they can refer to a kept callback. */
+  /** The events that every erasure reads, because they have a cursor in an old format. */
   #commonRanges: LogRange[] = []
-  readonly #progressStreams = new Set<string>()
+  #progress = new ProgressIndex()
+  /** All scans share this set. An ID that an earlier erasure has replaced stays in it, and matches nothing. */
+  readonly #referencedIds = new Set<string>()
   #position = -1n
   #eventCount = 0
   #restoreCount = 0
@@ -69,7 +73,7 @@ export class CandidateIndex {
     await this.#clearIfRestored()
     for (let count = eventsPerSlice; count === eventsPerSlice;) {
       const countBefore = this.#eventCount
-      await this.#store.syncRewrites?.()
+      await this.#store.syncRewrites()
       await loadCursorCipher(this.#store)
       for await (const event of this.#store.raw.readAll({
         after: this.#position,
@@ -83,14 +87,14 @@ export class CandidateIndex {
     }
   }
 
-  /** Returns the same result as a search of the whole log. @param account One of the listed accounts. */
+  /** Finds everything that a search of the whole log would. @param account One of the listed accounts. */
   async scan(account: string): Promise<AccountScan> {
     await this.catchUp()
     const ranges: LogRange[] = []
     for (const range of [...this.#rangesByAccount.get(account)!, ...this.#commonRanges].toSorted((a, b) => a.start - b.start)) {
       addRange(ranges, range, this.#maxSkippedEvents)
     }
-    const scan = createEmptyScan()
+    const scan = { ...createEmptyScan(), referencedIds: this.#referencedIds, progress: this.#progress }
     for (const { after, start, end } of ranges) {
       // A scavenge may have removed events from the previous range, whose read then reached into this one.
       scan.position = after > scan.position ? after : scan.position
@@ -99,7 +103,9 @@ export class CandidateIndex {
         addScanSlice(scan, (await scanEvents(this.#store, { account, after: scan.position }, limit)).slice)
       }
     }
-    this.#progressStreams.forEach((stream) => scan.streams.add(stream))
+    for (const stream of this.#progress.streams) {
+      scan.streams.add(stream)
+    }
     scan.position = this.#position > scan.position ? this.#position : scan.position
     return scan
   }
@@ -111,14 +117,15 @@ export class CandidateIndex {
     if (!isOwnEvent(event)) {
       return
     }
+    listReferencedIds(event).forEach((id) => this.#referencedIds.add(id))
+    const accounts = this.#matchAccounts(event)
     if (isDeliveryProgressStream(event.stream)) {
-      this.#progressStreams.add(event.stream)
+      this.#progress.add(event, accounts)
     }
-    if (isInEveryScan(event)) {
+    if (hasLegacyCursor(event)) {
       addRange(this.#commonRanges, range, this.#maxSkippedEvents)
-      return
     }
-    for (const account of this.#matchAccounts(event)) {
+    for (const account of accounts) {
       addRange(this.#rangesByAccount.get(account)!, range, this.#maxSkippedEvents)
     }
   }
@@ -126,12 +133,12 @@ export class CandidateIndex {
   /** After a restore of the server, the same positions belong to other events. */
   async #clearIfRestored(): Promise<void> {
     const { logReplacements } = this.#store
-    await logReplacements?.check()
-    if (logReplacements && logReplacements.count !== this.#restoreCount) {
+    await logReplacements.check()
+    if (logReplacements.count !== this.#restoreCount) {
       this.#restoreCount = logReplacements.count
       this.#rangesByAccount.forEach((ranges) => ranges.splice(0))
       this.#commonRanges = []
-      this.#progressStreams.clear()
+      this.#progress = new ProgressIndex()
       this.#position = -1n
     }
   }

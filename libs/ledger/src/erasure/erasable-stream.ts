@@ -24,6 +24,8 @@ interface OpenOptions {
   readonly eraser: Eraser
   readonly scan: AccountScan
   readonly findsBlockers: boolean
+  /** The event IDs that the erasure has replaced so far. A dry run omits them, because it reads no progress stream. */
+  readonly replacedIds?: Iterable<string>
 }
 
 /** Reads a stream, preceded by its first pages if an interrupted attempt has already moved them to the stream's new name. */
@@ -54,7 +56,7 @@ const selectRevisions = (
 export const openErasableStream = async (log: EventLog, stream: string, options: OpenOptions): Promise<ErasableStream> => {
   // On SQLite, reading a short stream never waits, and an account can have thousands of them.
   await yieldIfBusy()
-  const { eraser, scan, findsBlockers } = options
+  const { eraser, scan, findsBlockers, replacedIds = [] } = options
   const roomId = getRoomIdOfStream(stream)
   const isForeign = await isForeignStream(log, stream)
   // In the other streams, the erasure of an event does not depend on the rest of the stream.
@@ -65,7 +67,9 @@ export const openErasableStream = async (log: EventLog, stream: string, options:
   // A renamed room's events move from its old stream to a new one that is named after the alias. Both streams can gain events after the
   // scan, so they are read in full.
   const candidates = newName !== stream || stream.includes(eraser.alias) ? undefined : scan.candidateRevisions.get(stream)
-  const revisions = candidates && selectRevisions(candidates, roomOutline, context.soleOwnerEventIds)
+  const revisions = candidates
+    ? selectRevisions(candidates, roomOutline, context.soleOwnerEventIds)
+    : await scan.progress?.selectRevisions(log, stream, eraser.account, replacedIds)
   return {
     newName,
     roomOutline,

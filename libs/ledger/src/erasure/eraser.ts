@@ -39,8 +39,7 @@ export interface EraserOptions {
   /** The name that replaces the account, such as `erased:7`. */
   readonly alias: string
   /**
-   * Whether to replace or keep mentions of the account ID in text fields. Defaults to `replace` if the ID is at least 8 bytes long, and to
-   * `keep` otherwise.
+   * Whether to replace or keep mentions of the account ID in text fields. Only an erasure that an earlier release has begun lacks a choice.
    */
   readonly mentions?: MentionPolicy | undefined
   /**
@@ -308,6 +307,8 @@ export const createEraser = (options: EraserOptions, newIds = new Map<string, st
     renameRoom,
     /** Returns the ID that a room would have if it were renamed. */
     replaceInRoomId,
+    /** Returns false if `analyze` has found that the account has owned the room. A room without a known owner can be anybody's. */
+    isOthersRoom: (roomId: string): boolean => !isNamesake(roomId),
     analyze,
     eraseIn,
   }

@@ -5,9 +5,16 @@ import { getRoomIdOfStream, onAirStreamPrefix } from '#room'
 import { StoreUnavailableError, type EventStore, type RecordedEvent } from '#store'
 import { HoldMatcher } from '../legal-holds/hold-matcher.js'
 import type { LegalHoldSubject } from '../legal-holds/hold-records.js'
-import { getDefaultMentionPolicy, type ErasureCounts, type ErasureSubject, type MentionCounts } from '../rewrite/journal-entries.js'
-import { merkleTreeStreams } from '../common/streams.js'
-import { findSeatBlockers, listRemovedTexts, showsAnyText, type ErasureBlocker } from './active-rooms.js'
+import {
+  getDefaultMentionPolicy,
+  type ErasureCounts,
+  type ErasureSubject,
+  type MentionCounts,
+  type MentionPolicy,
+} from '../rewrite/journal-entries.js'
+import { accessLogStream, merkleTreeStreams } from '../common/streams.js'
+import { findSeatBlockers, type ErasureBlocker } from './active-rooms.js'
+import { findLaterReports, listRemovedTexts } from './later-reports.js'
 import { openErasableStream } from './erasable-stream.js'
 import { createEraser, type Mention } from './eraser.js'
 import { getErasureId } from '../rewrite/erasure-recorder.js'
@@ -30,11 +37,30 @@ const maxListedMentions = 100
 /** The alias used while planning an erasure. It cannot collide with a real alias, because real aliases start at `erased:1`. */
 const placeholderAlias = 'erased:0'
 
+export interface MentionList {
+  readonly total: number
+  /** The first 100. */
+  readonly items: readonly Mention[]
+}
+
+const createMentionList = () => {
+  const list = { total: 0, items: [] as Mention[] }
+  const add = (mention: Mention): void => {
+    list.total += 1
+    if (list.items.length < maxListedMentions) {
+      list.items.push(mention)
+    }
+  }
+  return { list, add }
+}
+
 /** Describes what an erasure would do. */
 export interface ErasurePlan extends ErasureCounts {
   readonly mentions: MentionCounts
   /** The first 100 mentions of the account ID in text fields. */
   readonly mentionItems: readonly Mention[]
+  /** The mentions in other people's rooms, unless the request says what to do with them. The plan then keeps all mentions. */
+  readonly undecidedMentions?: MentionList | undefined
   /**
    * The rooms that prevent the erasure, such as an active room that the account owns. The next callback or reconciliation check for such a
    * room would store the account ID again, and reveal who is behind the alias.
@@ -71,6 +97,8 @@ export interface ErasurePlannerDeps {
   /** A seat blocks an erasure only if this is true. Otherwise, the ledger would never learn that the seat is free. */
   readonly recordsOnAir?: boolean
   readonly shutdownSignal?: AbortSignal
+  /** Default: the system's clock. */
+  readonly now?: () => string
 }
 
 /** Applies the rules of an erasure without writing anything. Every method can throw StoreUnavailableError. */
@@ -79,8 +107,16 @@ export class ErasurePlanner {
   readonly #runLogTask: LogTaskRunner
   readonly #recordsOnAir: boolean
   readonly #shutdownSignal: AbortSignal | undefined
+  readonly #now: () => string
 
-  constructor({ store, runLogTask = createTaskRunner(store, { scanLogSlice }), recordsOnAir = false, shutdownSignal }: ErasurePlannerDeps) {
+  constructor({
+    store,
+    runLogTask = createTaskRunner(store, { scanLogSlice }),
+    recordsOnAir = false,
+    shutdownSignal,
+    now = () => new Date().toISOString(),
+  }: ErasurePlannerDeps) {
+    this.#now = now
     this.#store = store
     this.#recordsOnAir = recordsOnAir
     this.#runLogTask = runLogTask
@@ -94,22 +130,32 @@ export class ErasurePlanner {
       const { slice, isLast } = await this.#runLogTask('scanLogSlice', { account, erasureId, after: scan.position })
       addScanSlice(scan, slice)
       if (isLast) {
-        await this.#store.syncRewrites?.()
+        await this.#store.syncRewrites()
         return scan
       }
     }
   }
 
   async plan(subject: PlanSubject, options: PlanOptions = {}): Promise<ErasurePlan> {
-    const { account, mentions: policy = getDefaultMentionPolicy(account), erasureId = '', alias = placeholderAlias } = subject
+    const { plan, foreignMentions } = await this.#planWithPolicy(subject, subject.mentions ?? 'replace', options)
+    if (subject.mentions !== undefined || foreignMentions.total === 0) {
+      return plan
+    }
+    // A coincidence must not bring another room's hold or blocker into the plan.
+    const certain = await this.#planWithPolicy(subject, 'keep', { ...options, earlierScan: plan.scan })
+    return { ...certain.plan, undecidedMentions: foreignMentions }
+  }
+
+  async #planWithPolicy(subject: PlanSubject, policy: MentionPolicy, options: PlanOptions) {
+    const { account, erasureId = '', alias = placeholderAlias } = subject
     const scan = await this.scan(subject, options.earlierScan)
     const holdMatcher = options.holdMatcher ?? (await HoldMatcher.load(this.#store))
-    const mentionItems: Mention[] = []
-    let mentionCount = 0
+    const [allMentions, foreignMentions] = [createMentionList(), createMentionList()]
+    let currentStream = ''
     const onMention = (mention: Mention): void => {
-      mentionCount += 1
-      if (mentionItems.length < maxListedMentions) {
-        mentionItems.push(mention)
+      allMentions.add(mention)
+      if (mention.roomId !== null && currentStream !== accessLogStream && eraser.isOthersRoom(mention.roomId)) {
+        foreignMentions.add(mention)
       }
     }
     const eraser = createEraser({
@@ -130,6 +176,7 @@ export class ErasurePlanner {
     let activeRoomsChanged = 0
     let events = 0
     for (const stream of sortStreamsForErasure(scan.streams).filter((name) => !isDeliveryProgressStream(name))) {
+      currentStream = stream
       const lastEvent = await readLastVisibleEvent(this.#store, stream)
       const erasable = await openErasableStream(this.#store, stream, { eraser, scan, findsBlockers: true })
       if (erasable.newName !== stream) {
@@ -159,14 +206,19 @@ export class ErasurePlanner {
           blockersByRoom.set(roomId, erasable.blockers)
         }
       }
-      activeRoomsChanged += Number(await showsAnyText(erasable.roomOutline, removedTexts))
+      if (erasable.roomOutline.length > 0 && blockersByRoom.has(roomId!)) {
+        const later = await findLaterReports(roomId!, erasable.roomOutline, { eraser, removedTexts, now: this.#now() })
+        activeRoomsChanged += Number(later.showsRemovedText)
+        blockersByRoom.set(roomId!, erasable.blockers.length > 0 ? erasable.blockers : later.blockers)
+      }
       if (this.#recordsOnAir && stream.startsWith(onAirStreamPrefix) && blockersByRoom.get(roomId!)?.length === 0) {
         blockersByRoom.set(roomId!, await findSeatBlockers(this.#store, roomId!, account))
       }
     }
-    const mentions = { total: mentionCount, kept: policy === 'keep' ? mentionCount : 0 }
+    const { total, items: mentionItems } = allMentions.list
+    const mentions = { total, kept: policy === 'keep' ? total : 0 }
     const blockers = [...blockersByRoom.values()].flat()
-    return {
+    const plan: ErasurePlan = {
       rooms: blockersByRoom.size,
       events,
       mentions,
@@ -179,6 +231,7 @@ export class ErasurePlanner {
       renamedStreams,
       scan,
     }
+    return { plan, foreignMentions: foreignMentions.list }
   }
 
   /** Plans again if the holds have changed, if a room names the account in a new event, or if a room that would be renamed has one. */
@@ -194,10 +247,16 @@ export class ErasurePlanner {
     return isCurrent ? plan : this.plan(subject, { earlierScan: plan.scan, holdMatcher })
   }
 
-  /** Returns the current IDs of the events that an erasure of the account would change. */
+  /** Returns the current IDs of the events that an erasure of the account would change. Nobody can be asked about mentions here. */
   async listEventIds(account: string): Promise<ReadonlySet<string>> {
+    const holdMatcher = new HoldMatcher(this.#store, [])
     const eventIds = new Set<string>()
-    await this.plan({ account }, { holdMatcher: new HoldMatcher(this.#store, []), onEvent: ({ id }) => eventIds.add(id) })
+    const onEvent = ({ id }: RecordedEvent): void => void eventIds.add(id)
+    const { plan, foreignMentions } = await this.#planWithPolicy({ account }, 'replace', { holdMatcher, onEvent })
+    if (foreignMentions.total > 0 && getDefaultMentionPolicy(account) === 'keep') {
+      eventIds.clear()
+      await this.#planWithPolicy({ account }, 'keep', { holdMatcher, onEvent, earlierScan: plan.scan })
+    }
     return eventIds
   }
 
@@ -217,7 +276,8 @@ export class ErasurePlanner {
     for (const stream of Array.from(earlierScan.streams)) {
       earlierScan.streams.add(renameStream(stream, (id) => replaceAccount(id).text))
     }
-    return (await this.plan(erasure, { earlierScan, holdMatcher })).holdIds.length > 0
+    const { mentions = getDefaultMentionPolicy(erasure.account) } = erasure
+    return (await this.plan({ ...erasure, mentions }, { earlierScan, holdMatcher })).holdIds.length > 0
   }
 
   #throwIfStopping(): void {
@@ -231,12 +291,18 @@ export const toCounts = ({ rooms, events, activeRoomsChanged }: ErasureCounts): 
   activeRoomsChanged ? { rooms, events, activeRoomsChanged } : { rooms, events }
 
 export type HoldRejection = { readonly refused: 'legal-hold'; readonly holdIds: readonly string[]; readonly roomIds: readonly string[] }
-export type PlanRejection = HoldRejection | { readonly refused: 'account-in-use'; readonly roomIds: readonly string[] }
+export type PlanRejection =
+  | HoldRejection
+  | { readonly refused: 'account-in-use'; readonly roomIds: readonly string[] }
+  | { readonly refused: 'mentions-undecided'; readonly mentions: MentionList }
 
-export const findRejection = ({ holdIds, heldRoomIds, blockers }: ErasurePlan): PlanRejection | undefined => {
+export const findRejection = ({ holdIds, heldRoomIds, blockers, undecidedMentions }: ErasurePlan): PlanRejection | undefined => {
   if (holdIds.length > 0) {
     return { refused: 'legal-hold', holdIds, roomIds: heldRoomIds }
   }
   const roomIds = [...new Set(blockers.flatMap(({ roomId }) => roomId ?? []))]
-  return roomIds.length > 0 ? { refused: 'account-in-use', roomIds } : undefined
+  if (roomIds.length > 0) {
+    return { refused: 'account-in-use', roomIds }
+  }
+  return undecidedMentions && { refused: 'mentions-undecided', mentions: undecidedMentions }
 }

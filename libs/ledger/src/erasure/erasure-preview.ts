@@ -1,5 +1,4 @@
-import type { EventStore } from '#store'
-import { readRetentionPause } from '../common/retention-pause.js'
+import { isLoss, type Continuity } from '../continuity/continuity.js'
 import type { ErasureCounts, MentionCounts } from '../rewrite/journal-entries.js'
 import type { ErasureBlocker } from './active-rooms.js'
 import type { Mention } from './eraser.js'
@@ -19,7 +18,7 @@ export interface ErasurePreview extends ErasureCounts {
 
 /** @throws StoreUnavailableError */
 export const describePlan = async (
-  store: EventStore,
+  continuity: Continuity,
   erasurePlan: ErasurePlan,
   isAdminAccount: boolean,
 ): Promise<ErasurePreview | HoldRejection> => {
@@ -28,8 +27,11 @@ export const describePlan = async (
     return { refused: 'legal-hold', holdIds, roomIds: heldRoomIds }
   }
   const blockers: ErasureBlocker[] = isAdminAccount ? [{ cause: 'admin-account', roomId: null }] : [...plan.blockers]
-  if (await readRetentionPause(store)) {
+  if (isLoss(await continuity.check())) {
     blockers.unshift({ cause: 'decisions-unconfirmed', roomId: null })
+  }
+  if (plan.undecidedMentions) {
+    blockers.push({ cause: 'mentions-undecided', roomId: plan.undecidedMentions.items[0]!.roomId })
   }
   const mentions = { ...plan.mentions, items: plan.mentionItems }
   return { ...toCounts(plan), mentions, similarAccounts: [...scan.similarAccounts].toSorted(), ...(blockers.length > 0 && { blockers }) }

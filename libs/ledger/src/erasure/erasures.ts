@@ -1,13 +1,13 @@
 import { randomUUID } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
-import { isSharedStore, markErrorAsSensitive, readFirstOwnEvent } from '#store'
+import { markErrorAsSensitive, readFirstOwnEvent } from '#store'
 import type { SilentInstance } from '../common/silent-instance.js'
 import type { LegalHoldSubject } from '../legal-holds/hold-records.js'
 import type { ErasureCounts, ErasureRequest, ErasureSubject, PendingErasure } from '../rewrite/journal-entries.js'
 import { erasuresStream } from '../common/streams.js'
 import type { CandidateIndex } from './candidate-index.js'
 import { describeErasure, ErasureHistory, type RecordedErasure } from './erasure-history.js'
-import { ErasureJournal } from '../rewrite/erasure-journal.js'
+import { RewriteJournal } from '../rewrite/rewrite-journal.js'
 import {
   ErasurePlanner,
   findRejection,
@@ -21,7 +21,7 @@ import { describePlan, type ErasurePreview } from './erasure-preview.js'
 import { RunningErasures, type RunningErasuresDeps } from './running-erasures.js'
 import type { RewritePhase } from '../rewrite/rewrite-job.js'
 import type { RewriteRunner, RewriteRunnerDeps, RewriteWork } from '../rewrite/rewrite-runner.js'
-import { readRetentionPause } from '../common/retention-pause.js'
+import { isLoss, type Continuity } from '../continuity/continuity.js'
 import { containsAccount } from '../stored-events/replace-word.js'
 
 export type { ErasureCounts, ErasurePreview, ErasureRequest, RecordedErasure }
@@ -30,6 +30,7 @@ export type { ErasureCounts, ErasurePreview, ErasureRequest, RecordedErasure }
 const unconfirmedTtlMs = 3_600_000
 
 export interface AccountErasureServiceDeps extends Pick<RewriteRunnerDeps, 'logger'>, ErasurePlannerDeps, RunningErasuresDeps {
+  readonly continuity: Continuity
   /** The account that this service uses to call the vendor. It cannot be erased. */
   readonly adminAccount?: string
   /** Flushes the events that are queued in memory. Storing them after the erasure could reintroduce the account. */
@@ -64,7 +65,7 @@ const describeRunning = (pending: PendingErasure): RecordedErasure => ({ ...desc
  */
 export class AccountErasureService {
   readonly #deps: AccountErasureServiceDeps
-  readonly #journal: ErasureJournal
+  readonly #journal: RewriteJournal
   readonly #history: ErasureHistory
   readonly #planner: ErasurePlanner
   readonly #running: RunningErasures
@@ -80,14 +81,13 @@ export class AccountErasureService {
     ttlAutopurge: true,
   })
   #isAnyRecorded = false
-  #checkForLoss: (() => Promise<void>) | undefined
 
   constructor(deps: AccountErasureServiceDeps, runner: RewriteRunner) {
     const { store, stamp } = deps
     this.#deps = deps
-    this.#journal = new ErasureJournal(store, stamp.now)
+    this.#journal = new RewriteJournal(store, stamp.now)
     this.#history = new ErasureHistory(store, stamp)
-    this.#planner = new ErasurePlanner(deps)
+    this.#planner = new ErasurePlanner({ ...deps, now: stamp.now })
     this.#running = new RunningErasures(deps, this.#journal, this.#history, this.#planner)
     this.#runner = runner
     runner.addPolicy({
@@ -98,11 +98,6 @@ export class AccountErasureService {
     })
   }
 
-  /** @param check Runs before each erasure. It looks for lost events, and records a pause if it finds any. */
-  useLossCheck(check: () => Promise<void>): void {
-    this.#checkForLoss = check
-  }
-
   /** Returns true if any account has ever been erased. If so, an erasure may be the reason why an account or room cannot be found. */
   isAnyRecorded(): boolean {
     return this.#isAnyRecorded
@@ -110,11 +105,16 @@ export class AccountErasureService {
 
   /** Returns a test for texts that name an account which any instance is erasing. An erasure skips events that are written while it runs. */
   async loadRunningErasureCheck(): Promise<(text: string) => boolean> {
-    const journaled = isSharedStore(this.#deps.store) ? await this.#journal.listRunning() : []
+    const journaled = this.#deps.store.isShared ? await this.#journal.listRunning() : []
     return (text) =>
       [...this.#running.listAccountsInProgress(), ...journaled.map(({ account }) => account)].some(
         (account) => text === account || containsAccount(text, account),
       )
+  }
+
+  /** Returns a number that changes whenever any instance begins an erasure. */
+  readLastAliasNumber(): Promise<number> {
+    return this.#journal.readLastAliasNumber()
   }
 
   /** Lists all erasures, oldest first. */
@@ -155,7 +155,7 @@ export class AccountErasureService {
       return { refused: 'account-is-placeholder' }
     }
     const plan = await this.#planner.plan(subject, { earlierScan: await candidates?.scan(subject.account) })
-    return describePlan(this.#deps.store, plan, subject.account === this.#deps.adminAccount)
+    return describePlan(this.#deps.continuity, plan, subject.account === this.#deps.adminAccount)
   }
 
   /**
@@ -180,11 +180,14 @@ export class AccountErasureService {
     onResult?: () => void,
   ): Promise<readonly ErasureResult[]> {
     const results: ErasureResult[] = []
-    for (const request of requests) {
-      results.push(await this.#eraseWithoutCompaction(request, undefined, candidates))
-      onResult?.()
+    try {
+      for (const request of requests) {
+        results.push(await this.#eraseWithoutCompaction(request, undefined, candidates))
+        onResult?.()
+      }
+    } finally {
+      this.#runner.compactInBackground()
     }
-    this.#runner.compactInBackground()
     return results
   }
 
@@ -199,7 +202,7 @@ export class AccountErasureService {
    * @param checkedIds The erasures to skip. This call adds the erasures that it checks.
    */
   async findRunningErasureOf(subject: LegalHoldSubject, checkedIds: Set<string>): Promise<string | undefined> {
-    await this.#deps.store.syncRewrites?.()
+    await this.#deps.store.syncRewrites()
     for (const pending of [...(await this.#journal.listPending()), ...this.#running.list()]) {
       if (!checkedIds.has(pending.erasureId) && (await this.#planner.affects(pending, subject))) {
         return pending.erasureId
@@ -242,7 +245,7 @@ export class AccountErasureService {
     }
     try {
       const pending = (await this.#journal.listPending()).find((candidate) => candidate.account === account)
-      if (pending && pending.mentions === request.mentions && this.#running.has(pending.erasureId)) {
+      if (pending && pending.mentions === (request.mentions ?? pending.mentions) && this.#running.has(pending.erasureId)) {
         onRegistered?.(describeRunning(pending))
       }
       return await this.#runExclusively(async () => {
@@ -294,8 +297,7 @@ export class AccountErasureService {
     onRegistered?: RegistrationListener,
   ): Promise<ErasureResult> {
     // A legal hold that covers the account may have been lost.
-    await this.#checkForLoss?.()
-    if (await readRetentionPause(this.#deps.store)) {
+    if (isLoss(await this.#deps.continuity.check())) {
       return { refused: 'decisions-unconfirmed' }
     }
     const rejection = findRejection(plan)
@@ -309,10 +311,17 @@ export class AccountErasureService {
 
     // A callback for a room that is about to be renamed must start a new stream under the old name, so it has to follow the rename.
     using cleanup = new DisposableStack()
-    const locks = new Map(plan.renamedStreams.keys().map((stream) => [stream, cleanup.use(this.#deps.store.lockStream?.(stream))]))
+    const locks = new Map(plan.renamedStreams.keys().map((stream) => [stream, cleanup.use(this.#deps.store.lockStream(stream))]))
 
     cleanup.use(this.#running.markInProgress(erasureId, request.account))
-    const pending = await this.#journal.begin(erasureId, { ...request, mentionCounts: plan.mentions, plannedCounts: toCounts(plan) })
+    // A request without a choice gets here only if every mention is to be replaced.
+    const { mentions = 'replace' } = request
+    const pending = await this.#journal.begin(erasureId, {
+      ...request,
+      mentions,
+      mentionCounts: plan.mentions,
+      plannedCounts: toCounts(plan),
+    })
     const isResumed = pending.erasureId !== erasureId
     const lateRejection = isResumed ? undefined : findRejection(await this.#planner.refresh(request, plan))
     if (lateRejection) {
@@ -335,7 +344,7 @@ export class AccountErasureService {
         this.#unconfirmed.delete(request.account)
         this.#deps.logger.error(
           { erasureId: request.erasureId },
-          `Erasure ${request.erasureId} did not begin, because erasures are paused, or the account is now in use or under a legal hold. Repeat the request to see what blocks it.`,
+          `Erasure ${request.erasureId} did not begin, because erasures are paused, or the account is now in use, mentioned, or under a legal hold. Repeat the request to see what blocks it.`,
         )
       }
     }

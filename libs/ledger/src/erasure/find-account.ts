@@ -5,6 +5,7 @@ import { accessLogStream, keptCallbackStreamPrefix, callbackStreams } from '../c
 import { getErasureId } from '../rewrite/erasure-recorder.js'
 import { hasLegacyCursor } from './legacy-cursors.js'
 import { erasableStreamPrefixes, isOwnEvent } from '../stored-events/own-events.js'
+import type { ProgressIndex } from './progress-index.js'
 import { createCandidateMatcher, derivedIdPattern } from './rules/candidate-events.js'
 import { listEventFields } from '../stored-events/event-fields.js'
 import { createWordFinder } from '../stored-events/find-word.js'
@@ -27,6 +28,8 @@ export interface AccountScan {
   /** The names that were recorded for the person, if the account is the ID or name of someone who signed in. */
   readonly requesterNames: Set<string>
   hasLegacyCursors: boolean
+  /** Set if the log was searched once for a list of accounts. Otherwise, the progress streams are read in full. */
+  readonly progress?: ProgressIndex
   /** The position of the last event that was scanned. */
   position: bigint
 }
@@ -91,16 +94,14 @@ export const addScanSlice = (scan: AccountScan, slice: AccountScan): void => {
   scan.position = slice.position
 }
 
-const listReferencedIds = (event: RecordedEvent): readonly string[] => {
+/** Lists the IDs in the event that may be those of kept callbacks. */
+export const listReferencedIds = (event: RecordedEvent): readonly string[] => {
   const canReferToKeptCallback = event.foreign === undefined && (event.stream === accessLogStream || event.stream.startsWith('forward-'))
   return canReferToKeptCallback ? listEventFields(event).flatMap(({ value }) => (derivedIdPattern.test(value) ? value : [])) : []
 }
 
-/** Returns true if every erasure must read the event, whichever account it erases: it may refer to a kept callback, or has an old cursor. */
-export const isInEveryScan = (event: RecordedEvent): boolean => listReferencedIds(event).length > 0 || hasLegacyCursor(event)
-
 /**
- * Creates a function that returns those of the accounts that an event may name. Together with `isInEveryScan` and
+ * Creates a function that returns those of the accounts that an event may name. Together with `listReferencedIds`, `hasLegacyCursor`, and
  * `isDeliveryProgressStream`, it must cover every event that `scanEvents` uses.
  */
 export const createScanMatcher = (accounts: readonly string[]): ((event: RecordedEvent) => readonly string[]) => {

@@ -1,9 +1,9 @@
-import { forEachWithoutBlocking } from '#async'
+import { yieldIfBusy } from '#async'
 import { isRoomNotFound } from '#live-engine'
 import {
   createFirstSnapshot,
   updateEmptiedLives,
-  evolveOperations,
+  foldIntoOperations,
   getRoomStateInSegment,
   initialLifecycle,
   isFact,
@@ -15,6 +15,8 @@ import {
 import type { RecordedEvent } from '#store'
 import { defaultFactsPerSegment, SegmentBuilder } from '../rooms/timeline/segment-builder.js'
 
+const eventsPerBatch = 200
+
 /**
  * Returns the same `life` and `operations` as `foldRoom`, but works in short time slices, so that a long stream does not delay callbacks.
  * @param stored All events of the room's stream, in stream order.
@@ -23,14 +25,13 @@ export const foldRoomWithoutBlocking = async (stored: readonly RecordedEvent[]):
   const facts: RecordedFact[] = []
   let operations: RoomState['operations'] = []
   let emptied: RoomState['emptied']
-  await forEachWithoutBlocking(stored, (storedEvent) => {
-    const event = readRoomEvents([storedEvent], isRoomNotFound)[0]!
-    operations = evolveOperations(operations, event)
-    emptied = updateEmptiedLives(emptied, [event])
-    if (isFact(event)) {
-      facts.push(toInMemoryFact(event))
-    }
-  })
+  for (let offset = 0; offset < stored.length; offset += eventsPerBatch) {
+    await yieldIfBusy()
+    const events = readRoomEvents(stored.slice(offset, offset + eventsPerBatch), isRoomNotFound)
+    operations = foldIntoOperations(operations, events)
+    emptied = updateEmptiedLives(emptied, events)
+    facts.push(...events.filter(isFact).map(toInMemoryFact))
+  }
 
   const builder = new SegmentBuilder([], createFirstSnapshot(emptied ?? initialLifecycle), defaultFactsPerSegment)
   await builder.addInBatches(facts)

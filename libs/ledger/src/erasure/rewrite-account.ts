@@ -57,11 +57,13 @@ export const replaceAccountInStreams = async (store: EventStore, pending: Pendin
       eraser,
       scan,
       findsBlockers: cutoff > pending.position,
+      replacedIds: newIds.keys(),
     })
     // A resumed erasure also covers events that were written during the interruption, except in a room that is in use again.
     const end = blockers.length > 0 ? pending.position : cutoff
     // A renamed stream moves as a whole. An event left behind would need a new revision, which would change its Merkle leaf.
-    return { newName, readPages: () => readPages(newName === stream ? end : undefined) }
+    // The access log can have entries that were checked before the erasure began, and written afterward.
+    return { newName, readPages: () => readPages(newName === stream && stream !== accessLogStream ? end : undefined) }
   }
 
   const assignIds = async (stream: string): Promise<void> => {
@@ -74,7 +76,7 @@ export const replaceAccountInStreams = async (store: EventStore, pending: Pendin
 
   const rewriteStream = async (stream: string): Promise<string> => {
     const { newName, readPages } = await openStream(stream)
-    using _lock = newName === stream ? undefined : store.lockStream?.(stream)
+    using _lock = newName === stream ? undefined : store.lockStream(stream)
     await job.rewriteStream(stream, async function* () {
       for await (const { events, replacements } of readPages()) {
         events.filter((event) => getErasureId(event) === pending.erasureId).forEach((event) => job.addRewritten(event))

@@ -1,7 +1,9 @@
 import { getRoomIdOfStream } from '#room'
-import type { EventStore, RecordedEvent } from '#store'
+import { StreamDeleted, type EventStore, type RecordedEvent } from '#store'
+import { createAccessLog } from '../auditing/access-log.js'
+import { ignoreAccessDenied } from '../common/access-denied.js'
 import type { EnvelopeContext } from '../common/envelope.js'
-import type { ErasureJournal } from '../rewrite/erasure-journal.js'
+import type { RewriteJournal } from '../rewrite/rewrite-journal.js'
 import { ErasureRecorder } from '../rewrite/erasure-recorder.js'
 import { getDefaultMentionPolicy, type MentionPolicy, type PendingErasure } from '../rewrite/journal-entries.js'
 import type { RewriteWork } from '../rewrite/rewrite-runner.js'
@@ -26,7 +28,7 @@ export interface RunningErasuresDeps {
 /** Provides the steps that `RewriteRunner` takes for an erasure in the journal, and keeps their state until the erasure is `done`. */
 export class RunningErasures {
   readonly #deps: RunningErasuresDeps
-  readonly #journal: ErasureJournal
+  readonly #journal: RewriteJournal
   readonly #history: ErasureHistory
   readonly #planner: ErasurePlanner
   readonly #recorder: ErasureRecorder
@@ -37,7 +39,7 @@ export class RunningErasures {
   /** The accounts that this process is erasing, by erasure ID. An entry is removed once the events are rewritten, before compaction. */
   readonly #accountsInProgress = new Map<string, string>()
 
-  constructor(deps: RunningErasuresDeps, journal: ErasureJournal, history: ErasureHistory, planner: ErasurePlanner) {
+  constructor(deps: RunningErasuresDeps, journal: RewriteJournal, history: ErasureHistory, planner: ErasurePlanner) {
     this.#deps = deps
     this.#journal = journal
     this.#history = history
@@ -83,6 +85,7 @@ export class RunningErasures {
         const isRenamed = (stream: string): boolean =>
           plan && mentions === 'keep' ? plan.renamedStreams.has(stream) : containsAccount(stream, account)
         this.#lanePause ??= this.#deps.pauseLanes?.((stream) => isRenamed(stream) || stream.includes(pending.alias))
+        await this.#fenceAccessLog(pending)
         const cutoff = plan ? position : await job.appendMarker()
         const scan = await this.#planner.scan(pending, plan?.scan)
         const { store, withDeliveriesPaused = (task) => task() } = this.#deps
@@ -118,5 +121,30 @@ export class RunningErasures {
         await this.#history.markDone(erasureId)
       }
     }
+  }
+
+  /**
+   * An instance may have checked an access log entry before the erasure began, and not written it yet. After this entry, that append
+   * conflicts, and the instance checks again. Every entry before it is erased.
+   */
+  async #fenceAccessLog({ erasureId, by: { kind, id } }: PendingErasure): Promise<void> {
+    const { store, stamp } = this.#deps
+    if (!store.isShared) {
+      return
+    }
+    const path = '/v1/erasures'
+    const entry = {
+      method: 'POST',
+      route: path,
+      path,
+      query: { erasureId },
+      requestId: erasureId,
+      requestedBy: { kind, id },
+      automatic: true,
+    }
+    // No instance can write to a deleted or protected stream either.
+    await createAccessLog(store, stamp)
+      .record(entry)
+      .catch((error: unknown) => (error instanceof StreamDeleted ? undefined : ignoreAccessDenied(error)))
   }
 }

@@ -54,7 +54,7 @@ export const emptyStreams = async (context: BatchContext, streams: readonly Expi
 /** Empties a room in several writes. Safe to repeat after a failure at any point. */
 export const emptyLongRoom = async (context: BatchContext, room: RoomExpiry): Promise<void> => {
   const { store, job } = context
-  if (!store.lockStream) {
+  if (store.movesStreamsAtomically) {
     // Without a lock, the room could be created again between two writes, so all its streams change in one.
     return emptyShortRooms(context, [room])
   }

@@ -1,4 +1,4 @@
-import { isSharedStore, type EventLog } from '#store'
+import { type EventLog } from '#store'
 import type { PendingBatch } from '../rewrite/journal-entries.js'
 import { callbackStreams, erasuresStream, expiredRoomStreamPrefix } from '../common/streams.js'
 import { getErasureId, getRedactedEventHashes } from '../rewrite/erasure-recorder.js'
@@ -32,7 +32,7 @@ export const selectBatchesOfOthers = async (
   now: number,
   instances: Instances | undefined,
 ): Promise<readonly PendingBatch[]> => {
-  const recent = isSharedStore(log) ? batches.filter(({ requestedAt }) => Math.abs(now - Date.parse(requestedAt)) < maxIdleBatchAgeMs) : []
+  const recent = log.isShared ? batches.filter(({ requestedAt }) => Math.abs(now - Date.parse(requestedAt)) < maxIdleBatchAgeMs) : []
   if (recent.length === 0 || !instances) {
     return recent
   }

@@ -1,6 +1,6 @@
 import { Mutex } from '#async'
 import { type EventLog, type RecordedEvent } from '#store'
-import { erasureJournalStream } from '../rewrite/erasure-journal.js'
+import { erasureJournalStream } from '../rewrite/rewrite-journal.js'
 import { getRetentionCutoff } from './expired-data.js'
 
 /** Tracks the latest retention cutoff that has emptied anything. Each batch writes its cutoff to the journal before it changes an event. */

@@ -2,13 +2,13 @@ import { randomUUID } from 'node:crypto'
 import { Mutex, PeriodicTask } from '#async'
 import type { RoomIndex } from '#index'
 import { livesEmptiedEventType, roomStreamPrefix } from '#room'
-import { pauseFor } from '#store'
+import { markErrorAsSensitive, pauseFor } from '#store'
 import { HoldMatcher } from '../legal-holds/hold-matcher.js'
 import { isRefusal } from '../common/refusal.js'
 import type { BatchType, PendingBatch, RoomExpiry } from '../rewrite/journal-entries.js'
 import { expiredRoomStreamPrefix } from '../common/streams.js'
 import { emptyLongRoom, emptyShortRooms, emptyStreams, isLongRoom, type BatchContext } from './empty-events.js'
-import { ErasureJournal } from '../rewrite/erasure-journal.js'
+import { RewriteJournal } from '../rewrite/rewrite-journal.js'
 import { ErasureRecorder } from '../rewrite/erasure-recorder.js'
 import {
   createOldEventScanner,
@@ -23,14 +23,16 @@ import {
   type OldEventReader,
 } from './expired-data.js'
 import { inspectBatches, selectBatchesOfOthers, type Instances } from './interrupted-batches.js'
+import { repairLostRecords } from './lost-records.js'
 import { createTaskRunner, type TaskRunner } from '../rewrite/task-runner.js'
 import { CompactionDebt } from './compaction-debt.js'
 import { RetentionCutoffTracker } from './retention-cutoff.js'
 import { defaultTakeoverCheckMs, type RewriteRunner, type RewriteRunnerDeps, type RewriteWork } from '../rewrite/rewrite-runner.js'
 import { toPages } from '../stored-events/stream-pages.js'
-import { NotSettledError, SettledCheck } from './settled-check.js'
+import { NotSettledError, SettledCheck, type LossCheck } from './settled-check.js'
 
-interface RetentionDeps extends Pick<RewriteRunnerDeps, 'store' | 'stamp' | 'logger' | 'takeoverCheckMs'> {
+export interface RetentionDeps extends Pick<RewriteRunnerDeps, 'store' | 'stamp' | 'logger' | 'takeoverCheckMs'> {
+  readonly continuity: LossCheck
   /** The number of days after which data expires. 0 disables retention. */
   readonly days: number
   /**
@@ -81,13 +83,13 @@ export const createRetentionService = (deps: RetentionDeps, runner: RewriteRunne
   const stopping = new AbortController()
   const { store, stamp, logger, days, scope = 'rooms', roomIndex, takeoverCheckMs = defaultTakeoverCheckMs } = deps
   const { runLogTask = createTaskRunner(store, { planRoomExpiry }), readOldEvents = createOldEventScanner(store, stopping.signal) } = deps
-  const journal = new ErasureJournal(store, stamp.now)
+  const journal = new RewriteJournal(store, stamp.now)
   const cutoffs = new RetentionCutoffTracker(store, days)
   const mutex = new Mutex()
   const recorder = new ErasureRecorder(store, stamp, livesEmptiedEventType)
   // The ledger's clock stays ahead for a while after the system clock has been set back.
   const getTime = (): string => new Date(Math.min(Date.parse(stamp.now()), Date.now())).toISOString()
-  let settledCheck = new SettledCheck(store)
+  let settledCheck = new SettledCheck(store, deps.continuity)
   /** Why the last run did not complete. The runner retries a failed run, and `recheck` retries a run that is waiting. */
   let interruption: 'failed' | 'waiting' | undefined
   /** What each batch has emptied since the last log line. It is keyed by batch ID, so that a batch that ends twice counts once. */
@@ -114,7 +116,7 @@ export const createRetentionService = (deps: RetentionDeps, runner: RewriteRunne
     let deadline = performance.now() + quietMs
     while (remaining.length > 0 && performance.now() < deadline && !stopping.signal.aborted) {
       await pauseFor(pollIntervalMs, stopping.signal)
-      const rewrite = await store.syncRewrites?.()
+      const rewrite = await store.syncRewrites()
       if (rewrite !== lastRewrite || remaining.some(({ erasureId }) => runner.getJob(erasureId)?.phase === 'rewriting')) {
         lastRewrite = rewrite
         deadline = performance.now() + quietMs
@@ -308,6 +310,20 @@ export const createRetentionService = (deps: RetentionDeps, runner: RewriteRunne
     expiredBefore: (): string | undefined => cutoffs.latest,
     /** Updates `expiredBefore` with the work of other instances. @throws StoreUnavailableError */
     refresh: (): Promise<void> => cutoffs.refresh(),
+    /** Appends the records that retention lost in releases up to 0.14.0. It never rejects, and the next start repeats a failed attempt. */
+    repairRecords: async (): Promise<void> => {
+      try {
+        const events = await runner.withLock(() => repairLostRecords(store, stamp, stopping.signal))
+        if (events > 0) {
+          logger.warn({ events }, `Appended the lost retention record of ${events} seat or presence event(s), so that exports verify again`)
+        }
+      } catch (err) {
+        logger[stopping.signal.aborted ? 'debug' : 'error'](
+          { err: markErrorAsSensitive(err) },
+          'Could not search for lost retention records',
+        )
+      }
+    },
     /** Waits for the batches that any instance is running now, because they may not have seen a new hold. @throws StoreUnavailableError */
     waitForRunningBatches: async (): Promise<void> => {
       const stalled = await waitForBatches(await journal.listPendingBatches(), takeoverCheckMs)

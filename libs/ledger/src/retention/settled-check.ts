@@ -1,6 +1,6 @@
-import { isSharedStore, type EventLog } from '#store'
-import { listUnfinishedRewrites } from '../rewrite/erasure-journal.js'
-import { isDefaultScopeConfirmed, readRetentionPause } from '../common/retention-pause.js'
+import { type EventLog } from '#store'
+import { listUnfinishedRewrites } from '../rewrite/rewrite-journal.js'
+import { isDefaultScopeConfirmed } from './default-scope.js'
 
 const maxSilenceDelayMs = 24 * 3_600_000
 
@@ -32,12 +32,18 @@ export interface RetentionPause {
   readonly isScopeUnconfirmed?: true
 }
 
+type LossCause = Extract<RetentionPauseCause, 'restored' | 'events-lost'>
+
+/** The part of `Continuity` that retention uses. That class is in a higher layer. */
+export interface LossCheck {
+  check(options: { readonly canWait: true }): Promise<'intact' | 'unknown' | LossCause>
+  readPause(): Promise<LossCause | undefined>
+}
+
 /** What the store cannot tell. A probe that is omitted raises no doubt. */
 export interface SettledProbes {
   /** True if retention is enabled without `RETENTION_SCOPE`. */
   readonly usesDefaultScope?: boolean
-  /** Looks for lost events, and pauses retention if it finds any. Returns false if it cannot tell yet. */
-  readonly checkForLoss?: () => Promise<boolean>
   readonly hasInboxBacklog?: () => boolean
   readonly hasSilentInstance?: () => Promise<boolean>
   /** Returns true if the vendor contradicts this reading of the local clock, in Unix milliseconds. */
@@ -51,13 +57,15 @@ export class NotSettledError extends Error {
 /** The one place that decides whether the ledger knows enough to delete data. Its asynchronous methods can throw StoreUnavailableError. */
 export class SettledCheck {
   readonly #log: EventLog
+  readonly #continuity: LossCheck
   readonly #probes: SettledProbes
   #waitingFor: RetentionPauseCause | undefined
   /** When a silent instance first delayed the current run. */
   #silenceBeganAt: number | undefined
 
-  constructor(log: EventLog, probes: SettledProbes = {}) {
+  constructor(log: EventLog, continuity: LossCheck, probes: SettledProbes = {}) {
     this.#log = log
+    this.#continuity = continuity
     this.#probes = probes
   }
 
@@ -66,9 +74,9 @@ export class SettledCheck {
    * @param time The time from which a new cutoff was computed. It is compared with the vendor's clock.
    */
   async findDoubt(time?: string): Promise<RetentionPauseCause | undefined> {
-    const isChecked = (await this.#probes.checkForLoss?.()) ?? true
-    const [pause] = await this.#listPauses()
-    this.#waitingFor = pause ? undefined : await this.#findReasonToWait(isChecked, time)
+    const verdict = await this.#continuity.check({ canWait: true })
+    const [pause] = await this.#listPauses(verdict === 'intact' || verdict === 'unknown' ? undefined : verdict)
+    this.#waitingFor = pause ? undefined : await this.#findReasonToWait(verdict === 'intact', time)
     return pause ?? this.#waitingFor
   }
 
@@ -82,7 +90,7 @@ export class SettledCheck {
 
   /** Returns the pauses that need an administrator, or else what the last check was waiting for. It runs no probe. */
   async readStatus(): Promise<RetentionPause> {
-    const pauses = await this.#listPauses()
+    const pauses = await this.#listPauses(await this.#continuity.readPause())
     const causes = pauses.length === 0 && this.#waitingFor ? [this.#waitingFor] : pauses
     if (causes.length === 0) {
       return {}
@@ -97,8 +105,7 @@ export class SettledCheck {
     this.#silenceBeganAt = undefined
   }
 
-  async #listPauses(): Promise<readonly RetentionPauseCause[]> {
-    const loss = await readRetentionPause(this.#log)
+  async #listPauses(loss: LossCause | undefined): Promise<readonly RetentionPauseCause[]> {
     const pauses: RetentionPauseCause[] = loss ? [loss] : []
     if (this.#probes.usesDefaultScope && !(await isDefaultScopeConfirmed(this.#log))) {
       pauses.push('scope-unconfirmed')
@@ -112,7 +119,7 @@ export class SettledCheck {
       return 'clock-ahead'
     }
     // Instances that share a store each run retention. They change a room in one write, so their batches can overlap.
-    if ((await listUnfinishedRewrites(this.#log)).some(({ kind }) => kind === 'erasure' || !isSharedStore(this.#log))) {
+    if ((await listUnfinishedRewrites(this.#log)).some(({ kind }) => kind === 'erasure' || !this.#log.isShared)) {
       return 'rewrite-unfinished'
     }
     if (await hasSilentInstance?.()) {

@@ -45,7 +45,7 @@ export const createErasureMetadata = (erasureId: string, before: RecordedEvent):
   return { id: erasureId, commitment, nonce: getSaltPrefix(before) + randomBytes(12).toString('base64') }
 }
 
-const hashRedactedEvent = (event: RecordedEvent): string => hash('sha256', toMerkleLeaf(event).content, 'base64')
+export const hashRedactedEvent = (event: RecordedEvent): string => hash('sha256', toMerkleLeaf(event).content, 'base64')
 
 /** Returns the hashes of the redacted events that a `SubjectErased` event lists. Returns an empty array for other events. */
 export const getRedactedEventHashes = ({ metadata }: RecordedEvent): readonly string[] =>
@@ -68,6 +68,8 @@ interface RecordOptions {
   readonly requesterId: string
   /** True if an earlier attempt may have recorded some of the events. */
   readonly isResumed: boolean
+  /** True if the record replaces a lost one. It needs another ID, because EventStoreDB still has the original. */
+  readonly isRepair?: boolean
 }
 
 type CursorEncoderLoader = () => Promise<(event: RecordedEvent) => string>
@@ -121,14 +123,14 @@ export class ErasureRecorder {
   async #createRecord(
     events: readonly RecordedEvent[],
     isInRoom: boolean,
-    { erasureId, requesterId }: RecordOptions,
+    { erasureId, requesterId, isRepair }: RecordOptions,
   ): Promise<EventToAppend> {
     const { now, sdkAppId } = this.#stamp
     const toCursor = isInRoom ? await this.#loadCursorEncoder?.() : undefined
     const remains = await mapWithoutBlocking(events, hashRedactedEvent)
     return {
       // The ID is derived from the hashes, so this event is deduplicated only if an earlier one covers the same redacted events.
-      id: deriveId('erased', erasureId, hash('sha256', remains.join())),
+      id: deriveId(isRepair ? 'repaired' : 'erased', erasureId, hash('sha256', remains.join())),
       type: isInRoom ? this.#roomRecordType : 'SubjectErased',
       data: { erasureId, ...(toCursor && { cursors: events.map(toCursor) }) },
       metadata: { ...createApiClientEventMetadata(requesterId, now), sdkAppId, remains },

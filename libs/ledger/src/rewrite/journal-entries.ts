@@ -8,6 +8,7 @@ export type MentionPolicy = (typeof mentionPolicies)[number]
 /** An account ID with fewer bytes than this, such as `1` or `live`, is likely to appear in unrelated text by coincidence. */
 const minDistinctiveBytes = 8
 
+/** Only for where nobody can be asked, such as an erasure that a release up to 0.15.0 has left unfinished. */
 export const getDefaultMentionPolicy = (account: string): MentionPolicy =>
   Buffer.byteLength(account) >= minDistinctiveBytes ? 'replace' : 'keep'
 
@@ -29,8 +30,8 @@ export interface MentionCounts {
 export interface ErasureSubject {
   readonly account: string
   /**
-   * Whether to replace or keep mentions of the account ID in text fields. Defaults to `replace` if the ID is at least 8 bytes long, and to
-   * `keep` otherwise.
+   * Whether to replace or keep mentions of the account ID in text fields. Without a choice, those in the account's own rooms and in the
+   * ledger's records are replaced, and one in another room rejects the erasure.
    */
   readonly mentions?: MentionPolicy | undefined
 }
@@ -64,6 +65,12 @@ export interface JournalEntry {
   /** The log position at which the work began. */
   readonly position: bigint
   readonly requestedAt: string
+}
+
+/** The entry with which an erasure or an import has taken an alias. */
+export interface AliasEntry extends JournalEntry {
+  readonly alias: string
+  readonly isImport: boolean
 }
 
 /** A `RoomsEmptied` batch ends whole rooms. An `EventsEmptied` batch empties any other expired events. */

@@ -7,7 +7,7 @@ import { markRoomMoved } from '../common/history-marks.js'
 import { HoldMatcher } from '../legal-holds/hold-matcher.js'
 import { RoomHolds } from '../legal-holds/room-holds.js'
 import { expiredRoomStreamPrefix, merkleTreeStreams } from '../common/streams.js'
-import { ErasureJournal } from './erasure-journal.js'
+import { RewriteJournal } from './rewrite-journal.js'
 import { getErasureId } from './erasure-recorder.js'
 import { retryOnConflict } from './retry-on-conflict.js'
 import { readStoredEvents } from '../stored-events/stream-pages.js'
@@ -76,7 +76,7 @@ export class RewriteJob {
 
   /** Appends a marker and returns its position. The store cannot rewrite the last event in the log, so a marker must follow it. */
   async appendMarker(): Promise<bigint> {
-    this.#lastMarker = await new ErasureJournal(this.#deps.store, this.#deps.stamp.now).markResumed(this.#erasureId)
+    this.#lastMarker = await new RewriteJournal(this.#deps.store, this.#deps.stamp.now).markResumed(this.#erasureId)
     return this.#lastMarker
   }
 
@@ -93,7 +93,7 @@ export class RewriteJob {
 
   /** Delays appends to a stream that moves. The lock outlasts a failed attempt, because an append to half a stream would leave a gap. */
   lockStream(stream: string): void {
-    this.#locks.use(this.#deps.store.lockStream?.(stream))
+    this.#locks.use(this.#deps.store.lockStream(stream))
   }
 
   releaseLocks(): void {
@@ -116,8 +116,7 @@ export class RewriteJob {
   rewriteStream(stream: string, computePages: () => AsyncIterable<Replacements>): Promise<void> {
     const isRoomStream = getRoomIdOfStream(stream) !== undefined
     return retryOnConflict(async () => {
-      // A store without locks can move a stream only as a whole.
-      if (isRoomStream && !this.#deps.store.lockStream) {
+      if (isRoomStream && this.#deps.store.movesStreamsAtomically) {
         return this.#write((await Array.fromAsync(computePages())).flat())
       }
       for await (const page of computePages()) {

@@ -1,8 +1,9 @@
 import type { Logger } from 'pino'
 import { Backoff, Mutex, PeriodicTask, type BackoffPolicy } from '#async'
-import { isSharedStore, markErrorAsSensitive, StoreUnavailableError } from '#store'
+import { markErrorAsSensitive, StoreUnavailableError } from '#store'
 import type { ErasureRecorder, RewriteCounts } from './erasure-recorder.js'
 import type { JournalEntry } from './journal-entries.js'
+import { emptyReplacedWebhookSettings } from './replaced-webhook-settings.js'
 import { RewriteJob, type RewriteJobDeps } from './rewrite-job.js'
 
 const defaultRetryPolicy: BackoffPolicy = { initialMs: 1_000, maxMs: 60_000 }
@@ -112,7 +113,7 @@ export class RewriteRunner {
 
   /** The caller must hold the lock. @throws StoreUnavailableError */
   async finishUnfinished(): Promise<void> {
-    await this.#deps.store.syncRewrites?.()
+    await this.#deps.store.syncRewrites()
     for (const policy of this.#policies) {
       for (const work of await policy.loadUnfinished()) {
         await this.run(work, { isResumed: true })
@@ -120,13 +121,21 @@ export class RewriteRunner {
     }
     this.#jobs.forEach((job) => job.releaseLocks())
     this.#jobs.clear()
+    await this.emptyReplacedSettings()
+  }
+
+  /** The caller must hold the lock. A failure must not stop a startup, and the next startup, erasure, or change tries again. */
+  async emptyReplacedSettings(): Promise<void> {
+    await emptyReplacedWebhookSettings(this.#deps.store).catch((error: unknown) =>
+      this.#deps.logger.warn({ err: markErrorAsSensitive(error) }, 'Could not remove the former settings of webhooks from the store yet'),
+    )
   }
 
   /** Finishes the work that a crash has interrupted, and starts watching other instances. @throws StoreUnavailableError */
   async resume(): Promise<void> {
     await this.withLock(() => this.finishUnfinished())
     this.compactInBackground()
-    if (isSharedStore(this.#deps.store) && !this.#isWatching) {
+    if (this.#deps.store.isShared && !this.#isWatching) {
       this.#isWatching = true
       this.#watchForAbandonedWork()
     }
@@ -168,7 +177,7 @@ export class RewriteRunner {
         }
       } finally {
         // This can free the space that a read model lacked.
-        await store.compact?.()
+        await store.compact()
       }
     }
     return this.#compactionMutex.runExclusive(async () => {
@@ -199,7 +208,7 @@ export class RewriteRunner {
     const check = new PeriodicTask({
       intervalMs: takeoverCheckMs,
       run: async () => {
-        const lastRewrite = await store.syncRewrites!()
+        const lastRewrite = await store.syncRewrites()
         const ids = await Promise.all(this.#policies.map((policy) => policy.listUnfinishedIds()))
         const current = { lastRewrite, ids: ids.flat() }
         const isStalled = current.lastRewrite === previous.lastRewrite && current.ids.some((id) => previous.ids.includes(id))

@@ -1,4 +1,4 @@
-import type { EventLog, EventStore } from '#store'
+import type { EventLog } from '#store'
 
 type LogTasks = Record<string, (log: EventLog, input: never) => Promise<unknown>>
 
@@ -7,11 +7,10 @@ export type TaskRunner<Tasks extends LogTasks> = <Name extends keyof Tasks>(
   name: Name,
   input: Parameters<Tasks[Name]>[1],
 ) => ReturnType<Tasks[Name]>
-export type TaskLog = EventLog & Pick<EventStore, 'syncRewrites'>
 
 /** Creates a runner that uses the current thread. */
-export const createTaskRunner = <Tasks extends LogTasks>(log: TaskLog, tasks: Tasks): TaskRunner<Tasks> =>
+export const createTaskRunner = <Tasks extends LogTasks>(log: EventLog, tasks: Tasks): TaskRunner<Tasks> =>
   (async (name, input) => {
-    await log.syncRewrites?.()
+    await log.syncRewrites()
     return tasks[name]!(log, input)
   }) as TaskRunner<Tasks>

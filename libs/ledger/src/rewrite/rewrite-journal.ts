@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import {
   createNonRoomEvent,
@@ -10,7 +11,15 @@ import {
   type RecordedEvent,
 } from '#store'
 import { loadJournalCipher } from './journal-cipher.js'
-import type { BatchType, ErasureRequestWithCounts, JournalEntry, PendingBatch, PendingErasure, RoomExpiry } from './journal-entries.js'
+import type {
+  AliasEntry,
+  BatchType,
+  ErasureRequestWithCounts,
+  JournalEntry,
+  PendingBatch,
+  PendingErasure,
+  RoomExpiry,
+} from './journal-entries.js'
 import { retryOnConflict } from './retry-on-conflict.js'
 
 /**
@@ -36,10 +45,12 @@ const toEntry = ({ data, metadata, position }: RecordedEvent): JournalEntry => (
   requestedAt: String(metadata['recordedAt']),
 })
 
+const toAlias = (revision: number): string => `erased:${revision + 1}`
+
 const toPending = (event: RecordedEvent, request: JsonObject): PendingErasure => ({
   ...(request as unknown as ErasureRequestWithCounts),
   ...toEntry(event),
-  alias: `erased:${event.revision + 1}`,
+  alias: toAlias(event.revision),
 })
 
 const decrypt = async (log: EventLog, { data: { encrypted } }: RecordedEvent): Promise<JsonObject | undefined> =>
@@ -82,7 +93,7 @@ export const listUnfinishedRewrites = async (
  * The write-ahead journal that lets any instance resume an erasure or a retention batch after a failure or a crash. Every method can throw
  * StoreUnavailableError.
  */
-export class ErasureJournal {
+export class RewriteJournal {
   readonly #store: EventStore
   readonly #now: () => string
 
@@ -97,9 +108,26 @@ export class ErasureJournal {
 
   /** Like `listPending`, but its cost does not grow with the journal, which has an entry for every retention batch. */
   async listRunning(): Promise<readonly PendingErasure[]> {
-    const newest = this.#store.readStream(erasureJournalStream, { direction: 'backwards', limit: maxCompetingEntries })
-    const erasures = (await Array.fromAsync(newest)).filter(({ type }) => type === 'ErasureBegun')
-    return findPending(this.#store, erasures.toReversed())
+    return findPending(this.#store, (await this.#readNewestErasures()).toReversed())
+  }
+
+  /** Returns the N of the newest `erased:N`, or 0 if many retention batches have followed it. */
+  async readLastAliasNumber(): Promise<number> {
+    const [newest] = await this.#readNewestErasures()
+    return newest ? newest.revision + 1 : 0
+  }
+
+  /** Takes an unused alias for an import. To every release, its entry looks like that of an erasure which was withdrawn. */
+  async reserveAlias(): Promise<string> {
+    const event = createNonRoomEvent('ErasureBegun', { erasureId: randomUUID(), isImport: true }, this.#now())
+    const result = await this.#store.append(erasureJournalStream, [event], 'any')
+    return toAlias(result.ok ? result.revision : result.actual)
+  }
+
+  /** Returns the entries of all erasures, and those that `reserveAlias` has written, oldest first. */
+  async listAliases(): Promise<readonly AliasEntry[]> {
+    const events = (await this.#read()).filter((event) => !isForeignEvent(event) && event.type === 'ErasureBegun')
+    return events.map((event) => ({ ...toEntry(event), alias: toAlias(event.revision), isImport: event.data['isImport'] === true }))
   }
 
   /** Records a new erasure. If another instance is already erasing the account, returns that erasure instead. */
@@ -172,7 +200,7 @@ export class ErasureJournal {
   async waitUntilIdle(timeoutMs: number): Promise<boolean> {
     const deadline = performance.now() + timeoutMs
     for (;;) {
-      await this.#store.syncRewrites?.()
+      await this.#store.syncRewrites()
       const isIdle = (await readUnfinishedEntries(this.#store)).length === 0
       if (isIdle || performance.now() >= deadline) {
         return isIdle
@@ -194,6 +222,11 @@ export class ErasureJournal {
       throw new Error(`The append to ${stream} was rejected even though no expected revision was specified.`)
     }
     return result.position
+  }
+
+  async #readNewestErasures(): Promise<readonly RecordedEvent[]> {
+    const newest = this.#store.readStream(erasureJournalStream, { direction: 'backwards', limit: maxCompetingEntries })
+    return (await Array.fromAsync(newest)).filter(({ type }) => type === 'ErasureBegun')
   }
 
   #read(): Promise<RecordedEvent[]> {
