@@ -1,9 +1,10 @@
 import { hash } from 'node:crypto'
 import { createKeyedBatcher } from '#async'
-import { memberStateCallbackType, toCanonicalCommand } from '#live-engine'
+import { memberStateCallbackType, toCanonicalCommand, type QuarantineReason } from '#live-engine'
 import { chunkForAppend, StreamAccessDeniedError, StreamDeleted } from '#store'
 import { Admission, type AdmissionDeps } from '../admission/admission.js'
 import type { Exclusion } from '../admission/candidate.js'
+import type { MatchConfirmer } from '../admission/erased-duplicates.js'
 import type { EnvelopeContext } from '../common/envelope.js'
 import { appendOnAirEvents, type OnAirAppenderDeps } from '../on-air/append-on-air.js'
 import { quarantinePrefix } from '../common/streams.js'
@@ -54,34 +55,39 @@ export class CallbackWriter {
   }
 
   /** Runs the admission check on writes of one stream. Returns the receipts of those that must not be appended. */
-  async findExcluded(writes: readonly CallbackWrite[]): Promise<ReadonlyMap<CallbackWrite, CallbackReceipt>> {
-    const repeatableWrites = writes.filter((write) => !('isNew' in write && write.isNew))
-    const exclusions = await this.admission.check(repeatableWrites, (write) => toCandidate(this.deps, write))
+  async findExcluded(
+    writes: readonly CallbackWrite[],
+    confirmMatch?: MatchConfirmer,
+  ): Promise<ReadonlyMap<CallbackWrite, CallbackReceipt>> {
+    // A line without a body was checked before an import erased it. Now, its alias would match that of any other account.
+    const isChecked = (write: CallbackWrite): boolean => write.kind === 'fact' && write.fact.callback.body === ''
+    const repeatableWrites = writes.filter((write) => !('isNew' in write && write.isNew) && !isChecked(write))
+    const exclusions = await this.admission.check(repeatableWrites, (write) => toCandidate(this.deps, write), confirmMatch)
     return new Map(Array.from(exclusions, ([write, exclusion]) => [write, toExclusionReceipt(write, exclusion)]))
   }
 
   /** Stores a callback in the quarantine instead of its stream, so that an administrator can replay it. */
-  quarantine(write: CallbackWrite, why: string): Promise<CallbackReceipt> {
+  quarantine(write: CallbackWrite, reason: QuarantineReason): Promise<CallbackReceipt> {
     if (write.kind === 'kept' || write.kind === 'unrecognised') {
-      return this.appendToQuarantine({ ...write, kind: 'unrecognised', why })
+      return this.appendToQuarantine({ ...write, kind: 'unrecognised', ...reason })
     }
     const callback = getEvidence(write)
     if (!callback) {
-      return this.quarantineWithoutBody(why)
+      return this.quarantineWithoutBody(reason)
     }
     const command = write.kind === 'fact' ? callback.command : toCanonicalCommand(callback.command)
-    return this.appendToQuarantine({ kind: 'unrecognised', command, why, callback })
+    return this.appendToQuarantine({ kind: 'unrecognised', command, ...reason, callback })
   }
 
   /**
    * Quarantines a member callback without its body, because the body may identify a viewer. At most one callback per day is stored for each
    * reason, so a change in the vendor's format is visible but cannot flood the store.
    */
-  async quarantineWithoutBody(why: string, receivedFrom = 'unknown'): Promise<CallbackReceipt> {
+  async quarantineWithoutBody(reason: QuarantineReason, receivedFrom = 'unknown'): Promise<CallbackReceipt> {
     const command = memberStateCallbackType
     const callback = { command, receivedFrom, body: '', bodySha256: hash('sha256', '', 'hex') }
-    const occurrence = `${this.deps.now().slice(0, 10)} ${why}`
-    return { ...(await this.appendToQuarantine({ kind: 'unrecognised', command, why, callback, occurrence })), isBodyOmitted: true }
+    const occurrence = `${this.deps.now().slice(0, 10)} ${reason.why}`
+    return { ...(await this.appendToQuarantine({ kind: 'unrecognised', command, ...reason, callback, occurrence })), isBodyOmitted: true }
   }
 
   private async appendOrQuarantine(stream: string, writes: readonly CallbackWrite[]): Promise<readonly CallbackReceipt[]> {
@@ -93,8 +99,10 @@ export class CallbackWriter {
       }
       const isDenied = error instanceof StreamAccessDeniedError
       const subject = 'callback' in writes[0]! ? "the callback's stream" : "the room's stream"
-      const why = isDenied ? `the event store denies access to ${subject}` : `${subject} was permanently deleted from the event store`
-      const receipts = await Array.fromAsync(writes, (write) => this.quarantine(write, why))
+      const reason: QuarantineReason = isDenied
+        ? { whyCode: 'access-denied', why: `the event store denies access to ${subject}` }
+        : { whyCode: 'stream-deleted', why: `${subject} was permanently deleted from the event store` }
+      const receipts = await Array.fromAsync(writes, (write) => this.quarantine(write, reason))
       if (isDenied) {
         this.deps.onAccessDenied?.(error.deniedStream)
       }

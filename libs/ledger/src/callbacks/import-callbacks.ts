@@ -1,12 +1,13 @@
 import { findTimeWarning, type TimeWarning } from '#live-engine'
 import { isPlausibleTime } from '#room'
+import type { MentionPolicy } from '../rewrite/journal-entries.js'
 import { parseImportLine } from './import-line.js'
 import type { ImportTracker } from './import-tracker.js'
 import type { CallbackReceiver } from './receive-callbacks.js'
 
 /** The result of importing one line. */
 export type ImportResult =
-  /** `erased` means that the line was skipped, because it repeats an erased event, or names an account in `erased`. */
+  /** `erased` means that the line was skipped, because it repeats an erased event, or has an account in `erased` and changes no figure. */
   | {
       readonly result: 'recorded' | 'duplicate' | 'ignored' | 'kept' | 'erased'
       readonly timeWarning?: TimeWarning
@@ -23,6 +24,8 @@ export interface ImportOptions {
   readonly lineNumbers?: readonly number[] | undefined
   /** The accounts that have been erased. Without this list, new lines from before an erasure are rejected. It is never stored. */
   readonly erased?: readonly string[] | undefined
+  /** What to do with those accounts in other people's room IDs and text. */
+  readonly mentions?: MentionPolicy | undefined
   /** The caller's credential ID, which the offline command does not have. */
   readonly importedBy?: string | undefined
 }
@@ -36,10 +39,15 @@ export const erasedListHint =
  * @returns a function that imports JSON lines and resolves to one result per line once all are stored
  */
 export const createCallbackImporter =
-  ({ receiveAll, screenImport }: CallbackReceiver, { runImport }: ImportTracker, now: () => string, sdkAppId: number) =>
+  (
+    { parse, receiveAll, findNewLinesBeforeErasure, importEraser }: CallbackReceiver,
+    { runImport }: ImportTracker,
+    now: () => string,
+    sdkAppId: number,
+  ) =>
   async (
     lines: readonly string[],
-    { lineNumbers, erased, importedBy = 'room-ledger import' }: ImportOptions = {},
+    { lineNumbers, erased, mentions, importedBy = 'room-ledger import' }: ImportOptions = {},
   ): Promise<readonly ImportResult[]> => {
     const time = now()
     const parsedLines = lines.map((text, index) => {
@@ -48,16 +56,22 @@ export const createCallbackImporter =
       return 'why' in line ? line : { ...line, importedBy, occurrence: `line ${lineNumber} ${line.receivedAt ?? ''}` }
     })
     const callbacks = parsedLines.flatMap((line) => ('why' in line ? [] : [line]))
-    const withheld = await screenImport(callbacks, erased)
-    const receipts = (await runImport(() => receiveAll(callbacks.filter((callback) => !withheld.has(callback))))).values()
+    const erasedLines = await importEraser.erase(callbacks, { accounts: erased ?? [], mentions })
+    const withheld = erased ? undefined : await findNewLinesBeforeErasure(callbacks.filter((line) => !erasedLines.has(line)))
+    const outcomes = new Map(
+      callbacks.map((line) => [line, withheld?.has(line) ? { why: erasedListHint } : (erasedLines.get(line) ?? { callback: parse(line) })]),
+    )
+    const toRecord = [...outcomes.values()].flatMap((outcome) => ('callback' in outcome ? [outcome.callback] : []))
+    const receipts = (await runImport(() => receiveAll(toRecord))).values()
     return parsedLines.map((line) => {
       if ('why' in line) {
         return { result: 'rejected', why: line.why }
       }
-      if (withheld.has(line)) {
-        return erased ? { result: 'erased' } : { result: 'rejected', why: erasedListHint }
+      const outcome = outcomes.get(line)!
+      if ('why' in outcome) {
+        return { result: 'rejected', why: outcome.why }
       }
-      const receipt = receipts.next().value!
+      const receipt = 'receipt' in outcome ? { ...outcome.receipt, omittedValues: 0 } : receipts.next().value!
       if (receipt.kind === 'refused') {
         return { result: 'rejected', why: `body is ${receipt.why}` }
       }

@@ -1,6 +1,6 @@
 import type { Page } from '#index'
 import { decodeListCursor, encodeListCursor, type EventStore, type RecordedEvent } from '#store'
-import { importedCallbackSource } from '#live-engine'
+import { importedCallbackSource, type QuarantineCode } from '#live-engine'
 import type { CallbackEvidence } from '#room'
 import type { AuditLog } from '#audit'
 import { deriveId, createApiClientEventMetadata } from '../common/envelope.js'
@@ -14,6 +14,8 @@ export interface QuarantinedCallback {
   readonly eventId: string
   readonly command: string
   readonly why: string
+  /** The kind of `why`. It is `other` for a reason of an earlier release that has no code. */
+  readonly whyCode: QuarantineCode | 'other'
   readonly recordedAt: string
   readonly callback: CallbackEvidence
 }
@@ -100,10 +102,27 @@ export type Quarantine = ReturnType<typeof createQuarantine>
 const isQuarantinedCallback = ({ stream, type, foreign }: RecordedEvent): boolean =>
   stream.startsWith(quarantinePrefix) && type === 'CallbackQuarantined' && foreign === undefined
 
+/** Releases up to 0.15.0 stored only the text. The first match wins. */
+const codesOfEarlierTexts: readonly (readonly [RegExp, QuarantineCode])[] = [
+  [/^CallbackCommand is required/, 'missing-command'],
+  [/another CallbackCommand/, 'command-mismatch'],
+  [/^unknown CallbackCommand/, 'unknown-command'],
+  [/^(nested deeper|a key comes twice|not a JSON object)/, 'unusable-json'],
+  [/for another application/, 'other-application'],
+  [/store denies access/, 'access-denied'],
+  [/permanently deleted/, 'stream-deleted'],
+  [/could not be appended/, 'append-failed'],
+  [/ (is required|must|needs|differ|can be read)\b/, 'invalid-fields'],
+]
+
+const upcastReason = (why: string): QuarantinedCallback['whyCode'] =>
+  codesOfEarlierTexts.find(([pattern]) => pattern.test(why))?.[1] ?? 'other'
+
 const toQuarantinedCallback = ({ id, data, metadata }: RecordedEvent): QuarantinedCallback => ({
   eventId: id,
   command: String(data['command']),
   why: String(data['why']),
+  whyCode: (data['whyCode'] as QuarantineCode | undefined) ?? upcastReason(String(data['why'])),
   recordedAt: String(metadata['recordedAt']),
   callback: metadata['callback'] as unknown as CallbackEvidence,
 })

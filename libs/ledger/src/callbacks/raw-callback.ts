@@ -33,7 +33,7 @@ export const getRawCallbackStreamName = ({ kind, command }: PassthroughCallback)
 /** Builds the event that stores the callback. Duplicates get the same event ID, even if their JSON is formatted differently. */
 export const toRawCallbackEvent = ({ sdkAppId, now }: EnvelopeContext, passthrough: PassthroughCallback): EventToAppend => {
   const { kind, command, callback, occurrence, response } = passthrough
-  const data: JsonObject = passthrough.kind === 'kept' ? { command } : { command, why: passthrough.why }
+  const data: JsonObject = passthrough.kind === 'kept' ? { command } : { command, why: passthrough.why, whyCode: passthrough.whyCode }
   const { command: commandInQuery, receivedAt, bodySha256, contentSha256 = bodySha256 } = callback
   const [category, type] = kind === 'kept' ? ['callbackKept', 'CallbackKept'] : ['callbackQuarantine', 'CallbackQuarantined']
   const recordedAt = now()

@@ -1,11 +1,12 @@
 import { forEachConcurrent } from '#async'
-import type { CallbackReader, ParsedCallback } from '#live-engine'
+import type { CallbackReader, ParsedCallback, QuarantineReason } from '#live-engine'
 import { OnAirRecorder, type OnAirRecorderDeps } from '../on-air/on-air-recorder.js'
 import { OnAirStreamStore, type OnAirIndex } from '../on-air/on-air-streams.js'
 import type { ParticipantIndex } from '../on-air/participants.js'
 import { CallbackWriter, type CallbackWriterDeps } from './callback-writer.js'
 import { getCallbackStream, parseCallback, toCallbackWrite, type IncomingCallback } from './parse-callback.js'
-import { findLinesOfAccounts, findNewLinesBeforeErasure } from './screen-import.js'
+import { ImportEraser } from './import-eraser.js'
+import { findNewLinesBeforeErasure } from './screen-import.js'
 import type { CallbackReceipt } from '../admission/receipt.js'
 
 export interface CallbackReceiverDeps
@@ -41,6 +42,7 @@ export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
   let reloadsEndAt = -Infinity
   deps.store.invalidation.subscribe(() => (reloadsEndAt = performance.now() + reloadPeriodMs))
   const parse = (incoming: IncomingCallback): ParsedCallback => parseCallback(deps.read, incoming, deps.now())
+  const screenDeps = { ...deps, writer, parse }
 
   /**
    * Records callbacks that have the same `getCallbackStream`, in order. Returns a receipt for each.
@@ -82,8 +84,8 @@ export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
      * loaded without a snapshot, because they were just rewritten or the room index is catching up.
      */
     isInMaintenance: (): boolean =>
-      deps.store.engine === 'sqlite' &&
-      (deps.store.hasLockedStreams?.() === true || performance.now() < reloadsEndAt || deps.roomIndex?.status().caughtUp === false),
+      !deps.store.isShared &&
+      (deps.store.hasLockedStreams() || performance.now() < reloadsEndAt || deps.roomIndex?.status().caughtUp === false),
 
     /** Sets the function to call when a callback leaves a room in a state that should be checked with the vendor. */
     onUncertainRoom: (listener: (roomId: string) => void): void => {
@@ -93,23 +95,19 @@ export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
     receive: async (incoming: IncomingCallback): Promise<CallbackReceipt> => (await record([parse(incoming)]))[0]!,
 
     /** Quarantines a callback that cannot be recorded. */
-    quarantine: (callback: ParsedCallback, why: string): Promise<CallbackReceipt> => {
+    quarantine: (callback: ParsedCallback, reason: QuarantineReason): Promise<CallbackReceipt> => {
       const write = toCallbackWrite(callback)
-      return write ? writer.quarantine(write, why) : recordOther(callback)
+      return write ? writer.quarantine(write, reason) : recordOther(callback)
     },
 
-    /**
-     * Returns the imported callbacks that could bring an erased account back.
-     * @param erasedAccounts Without this list, that is every new callback from before an erasure.
-     */
-    screenImport: (lines: readonly IncomingCallback[], erasedAccounts: readonly string[] | undefined) => {
-      const screenDeps = { ...deps, writer, parse }
-      return erasedAccounts ? findLinesOfAccounts(screenDeps, lines, erasedAccounts) : findNewLinesBeforeErasure(screenDeps, lines)
-    },
+    /** Returns the imported callbacks that are new and older than an erasure, so that they could bring its account back. */
+    findNewLinesBeforeErasure: (lines: readonly IncomingCallback[]) => findNewLinesBeforeErasure(screenDeps, lines),
+
+    importEraser: new ImportEraser(screenDeps),
 
     /** Records imported callbacks. Streams are written concurrently, each in order. */
-    receiveAll: async (incomingCallbacks: readonly IncomingCallback[]): Promise<readonly ImportReceipt[]> => {
-      const callbacks = incomingCallbacks.map(parse)
+    receiveAll: async (lines: readonly (IncomingCallback | ParsedCallback)[]): Promise<readonly ImportReceipt[]> => {
+      const callbacks = lines.map((line) => ('kind' in line ? line : parse(line)))
       const receipts = new Map<ParsedCallback, CallbackReceipt>()
       // Seat and member callbacks come last, because a room's facts decide whose presence is recorded.
       for (const isOnAir of [false, true]) {

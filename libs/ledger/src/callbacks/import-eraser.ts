@@ -1,0 +1,244 @@
+import { Mutex } from '#async'
+import { isAccountValue } from '#formats'
+import type { ParsedCallback } from '#live-engine'
+import { toRoomStreamName } from '#room'
+import { readFirstOwnEvent } from '#store'
+import { findRepeatedCallbacks, type MatchConfirmer } from '../admission/erased-duplicates.js'
+import type { CallbackReceipt } from '../admission/receipt.js'
+import { listOwners } from '../on-air/participants.js'
+import { RewriteJournal } from '../rewrite/rewrite-journal.js'
+import { getDefaultMentionPolicy, type MentionPolicy } from '../rewrite/journal-entries.js'
+import { isRoomIdValue, isTextValue } from '../stored-events/callback-body.js'
+import { createWordListFinder } from '../stored-events/find-word.js'
+import { isAccountOrItsBot } from '../stored-events/named-accounts.js'
+import { eraseLine, type AccountsOfLine } from './erase-line.js'
+import { ImportAliases } from './import-aliases.js'
+import { ImportedErasures } from './imported-erasures.js'
+import type { IncomingCallback } from './parse-callback.js'
+import { ReturnedAccounts } from './returned-accounts.js'
+import { findKnownLines, getLineTime, listStorableLines, readValues, type ImportScreenDeps, type StorableLine } from './screen-import.js'
+
+export interface ErasedAccounts {
+  readonly accounts: readonly string[]
+  /** Default: only the mentions of an ID that is unlikely to occur by chance are replaced. */
+  readonly mentions?: MentionPolicy | undefined
+}
+
+/** What to record in place of a line, or why nothing is recorded. */
+export type ErasedLine = { readonly callback: ParsedCallback } | { readonly receipt: CallbackReceipt } | { readonly why: string }
+
+/** `inRoomId` has every account that occurs in the room ID, even by chance. */
+type MatchedLine = StorableLine & AccountsOfLine & { readonly roomId: string }
+
+const skipped = { receipt: { kind: 'duplicate', cause: 'erased' } } as const
+
+const undecidedRoomHint =
+  "the room ID contains an erased account, and no line shows whose room it is: import the room's create callback too, or pass --mentions replace or keep"
+
+const contestedLineHint =
+  'the line fits an erased callback that seems to be about another account, so it may be new or erased: if its account was erased too, add it to the list; otherwise, the ledger lacks this callback'
+
+const isSkipped = (line: ErasedLine | undefined): boolean => line !== undefined && 'receipt' in line && line.receipt.cause === 'erased'
+
+const hasAccounts = ({ named, inText, inRoomId }: AccountsOfLine): boolean => named.length + inText.length + inRoomId.length > 0
+
+/** Takes erased accounts out of imported lines. Dropping such a line would falsify the figures of the other people in it. */
+export class ImportEraser {
+  private readonly mutex = new Mutex()
+  private readonly aliases: ImportAliases
+  private readonly imported: ImportedErasures
+  private readonly returned: ReturnedAccounts
+
+  constructor(private readonly deps: ImportScreenDeps) {
+    const journal = new RewriteJournal(deps.store, deps.now)
+    this.aliases = new ImportAliases(journal)
+    this.imported = new ImportedErasures(deps.store, journal)
+    this.returned = new ReturnedAccounts(deps.store, journal, (account) => this.aliases.find(account))
+  }
+
+  /**
+   * Returns an entry for each line that must not be recorded as it is.
+   * @throws StoreUnavailableError
+   */
+  erase(lines: readonly IncomingCallback[], erased: ErasedAccounts): Promise<ReadonlyMap<IncomingCallback, ErasedLine>> {
+    return this.mutex.runExclusive(async () => {
+      const findAccounts = createWordListFinder(erased.accounts)
+      const results = new Map<IncomingCallback, ErasedLine>()
+      const matches: MatchedLine[] = []
+      for (const match of erased.accounts.length === 0 ? [] : lines.flatMap((line) => this.match(line, erased, findAccounts))) {
+        const [storable] = listStorableLines(this.deps, [match.line])
+        if (storable) {
+          matches.push({ ...storable, ...match })
+        } else if (this.deps.parse(match.line).kind === 'ignored') {
+          // An invalid member callback would be quarantined, although it has no write of its own.
+          results.set(match.line, skipped)
+        }
+      }
+      const learn: MatchConfirmer = (stored, reported) => this.aliases.learn(stored, reported, findAccounts)
+      // Beside a new create, the other lines of a renamed room would pass for those of another room with a similar ID.
+      for (const group of Map.groupBy(matches, ({ candidate }) => candidate.type === 'RoomCreated').values()) {
+        for (const [line, receipt] of await findKnownLines(this.deps, group, learn)) {
+          results.set(line, { receipt })
+        }
+        await this.skipImported(() => group, learn, results)
+      }
+      // An earlier import may have had a longer list.
+      const matchedLines = new Set(matches.map(({ line }) => line))
+      const listOtherLines = () =>
+        listStorableLines(
+          this.deps,
+          lines.filter((line) => !matchedLines.has(line)),
+        )
+      await this.skipImported(listOtherLines, (stored, reported) => !this.aliases.belongsToAnother(stored, reported), results)
+      if (this.aliases.hasAny()) {
+        await this.rejectContested(matches, listOtherLines(), findAccounts, results)
+      }
+
+      const oldMatches = await this.withoutReturnedAccounts(matches, erased, results)
+      for (const [roomId, roomLines] of Map.groupBy(oldMatches, (match) => match.roomId)) {
+        const findRenaming = await this.decideRenaming(roomId, roomLines, erased.mentions)
+        for (const match of roomLines.filter(({ line }) => !results.has(line))) {
+          const inRoomId = findRenaming(match)
+          if (inRoomId === undefined) {
+            results.set(match.line, { why: undecidedRoomHint })
+          } else if (hasAccounts({ ...match, inRoomId })) {
+            results.set(match.line, await this.eraseNew(match, { ...match, inRoomId }))
+          }
+        }
+      }
+      if (results.values().some((result) => 'callback' in result)) {
+        await this.imported.markStart()
+      }
+      return results
+    })
+  }
+
+  private match(line: IncomingCallback, { mentions }: ErasedAccounts, findAccounts: (texts: readonly string[]) => readonly string[]) {
+    const values = readValues(line)
+    const [accountValues, texts, roomIds] = [isAccountValue, isTextValue, isRoomIdValue].map((isOfKind) =>
+      values.filter(isOfKind).map(({ text }) => text),
+    )
+    const named = findAccounts(accountValues!).filter((account) => accountValues!.some((value) => isAccountOrItsBot(value, account)))
+    const inText = findAccounts(texts!).filter(
+      (account) => (mentions ?? getDefaultMentionPolicy(account)) === 'replace' || named.includes(account),
+    )
+    const inRoomId = findAccounts(roomIds!)
+    return [{ line, named, inText, inRoomId, roomId: roomIds![0] ?? '' }].filter(hasAccounts)
+  }
+
+  /** Adds the lines that an earlier import has recorded under an alias to `results`. */
+  private async skipImported(
+    listLines: () => readonly StorableLine[],
+    confirmMatch: MatchConfirmer,
+    results: Map<IncomingCallback, ErasedLine>,
+  ): Promise<void> {
+    const imported = await this.imported.load()
+    if (!imported) {
+      return
+    }
+    const lines = listLines().filter(({ line }) => !results.has(line))
+    const search = { ...this.deps, find: async () => imported, startPositions: new Map(), confirmMatch }
+    for (const group of Map.groupBy(lines, ({ candidate }) => candidate.stream).values()) {
+      const candidates = group.map(({ candidate }) => candidate)
+      const repeated = await findRepeatedCallbacks(search, candidates)
+      for (const { line } of group.filter(({ candidate }) => repeated.has(candidate))) {
+        results.set(line, skipped)
+      }
+    }
+  }
+
+  /**
+   * Rejects the lines that would be skipped only as repeats of another account's events, as when two hosts did the same at the same moment.
+   * Skipping such a line could lose a bystander's callback, and recording it could bring back an erased account that the list lacks.
+   */
+  private async rejectContested(
+    matches: readonly StorableLine[],
+    otherLines: readonly StorableLine[],
+    findAccounts: (texts: readonly string[]) => readonly string[],
+    results: Map<IncomingCallback, ErasedLine>,
+  ): Promise<void> {
+    const isContested: MatchConfirmer = (stored, reported) => this.aliases.isContested(stored, reported, findAccounts)
+    const isUncontested: MatchConfirmer = (stored, reported) => !isContested(stored, reported)
+    // The admission check has yet to see the other lines, and it knows no aliases.
+    const uncheckedLines = otherLines.filter(({ line }) => !results.has(line))
+    const receipts = await findKnownLines(this.deps, uncheckedLines, isContested)
+    const skippedLines = [...matches, ...otherLines].filter(
+      ({ line }) => isSkipped(results.get(line)) || receipts.get(line)?.cause === 'erased',
+    )
+    const knownLines = await findKnownLines(this.deps, skippedLines, isUncontested)
+    const importedLines = new Map<IncomingCallback, ErasedLine>()
+    await this.skipImported(() => skippedLines, isUncontested, importedLines)
+    for (const { line } of skippedLines) {
+      if (!knownLines.has(line) && !importedLines.has(line)) {
+        results.set(line, { why: contestedLineHint })
+      }
+    }
+  }
+
+  /** Leaves each line only the accounts that had not come back by its time. */
+  private async withoutReturnedAccounts(
+    lines: readonly MatchedLine[],
+    { accounts }: ErasedAccounts,
+    known: ReadonlyMap<IncomingCallback, ErasedLine>,
+  ): Promise<readonly MatchedLine[]> {
+    if (lines.every(({ line }) => known.has(line))) {
+      return lines
+    }
+    const hasReturned = await this.returned.load(accounts, Math.max(...lines.map(getLineTime)))
+    return lines
+      .map((line) => {
+        const time = getLineTime(line)
+        const isErased = (account: string): boolean => !hasReturned({ account, time })
+        return {
+          ...line,
+          named: line.named.filter(isErased),
+          inText: line.inText.filter(isErased),
+          inRoomId: line.inRoomId.filter(isErased),
+        }
+      })
+      .filter(hasAccounts)
+  }
+
+  /**
+   * Returns a function that lists the accounts to replace in a line's room ID, or returns undefined if that would be a guess. All lines of a
+   * broadcast must end up in one room.
+   */
+  private async decideRenaming(roomId: string, lines: readonly MatchedLine[], mentions: MentionPolicy | undefined) {
+    const accounts = [...new Set(lines.flatMap(({ inRoomId }) => inRoomId))]
+    const firstEvent = accounts.length === 0 ? undefined : await readFirstOwnEvent(this.deps.store, toRoomStreamName(roomId))
+    const isInRecordedRoom = ({ candidate }: MatchedLine): boolean =>
+      firstEvent !== undefined && String(firstEvent.metadata['occurredAt'] ?? '') <= String(candidate.metadata['occurredAt'])
+    const newLines = lines.filter((line) => !isInRecordedRoom(line))
+    const owners = listOwners(newLines.flatMap(({ write }) => (write.kind === 'fact' ? write.fact.fact : [])))
+    const isRenamedAfter = (account: string): boolean => {
+      // A number of any length can be the ID of somebody else's room.
+      const policy = mentions ?? (/^\d+$/.test(account) ? 'keep' : getDefaultMentionPolicy(account))
+      const isOwnRoom =
+        owners.length > 0
+          ? owners.some((owner) => isAccountOrItsBot(owner, account))
+          : newLines.some(({ named }) => named.includes(account))
+      return isOwnRoom || (!firstEvent && policy === 'replace')
+    }
+    const renaming = this.aliases.renamedRooms.get(roomId) ?? accounts.filter(isRenamedAfter)
+    if (renaming.length > 0 && owners.length > 0) {
+      this.aliases.renamedRooms.set(roomId, renaming)
+    }
+    const isUndecided = mentions === undefined && !firstEvent && owners.length === 0 && accounts.length > 0 && renaming.length === 0
+    return (line: MatchedLine): readonly string[] | undefined => {
+      const replaced = isInRecordedRoom(line) ? [] : renaming.filter((account) => line.inRoomId.includes(account))
+      return isUndecided ? undefined : replaced
+    }
+  }
+
+  private async eraseNew(line: MatchedLine, accounts: AccountsOfLine): Promise<ErasedLine> {
+    // A kept or quarantined callback is only its body, and no figure depends on it.
+    if (line.write.kind !== 'fact' && line.write.kind !== 'on-air') {
+      return skipped
+    }
+    const aliases = new Map<string, string>()
+    for (const account of new Set([...accounts.named, ...accounts.inText, ...accounts.inRoomId])) {
+      aliases.set(account, await this.aliases.get(account))
+    }
+    return { callback: eraseLine(line, accounts, aliases) }
+  }
+}
