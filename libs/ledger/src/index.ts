@@ -12,7 +12,7 @@ export {
   type AccessPage,
   type AccessLogEntry,
 } from './auditing/access-log.js'
-export { readKeyRetirements, readLoggedKeys } from './auditing/key-change-log.js'
+export { isSecretRevoked, readKeyRetirements, readLoggedKeys } from './auditing/key-change-log.js'
 export { createAnomalyListReader, type AnomalyListReader, type AnomalyListPage } from './auditing/anomalies/read-anomalies.js'
 export { createReviewRecorder, type ReviewRecorder } from './auditing/anomalies/reviews.js'
 export { initializeLedger, readLedgerIdentity } from './open/ledger-identity.js'
@@ -35,6 +35,15 @@ export { getParameterKind } from './stored-events/event-fields.js'
 export { containsAccount } from './stored-events/replace-word.js'
 export { withRemainingSteps, type WithRemainingSteps } from './erasure/remaining-steps.js'
 export { CandidateIndex } from './erasure/candidate-index.js'
+export {
+  doesReasonNameAnyAccount,
+  eraseList,
+  erasureLimits,
+  finishErasures,
+  type ErasureListRequest,
+  type ErasureOutcome,
+  type ListStepRunner,
+} from './erasure/erase-list.js'
 export { ErasurePlanner } from './erasure/erasure-plan.js'
 export {
   AccountErasureService,
@@ -81,10 +90,11 @@ export { isRefusal, type Refusal } from './common/refusal.js'
 export { createRoomLedger, type OperationConfirmedListener, type RoomLedger } from './rooms/room-ledger.js'
 export { createReconciler, type Reconciler } from './reconciliation/reconciler.js'
 export { reconcileRoom, type RoomReconciliationDeps } from './reconciliation/reconcile-room.js'
-export { lostWebhookChangeReason, pauseAfterLoss, resumeRetention } from './common/retention-pause.js'
+export { lostWebhookChangeReason, pauseAfterLoss, resumeRetention } from './continuity/pause.js'
 export { retentionPauseReasons, SettledCheck, type RetentionPause, type SettledProbes } from './retention/settled-check.js'
+export { createRewriteServices, type RewriteServices } from './rewrite-services.js'
 export { RewriteRunner } from './rewrite/rewrite-runner.js'
-export { erasureJournalStream, finishedBatchesStream, listUnfinishedRewrites } from './rewrite/erasure-journal.js'
+export { erasureJournalStream, finishedBatchesStream, listUnfinishedRewrites } from './rewrite/rewrite-journal.js'
 export {
   accessLogStream,
   callbackStreams,
@@ -95,3 +105,4 @@ export {
   signOutStreamPrefix,
 } from './common/streams.js'
 export { maxClockLeadMs } from './common/vendor-time.js'
+export { findEventsWithoutRecord } from './retention/lost-records.js'

@@ -2,7 +2,7 @@ import type { EventStore } from '#store'
 import { ignoreAccessDenied } from '../common/access-denied.js'
 import type { RoomLedger } from '../rooms/room-ledger.js'
 import type { Candidate, Exclusion } from './candidate.js'
-import { findRepeatedCallbacks } from './erased-duplicates.js'
+import { findRepeatedCallbacks, type MatchConfirmer } from './erased-duplicates.js'
 import { ErasedEventFinder, type EventIndex } from './erased-event-finder.js'
 import { ErasureTracker } from './erasure-tracker.js'
 import { ExpiryCheck, type RetentionPolicy } from './expiry-check.js'
@@ -44,6 +44,7 @@ export class Admission {
   async check<Callback>(
     callbacks: readonly Callback[],
     toCandidate: (callback: Callback) => Candidate,
+    confirmMatch?: MatchConfirmer,
   ): Promise<ReadonlyMap<Callback, Exclusion>> {
     const exclusions = new Map<Callback, Exclusion>()
     const erasures = await this.#erasures.load().catch(ignoreAccessDenied)
@@ -51,7 +52,12 @@ export class Admission {
       return exclusions
     }
     const candidates = callbacks.map(toCandidate)
-    const repeated = erasures && (await findRepeatedCallbacks({ ...this.#deps, finder: this.#finder, erasures }, candidates))
+    const repeated =
+      erasures &&
+      (await findRepeatedCallbacks(
+        { ...this.#deps, ...erasures, find: (query) => this.#finder.find(query, erasures), confirmMatch },
+        candidates,
+      ))
     const expired = await this.#expiry?.findExpired(candidates.filter((candidate) => !repeated?.has(candidate))).catch(ignoreAccessDenied)
     for (const [index, candidate] of candidates.entries()) {
       const exclusion = expired?.includes(candidate) ? 'expired' : repeated?.get(candidate)

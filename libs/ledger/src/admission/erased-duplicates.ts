@@ -7,15 +7,19 @@ import type { RoomLedger } from '../rooms/room-ledger.js'
 import { readRoomAndTime } from '../stored-events/callback-body.js'
 import { getCallbackEvidence } from '../stored-events/stored-callback.js'
 import { summarizeCandidate, type Candidate, type Exclusion } from './candidate.js'
-import { toRemainder, type CallbackRemainder, type ErasedEventFinder } from './erased-event-finder.js'
+import { toRemainder, type CallbackRemainder, type ErasedEventQuery, type ErasedEvents } from './erased-event-finder.js'
 import type { ErasureBounds } from './erasure-tracker.js'
 
 interface DuplicateSearch {
   readonly store: EventStore
   readonly ledger: RoomLedger
-  readonly finder: ErasedEventFinder
-  readonly erasures: ErasureBounds
+  readonly find: (query: ErasedEventQuery) => Promise<ErasedEvents>
+  readonly startPositions: ErasureBounds['startPositions']
+  readonly confirmMatch?: MatchConfirmer | undefined
 }
+
+/** Is shown each callback that fits an erased one. If it returns false, the two are not the same. */
+export type MatchConfirmer = (erased: CallbackRemainder, callback: CallbackRemainder) => boolean
 
 type CallbackIdentity = CallbackRemainder & { readonly time: string }
 
@@ -30,12 +34,13 @@ export const findRepeatedCallbacks = async (
     eventIds: candidates.flatMap(({ id, otherIds }) => [id, ...otherIds]),
     areTimesPlausible: candidates.every(({ metadata }) => metadata['claimedAt'] === undefined),
   }
-  const { erased, recordedIds } = await search.finder.find(query, search.erasures)
+  const { erased, recordedIds } = await search.find(query)
   const repeated = new Map<Candidate, Exclusion>()
   const admittedCreates: Candidate[] = []
   const isErased = async (identity: CallbackIdentity): Promise<boolean> => {
-    for (const { roomId } of erased.listAt(identity.time).filter((remainder) => matchesRemainder(remainder, identity))) {
-      if (roomId === identity.roomId || !(await isAnotherRoom(search, roomId, identity, admittedCreates))) {
+    for (const remainder of erased.listAt(identity.time).filter((each) => matchesRemainder(each, identity))) {
+      const isSameRoom = remainder.roomId === identity.roomId || !(await isAnotherRoom(search, remainder.roomId, identity, admittedCreates))
+      if (isSameRoom && search.confirmMatch?.(remainder, identity) !== false) {
         return true
       }
     }
@@ -98,7 +103,7 @@ const matchesRemainder = (erased: CallbackRemainder, callback: CallbackRemainder
 
 /** True if the callback's room cannot be the one that an erasure renamed, although its ID fits, as `live_ben` fits `live_erased:7`. */
 const isAnotherRoom = async (
-  { store, ledger, erasures }: DuplicateSearch,
+  { store, ledger, startPositions }: DuplicateSearch,
   renamedRoomId: string,
   { roomId, time }: CallbackIdentity,
   admittedCreates: readonly Candidate[],
@@ -110,11 +115,11 @@ const isAnotherRoom = async (
   }
   const firstEvent = await readFirstOwnEvent(store, toRoomStreamName(roomId))
   // A long room moves to its new name in several steps, oldest events first.
-  const isMoving = store.lockStream !== undefined && firstEvent !== undefined && firstEvent.revision > 0
+  const isMoving = !store.movesStreamsAtomically && firstEvent !== undefined && firstEvent.revision > 0
   if (isMoving) {
     return false
   }
-  const renamedAt = Array.from(renamedRoomId.matchAll(/erased:(\d+)/g), ([, number]) => erasures.startPositions.get(Number(number)) ?? -1n)
+  const renamedAt = Array.from(renamedRoomId.matchAll(/erased:(\d+)/g), ([, number]) => startPositions.get(Number(number)) ?? -1n)
   const hasKeptItsName = firstEvent && renamedAt.length > 0 && renamedAt.every((position) => firstEvent.position < position)
   if (hasKeptItsName) {
     return true

@@ -37,12 +37,12 @@ export const toRemainder = (event: EventToAppend): CallbackRemainder => {
 }
 
 /** A set of erased callbacks, by time. */
-class ErasedCallbacks {
+export class ErasedCallbacks {
   /** The remainders are serialized, so that a host's many identical gifts take the space of one. */
   readonly #remaindersByTime = new Map<string, Set<string>>()
 
-  add(event: RecordedEvent): void {
-    for (const time of listErasedCallbackTimes(event)) {
+  add(event: RecordedEvent, times = listErasedCallbackTimes(event)): void {
+    for (const time of times) {
       const remainders = this.#remaindersByTime.get(time) ?? new Set<string>()
       this.#remaindersByTime.set(time, remainders.add(JSON.stringify(toRemainder(event))))
     }
@@ -51,6 +51,11 @@ class ErasedCallbacks {
   listAt(time: string): readonly CallbackRemainder[] {
     return Array.from(this.#remaindersByTime.get(time) ?? [], (json) => JSON.parse(json) as CallbackRemainder)
   }
+}
+
+export interface ErasedEvents {
+  readonly erased: ErasedCallbacks
+  readonly recordedIds: ReadonlySet<string>
 }
 
 const createEmptyResult = () => ({ erased: new ErasedCallbacks(), recordedIds: new Set<string>() })

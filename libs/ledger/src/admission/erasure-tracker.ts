@@ -1,7 +1,7 @@
 import { Mutex } from '#async'
 import { maxTimestamp } from '#room'
 import { readLastOwnEvent, type EventLog, type RecordedEvent } from '#store'
-import { erasureJournalStream, resumedStream } from '../rewrite/erasure-journal.js'
+import { erasureJournalStream, resumedStream } from '../rewrite/rewrite-journal.js'
 import { erasuresStream } from '../common/streams.js'
 
 /** Where the ledger's erasures are in the log, including those that are unfinished. */
@@ -39,7 +39,7 @@ export class ErasureTracker {
   }
 
   async #refresh(): Promise<void> {
-    await this.#log.syncRewrites?.()
+    await this.#log.syncRewrites()
     const { version } = this.#log.invalidation
     if (this.#log.invalidation.listOutdated(this.#version) === 'all') {
       // The log may have been restored from a backup.

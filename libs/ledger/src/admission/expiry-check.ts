@@ -9,7 +9,7 @@ import type { RoomLedger } from '../rooms/room-ledger.js'
 import { readRoomAndTime } from '../stored-events/callback-body.js'
 import { isAccountOrItsBot, listNamedAccounts } from '../stored-events/named-accounts.js'
 import { getCallbackEvidence } from '../stored-events/stored-callback.js'
-import { isDefaultScopeConfirmed } from '../common/retention-pause.js'
+import { isDefaultScopeConfirmed } from '../retention/default-scope.js'
 import { isStoredCallbackStream } from '../common/streams.js'
 import { summarizeCandidate, type Candidate } from './candidate.js'
 

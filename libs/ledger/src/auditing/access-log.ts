@@ -168,18 +168,31 @@ const maxScannedPerPage = 20_000
 
 /** Records audit reads, administrator actions, writes to webhooks, and denied writes in a dedicated stream. */
 export const createAccessLog = (store: EventStore, { sdkAppId, now }: EnvelopeContext) => {
-  const append = createDeduplicatingAppender(store, { repeats: false })
+  const refreshers = new Map<string, () => Promise<JsonObject>>()
+  const append = createDeduplicatingAppender(store, {
+    repeats: false,
+    refresh: async (event) => ({ ...event, data: (await refreshers.get(event.id)?.()) ?? event.data }),
+  })
   return {
     /**
      * Resolves when the entry is durable.
      * @param status the HTTP status of the response, if it is already known
+     * @param recheck Returns the entry as it should be written now. It runs again whenever another instance's entry comes first.
      * @throws StoreUnavailableError
      */
-    record: async (access: AccessRecord, status?: number): Promise<void> => {
+    record: async (access: AccessRecord, status?: number, recheck?: () => Promise<AccessRecord>): Promise<void> => {
       const metadata = { ...createApiClientEventMetadata(access.requestedBy.id, now), sdkAppId }
+      const toData = (entry: AccessRecord) => ({
+        ...entry,
+        query: renameSearch(entry, 'requestedBy', 'by'),
+        ...(status !== undefined && { status }),
+      })
       // The event ID is random, because a repeated request is a separate access.
-      const data = { ...access, query: renameSearch(access, 'requestedBy', 'by'), ...(status !== undefined && { status }) }
-      await append(accessLogStream, [{ id: randomUUID(), type: accessEventType, data, metadata }])
+      const id = randomUUID()
+      if (recheck) {
+        refreshers.set(id, async () => toData(await recheck()))
+      }
+      await append(accessLogStream, [{ id, type: accessEventType, data: toData(access), metadata }]).finally(() => refreshers.delete(id))
     },
 
     keyChanges: new KeyChangeLog(store, { sdkAppId, now }),

@@ -22,7 +22,15 @@ type KeyVersion = {
   readonly mayActFor: boolean
   /** Changes with the secret. It stays out of the access log, where a reader could use it to test guesses. */
   readonly fingerprint: string
+  /** The fingerprint of the previous secret, if its webhooks outlast the rotation. */
+  readonly keepsWebhooksOf?: string
 }
+
+/** A secret is often replaced because it leaked, so its webhooks stop unless the new version of the key says otherwise. */
+export const isSecretRevoked = (
+  before: Pick<KeyVersion, 'fingerprint'>,
+  after: Pick<KeyVersion, 'fingerprint' | 'keepsWebhooksOf'>,
+): boolean => after.fingerprint !== before.fingerprint && after.keepsWebhooksOf !== before.fingerprint
 
 type KeyChange = {
   readonly change: 'found' | 'added' | 'changed' | 'removed'
@@ -41,17 +49,23 @@ const readResult = (event: RecordedEvent | undefined): KeyVersion | undefined =>
   event && readChange(event).change !== 'removed' ? readChange(event).key : undefined
 
 /**
- * Returns the API keys as they were last logged by any instance, and the log position of each key's last removal, by key ID.
+ * Returns the API keys as they were last logged by any instance, and the log position of each key's last revocation, by key ID.
+ * A revocation is a removal, or a rotation that does not keep the key's webhooks.
  * @throws StoreUnavailableError
  */
 export const readLoggedKeys = async (log: EventLog) => {
   const history = (await Array.fromAsync(log.readStream(apiKeyChangesStream))).filter(isChange)
-  const latestById = new Map(history.map((event) => [readChange(event).key.id, event]))
-  const removals = history.filter((event) => readChange(event).change === 'removed')
-  return {
-    keys: [...latestById.values()].flatMap((event) => readResult(event) ?? []),
-    removals: new Map(removals.map((event) => [readChange(event).key.id, event.position])),
+  const keysById = new Map<string, KeyVersion | undefined>()
+  const revocations = new Map<string, bigint>()
+  for (const event of history) {
+    const { id } = readChange(event).key
+    const [before, after] = [keysById.get(id), readResult(event)]
+    if (!after || (before && isSecretRevoked(before, after))) {
+      revocations.set(id, event.position)
+    }
+    keysById.set(id, after)
   }
+  return { keys: [...keysById.values()].filter((key) => key !== undefined), revocations }
 }
 
 /**

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { withTimeout } from '#async'
 import type { ChecklistItem, Settings } from '#platform/settings'
-import { createNonRoomEvent, isSharedStore, readLastOwnEvent, type EventLog, type EventStore } from '#store'
+import { createNonRoomEvent, readLastOwnEvent, type EventLog, type EventStore } from '#store'
 import { StateFile } from '../common/state-file.js'
 import { backupsStream } from '../common/streams.js'
 
@@ -37,7 +37,7 @@ const readSharedTime = async (log: EventLog): Promise<number | undefined> => {
 
 /** Returns the Unix time in milliseconds at which the last verified backup began, or undefined if none is known. Never rejects. */
 export const readLastBackupTime = async (dataDir: string, log?: EventLog): Promise<number | undefined> => {
-  const sharedTime = log && isSharedStore(log) ? await readSharedTime(log) : undefined
+  const sharedTime = log?.isShared ? await readSharedTime(log) : undefined
   return Math.max(readLocalTime(dataDir) ?? 0, sharedTime ?? 0) || undefined
 }
 

@@ -4,6 +4,7 @@ import type { PointInTimeFilter } from '#room'
 interface Refusals {
   /** `isDeleted` is true if the room's stream was deleted from the store. */
   'unknown-room': { readonly roomId: string; readonly isDeleted?: boolean }
+  'unknown-broadcast': { readonly roomId: string; readonly life: number }
   'room-not-known-at': { readonly roomId: string; readonly standpoint: PointInTimeFilter }
   'unknown-operation': { readonly operationId: string }
   /** The event has no anomalies of the requested kinds. */
@@ -25,6 +26,13 @@ interface Refusals {
    * erasure.
    */
   'account-in-use': { readonly roomIds: readonly string[] }
+  /** Other people's rooms mention the account, and the request does not say what to do with that. */
+  'mentions-undecided': {
+    readonly mentions: {
+      readonly total: number
+      readonly items: readonly { readonly roomId: string | null; readonly field: string; readonly excerpt: string }[]
+    }
+  }
   'reason-names-account': object
   'account-is-placeholder': object
   /** The account is the one that this service uses to call the vendor. */
@@ -42,6 +50,7 @@ interface Refusals {
   /** `revision` is -1 if the room is unknown. */
   'precondition-failed': { readonly revision: number }
   /** `If-Match` has the current revision, but another requester's open operation would change the same value. */
+  'other-life': { readonly revision: number }
   'conflicting-operation': { readonly revision: number }
   /** The vendor rejected the call or did not respond, or the call was never sent. */
   'by-vendor': { readonly failure: VendorFailure }

@@ -29,6 +29,8 @@ export type StoredResolution = TimeSpan & {
   readonly cause: 'resolved'
   readonly actualCause: 'resolved'
   readonly gaps: readonly GapSpan[]
+  /** Present in a record that undoes resolutions. Its `gaps` are empty, so releases up to 0.15.0 read it without effect. */
+  readonly reopenedGaps?: readonly GapSpan[]
 }
 
 /**
@@ -88,7 +90,7 @@ export class CoverageReader<Store extends EventLog = EventLog> {
     return gap.cause === 'declared' && this.recordingTimes.get(gap)! > time
   }
 
-  /** The declarations and resolutions, oldest first. */
+  /** The declarations, resolutions, and reopenings, oldest first. */
   get statements(): readonly GapStatement[] {
     return this.storedStatements
   }
@@ -198,8 +200,8 @@ export class CoverageReader<Store extends EventLog = EventLog> {
       const clockLagMs = at < writtenAfter ? Math.min(writtenAfter - at, maxClockLagMs) : undefined
       this.lastEvents.set(stream, event)
       if (type === 'GapObserved' && data['cause'] === 'resolved') {
-        const { from, to, gaps = [] } = data as StoredResolution
-        statements.push({ kind: 'resolved', from, to, gaps, at, position })
+        const { from, to, gaps = [], reopenedGaps } = data as StoredResolution
+        statements.push({ kind: reopenedGaps ? 'reopened' : 'resolved', from, to, gaps: reopenedGaps ?? gaps, at, position })
       } else if (type === 'GapObserved') {
         const { from, to, cause, actualCause = cause, outage } = data as StoredGap
         if (outage) {
@@ -276,6 +278,11 @@ export class CoverageLog extends CoverageReader<EventStore> {
       actualCause: 'resolved',
       gaps,
     } satisfies StoredResolution)
+  }
+
+  async recordReopening({ from, to, cause }: GapSpan): Promise<void> {
+    const record: StoredResolution = { from, to, cause: 'resolved', actualCause: 'resolved', gaps: [], reopenedGaps: [{ from, to, cause }] }
+    await this.append(coverageStream, 'GapObserved', record)
   }
 
   async recordOutage({ from, to, ...outage }: Outage): Promise<void> {

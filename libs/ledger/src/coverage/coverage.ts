@@ -13,10 +13,10 @@ import {
   type InstanceRun,
   type TimeSpan,
 } from '#room'
-import { isSharedStore, maxInstanceSkewMs, StoreUnavailableError, StreamPoller, type EventStore } from '#store'
+import { maxInstanceSkewMs, StoreUnavailableError, StreamPoller, type EventStore } from '#store'
 import { CoverageLog } from './coverage-log.js'
 import type { SilentInstance } from '../common/silent-instance.js'
-import type { InstanceState } from './instance-file.js'
+import { findNewestEnd } from './instance-file.js'
 import { coverageStream, heartbeatStream } from '../common/streams.js'
 import {
   findUndrainedInstances,
@@ -76,15 +76,6 @@ export const toTimeSpan = ({ from, to }: CoveragePeriod): TimeSpan => ({
 const selectOverlapping = (gaps: readonly GapSpan[], { from, to }: TimeSpan): readonly GapSpan[] =>
   gaps.filter((gap) => gap.from < to && gap.to > from)
 
-/**
- * Returns how long a run is known to have lasted. After a crash, the store can have a report that `DATA_DIR` has not noted. Otherwise,
- * `DATA_DIR` is newer, even if its time is earlier because the clock was set back.
- */
-const findNewestEnd = (run: InstanceRun, recorded: InstanceRun | undefined, lastReport: InstanceState['lastReport']): number => {
-  const isReportNoted = lastReport?.id === run.id && lastReport.until === recorded?.until
-  return run.cleanStop === false && recorded && !isReportNoted ? Math.max(run.until, recorded.until) : run.until
-}
-
 /** Reports this instance's runs to the store, and says when the ledger as a whole may have missed callbacks. */
 export class Coverage {
   /** True if several instances can use the store. */
@@ -104,7 +95,7 @@ export class Coverage {
     this.log = new CoverageLog(deps.store, deps.now)
     this.authors = new StatementAuthors(deps.store)
     this.restoreDetector = new RestoreDetector(deps.store, this.log, deps.tracker)
-    this.isShared = isSharedStore(deps.store)
+    this.isShared = deps.store.isShared
     const poller = new StreamPoller(deps.store, [coverageStream, heartbeatStream])
     this.syncTask = new PeriodicTask({ intervalMs: msUntilNextSecond, run: () => this.sync(poller), onError: () => undefined })
   }
@@ -241,6 +232,17 @@ export class Coverage {
   async resolveGaps(period: TimeSpan, gaps: readonly GapSpan[]): Promise<void> {
     await this.log.recordResolution(period, gaps)
     await this.refresh()
+  }
+
+  /**
+   * Undoes the resolutions of the gaps in which a loss may have happened, if they were made before a check found it.
+   * @throws StoreUnavailableError
+   */
+  async reopenGaps(loss: TimeSpan, foundAt: number): Promise<void> {
+    for (const gap of this.findGaps(loss).filter(({ resolvedAt = Infinity }) => resolvedAt <= foundAt)) {
+      await this.log.recordReopening(gap)
+      await this.refresh()
+    }
   }
 
   /**

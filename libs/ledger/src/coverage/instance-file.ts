@@ -49,6 +49,7 @@ export const runShape = {
   cleanStop: optional(isBoolean),
   reportedUntil: optional(isUnixMs),
   onKubernetes: optional(isBoolean),
+  socketId: optional(isString),
   uptimeMs: optional(isNumber),
   goneAt: optional(isUnixMs),
   proofs: optional(arrayOf(isString)),
@@ -66,6 +67,7 @@ export const gapShape = {
   cause: isString,
   outage: optional(objectWith(outageShape)),
   gaps: optional(arrayOf(objectWith({ ...spanShape, cause: isString }))),
+  reopenedGaps: optional(arrayOf(objectWith({ ...spanShape, cause: isString }))),
 }
 
 const isInstanceState = objectWith({
@@ -90,4 +92,13 @@ export const getInstancePath = (dataDir: string): string => join(dataDir, 'insta
 export const readInstanceFile = (dataDir: string): InstanceState | undefined => {
   const state: unknown = new StateFile(getInstancePath(dataDir)).tryRead(JSON.parse)
   return isInstanceState(state) ? (state as InstanceState) : undefined
+}
+
+/**
+ * Returns how long a run is known to have lasted. After a crash, the store can have a report that `DATA_DIR` has not noted. Otherwise,
+ * `DATA_DIR` is newer, even if its time is earlier because the clock was set back.
+ */
+export const findNewestEnd = (run: InstanceRun, recorded: InstanceRun | undefined, lastReport: InstanceState['lastReport']): number => {
+  const isReportNoted = lastReport?.id === run.id && lastReport.until === recorded?.until
+  return run.cleanStop === false && recorded && !isReportNoted ? Math.max(run.until, recorded.until) : run.until
 }

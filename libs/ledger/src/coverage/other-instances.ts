@@ -8,7 +8,7 @@ import {
   selectLatestRuns,
   type InstanceRun,
 } from '#room'
-import { isSharedStore, type EventLog, type EventStore } from '#store'
+import { type EventLog, type EventStore } from '#store'
 import type { SilentInstance } from '../common/silent-instance.js'
 import { CoverageLog, CoverageReader, type ReportedRun } from './coverage-log.js'
 import { readInstanceFile } from './instance-file.js'
@@ -96,11 +96,11 @@ export const recordGoneInstance = async (log: CoverageLog, id: string, goneAt: n
 
 /** Like `findUndrainedInstances`, for a command that drains the inbox in `dataDir` itself. */
 export const confirmInboxesOffline = async (store: EventStore, dataDir: string): Promise<readonly SilentInstance[]> =>
-  isSharedStore(store) ? findUndrainedInstances(new CoverageLog(store, Date.now), readInstanceFile(dataDir)?.instance) : []
+  store.isShared ? findUndrainedInstances(new CoverageLog(store, Date.now), readInstanceFile(dataDir)?.instance) : []
 
 /** Returns true if the reports show that an instance with another data directory is silent. It writes nothing. */
 export const hasSilentInstance = async (store: EventLog, dataDir: string): Promise<boolean> => {
-  if (!isSharedStore(store)) {
+  if (!store.isShared) {
     return false
   }
   const reader = new CoverageReader(store, Date.now)

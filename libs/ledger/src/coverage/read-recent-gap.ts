@@ -1,5 +1,5 @@
 import { deriveCoverageGaps, findRecentGap, type CoverageGap } from '#room'
-import { isSharedStore, type EventLog } from '#store'
+import { type EventLog } from '#store'
 import { CoverageReader } from './coverage-log.js'
 import { readInstanceFile } from './instance-file.js'
 import { mergeOutageRecords, toOutageGaps } from './outage.js'
@@ -13,7 +13,7 @@ export const readRecentGap = async (store: EventLog, dataDir: string): Promise<C
   const gaps = deriveCoverageGaps({
     runs: reader.runs,
     observedGaps: [...reader.observedGaps, ...toOutageGaps(mergeOutageRecords(reader.outages))],
-    isLocal: (instance) => !isSharedStore(store) || instance === ownInstance,
+    isLocal: (instance) => !store.isShared || instance === ownInstance,
     now: reader.now(),
   })
   return findRecentGap(markResolvedGaps(gaps, reader.statements), reader.now())

@@ -21,9 +21,9 @@ export class RestoreDetector {
   async check({ isReportDue }: { readonly isReportDue: boolean }): Promise<void> {
     const { store, log, tracker } = this
     if (isReportDue) {
-      await store.logReplacements?.check()
+      await store.logReplacements.check()
     }
-    const replacements = store.logReplacements?.count ?? 0
+    const replacements = store.logReplacements.count
     const { lastReport } = tracker.takeSnapshot()
     const reportedAt = lastReport?.until ?? -Infinity
     const isReportLost = lastReport !== undefined && !log.hasReport(lastReport)

@@ -1,5 +1,7 @@
 // The periods in which a missed callback could change what the ledger says about one room.
-import { buildSegmentTimeline, findSegmentAt, type Life, type TimeSpan } from '#room'
+import { buildSegmentTimeline, findSegmentAt, type Life, type PointInTimeFilter, type TimeSpan } from '#room'
+import { readRoomAsOf } from '../rooms/room-as-of.js'
+import type { RoomLedger } from '../rooms/room-ledger.js'
 import type { RoomTimeline } from '../rooms/timeline/room-timeline.js'
 import type { UnchangedRoomCache } from '../rooms/unchanged-checks.js'
 
@@ -39,3 +41,14 @@ export const getTrailSpan = ({ segments }: RoomTimeline, end: string): TimeSpan 
 
 /** Returns when the whole trail ends: at the last destroy, or now if the room is live. An unreported destroy counts at its upper bound. */
 export const getTrailEnd = (latestLife: Life | undefined, now: string): string => latestLife?.destroyedAt ?? now
+
+/** Returns the period whose changes make up a room's state: its life until the requested time. It has no start if the creation was not reported. */
+export const readLifeSpan = async (ledger: RoomLedger, roomId: string, asOf: PointInTimeFilter, now: string): Promise<TimeSpan> => {
+  const [requestedTime] = [asOf.at, asOf.knownAt].filter((time) => time !== undefined).toSorted()
+  const { life } =
+    requestedTime === undefined
+      ? await ledger.loadCurrent(roomId)
+      : await ledger.queryTimeline(roomId, async (timeline) => (await readRoomAsOf(timeline, asOf)).state)
+  const createdAt = life?.origin === 'created' ? life.createdAt : null
+  return { from: createdAt === null ? -Infinity : Date.parse(createdAt), to: Date.parse(requestedTime ?? getTrailEnd(life, now)) + 1 }
+}

@@ -19,6 +19,8 @@ export interface RunTrackerDeps {
   readonly hasBuiltInSandbox?: boolean
   /** True if a socket or a proxy holds callbacks while this process is stopped. */
   readonly hasCallbackHolder: boolean
+  /** See `InstanceRun.socketId`. */
+  readonly socketId?: string | undefined
   readonly logger: Logger
 }
 
@@ -159,7 +161,8 @@ export class RunTracker {
     this.lastSteadyTime = this.steadyNow()
     this.isStartDoubtful = this.state.runs.some(({ until }) => until > now)
     const run = { id: createId(), instance: this.instance, host: hostname(), startedAt: now, until: now, signedRange: [] }
-    const machine = { uptimeMs: Math.round(this.lastSteadyTime), onKubernetes: !this.deps.hasCallbackHolder || undefined }
+    const { hasCallbackHolder, socketId } = this.deps
+    const machine = { uptimeMs: Math.round(this.lastSteadyTime), onKubernetes: !hasCallbackHolder || undefined, socketId }
     this.state.runs = [...this.state.runs, { ...run, ...machine, withSandbox: this.hasBuiltInSandbox || undefined }]
   }
 

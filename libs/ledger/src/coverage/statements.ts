@@ -1,4 +1,5 @@
-// What administrators have stated about the coverage: the gaps that they declared, and those that they resolved.
+// What administrators have stated about the coverage: the gaps that they declared, and those that they resolved. The ledger
+// itself reopens a resolved gap in which a check finds a loss.
 import { yieldIfBusy } from '#async'
 import { selectIntervalsWithin, type GapResolution, type GapSpan, type Requester, type TimeSpan } from '#room'
 import { bisectStream, type EventLog, type RecordedEvent } from '#store'
@@ -9,8 +10,8 @@ export const statementRoutes = { declared: '/v1/coverage', resolved: '/v1/covera
 
 /** A statement about the period `[from, to)`. */
 export type GapStatement = TimeSpan & {
-  readonly kind: keyof typeof statementRoutes
-  /** The gaps that a resolution covers, as they were then. */
+  readonly kind: keyof typeof statementRoutes | 'reopened'
+  /** The gaps that a resolution or a reopening covers, as they were then. */
   readonly gaps: readonly GapSpan[]
   readonly at: number
   readonly position: bigint
@@ -31,8 +32,8 @@ const maxEntriesSearched = 5_000
 interface GapStatements {
   /** Oldest first. */
   readonly declarations: readonly GapStatement[]
-  /** The first resolution that covers the gap. It ceases to count if the gap grows, or is declared again. */
-  resolution?: GapStatement
+  /** The first resolution that covers the gap. It ceases to count if the gap grows, is declared again, or is reopened. */
+  resolution?: GapStatement | undefined
 }
 
 const sortByStart = <Span extends TimeSpan>(spans: readonly Span[]): readonly Span[] => spans.toSorted((a, b) => a.from - b.from)
@@ -49,7 +50,9 @@ const matchStatements = (gaps: readonly GapSpan[], statements: readonly GapState
       selectIntervalsWithin(sortedGaps, span).filter(({ cause }) => cause === span.cause),
     )) {
       const match = matches.get(gap)!
-      if (statement.position > (match.declarations.at(-1)?.position ?? -1n)) {
+      if (statement.kind === 'reopened') {
+        match.resolution = undefined
+      } else if (statement.position > (match.declarations.at(-1)?.position ?? -1n)) {
         match.resolution ??= statement
       }
     }
@@ -70,7 +73,11 @@ export const isStatementEntry = ({ data }: Pick<RecordedEvent, 'data'>): boolean
 export const isEntryOf = (event: RecordedEvent, { kind, from, to }: Pick<GapStatement, 'kind' | 'from' | 'to'>): boolean => {
   const { route, query } = event.data as unknown as StatementEntry
   return (
-    route === statementRoutes[kind] && Date.parse(query['from']!) === from && Date.parse(query['to']!) === to && isStatementEntry(event)
+    kind !== 'reopened' &&
+    route === statementRoutes[kind] &&
+    Date.parse(query['from']!) === from &&
+    Date.parse(query['to']!) === to &&
+    isStatementEntry(event)
   )
 }
 

@@ -56,7 +56,8 @@ export const drainInbox = async (options: DrainOptions): Promise<void> => {
     for (const [index, callback] of callbacks.entries()) {
       const receivedFor = entries[index]!.sdkAppId
       if (receivedFor !== sdkAppId) {
-        receipts.set(callback, await receiver.quarantine(callback, `it was received for another application (${receivedFor})`))
+        const why = `it was received for another application (${receivedFor})`
+        receipts.set(callback, await receiver.quarantine(callback, { whyCode: 'other-application', why }))
       }
     }
 
@@ -110,7 +111,7 @@ const recordOrQuarantine = async (options: DrainOptions, run: readonly ParsedCal
       return (await Array.fromAsync(run, (callback) => recordOrQuarantine(options, [callback]))).flat()
     }
     const why = isDenied ? "the event store denies access to the room's stream" : 'its event could not be appended'
-    const receipt = await options.receiver.quarantine(run[0]!, why)
+    const receipt = await options.receiver.quarantine(run[0]!, { whyCode: isDenied ? 'access-denied' : 'append-failed', why })
     options.logger.error({ err: markErrorAsSensitive(error) }, 'A callback from the inbox could not be appended, and was quarantined')
     return [receipt]
   }

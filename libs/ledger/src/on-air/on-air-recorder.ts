@@ -1,4 +1,4 @@
-import { memberStateCallbackType, type ParsedCallback } from '#live-engine'
+import { memberStateCallbackType, type ParsedCallback, type QuarantineReason } from '#live-engine'
 import type { Fact } from '#room'
 import type { CallbackReceipt } from '../admission/receipt.js'
 import { listSeatHolders, type ValidOnAirCallback } from './on-air-streams.js'
@@ -16,8 +16,8 @@ type WholeCallback = Extract<ParsedCallback, { kind: 'kept' | 'unrecognised' }>
 interface Writer {
   write(writes: readonly (OnAirWrite | WholeCallback)[]): Promise<readonly CallbackReceipt[]>
   findExcluded(writes: readonly OnAirWrite[]): Promise<ReadonlyMap<unknown, CallbackReceipt>>
-  quarantine(callback: WholeCallback, why: string): Promise<CallbackReceipt>
-  quarantineWithoutBody(why: string, receivedFrom: string): Promise<CallbackReceipt>
+  quarantine(callback: WholeCallback, reason: QuarantineReason): Promise<CallbackReceipt>
+  quarantineWithoutBody(reason: QuarantineReason, receivedFrom: string): Promise<CallbackReceipt>
 }
 
 export interface OnAirRecorderDeps extends Omit<PresenceFilterDeps, 'record' | 'onError'> {
@@ -94,10 +94,11 @@ export class OnAirRecorder {
     if (callback.kind !== 'ignored' || callback.onAir?.type !== 'InvalidPresence') {
       return undefined
     }
-    const { why, callback: evidence } = callback.onAir
+    const { why, whyCode, callback: evidence } = callback.onAir
+    const reason = { why, whyCode }
     return this.presence.mayNameViewer(callback.onAir)
-      ? this.writer.quarantineWithoutBody(why, evidence.receivedFrom)
-      : this.writer.quarantine({ kind: 'unrecognised', command: memberStateCallbackType, why, callback: evidence }, why)
+      ? this.writer.quarantineWithoutBody(reason, evidence.receivedFrom)
+      : this.writer.quarantine({ kind: 'unrecognised', command: memberStateCallbackType, ...reason, callback: evidence }, reason)
   }
 }
 

@@ -12,7 +12,10 @@ import type { OnAirStreamStore } from './on-air-streams.js'
 const maxRecentParticipants = 50_000
 const participantsPerPage = 2_000
 
-export type ParticipantIndex = Pick<RoomIndex, 'status' | 'fileId' | 'isParticipant' | 'listParticipants' | 'lastParticipantId'>
+export type ParticipantIndex = Pick<RoomIndex, 'status' | 'hurry' | 'fileId' | 'isParticipant' | 'listParticipants' | 'lastParticipantId'>
+
+/** While reports wait for new participants, the index must not collect events for a larger transaction. One request lasts three seconds. */
+const hurryIntervalMs = 2_000
 
 /** Joins a room ID and an account into a cache key. The key is unambiguous, because a room ID cannot contain a line break. */
 const toParticipantKey = (roomId: string, account: string): string => `${roomId}\n${account}`
@@ -29,6 +32,7 @@ export class ParticipantTracker {
   private readonly index: ParticipantIndex | undefined
   /** The last participant that `readNewInIndex` has read. The `id` is valid only in the index file that `fileId` identifies. */
   private cursor = { fileId: '', id: 0 }
+  private hurriedAt = -Infinity
 
   constructor(ledger: RoomLedger, streams: OnAirStreamStore, index: ParticipantIndex | undefined) {
     this.ledger = ledger
@@ -75,6 +79,10 @@ export class ParticipantTracker {
    * call yields that page again.
    */
   async *readNewInIndex(): AsyncGenerator<readonly Participant[]> {
+    if (performance.now() - this.hurriedAt > hurryIntervalMs) {
+      this.hurriedAt = performance.now()
+      this.index?.hurry()
+    }
     while (this.index) {
       const fileId = this.index.fileId()
       const page = this.index.listParticipants(fileId === this.cursor.fileId ? this.cursor.id : 0, participantsPerPage)

@@ -1,21 +1,23 @@
 import type { LiveEngineClient } from '#live-engine'
 import {
   addMilliseconds,
-  buildBroadcasts,
   findLifeChangesNearRead,
+  findRecentLifeBounds,
   findSeatDifferences,
   getEarliestReadTime,
   getLatestReadTime,
   getTimeRangeOfLife,
   type RoomLifeBounds,
   ledgerActor,
+  maxTimestamp,
   type Observation,
   type RoomState,
   type SeatDifferences,
   type SeatObservation,
+  type TimeSpan,
 } from '#room'
 import { deriveId } from '../common/envelope.js'
-import { isClockFarAhead, timeRead, type VendorTimeDeps } from '../common/vendor-time.js'
+import { getClockOffsetMs, isClockFarAhead, timeRead, type VendorTimeDeps } from '../common/vendor-time.js'
 import type { GracePeriod } from '../reconciliation/grace-period.js'
 import type { SeatCheck, SeatCheckOutcome } from '../reconciliation/seat-check.js'
 import type { RoomLedger } from '../rooms/room-ledger.js'
@@ -29,6 +31,8 @@ export interface SeatReconcilerDeps extends VendorTimeDeps {
   readonly streams: OnAirStreamStore
   readonly presence: Pick<PresenceFilter, 'addParticipants'>
   readonly ledger: Pick<RoomLedger, 'loadCurrent' | 'unchangedChecks'>
+  /** Is told when a lost seat change may have happened, on our clock. */
+  readonly reportLoss: (period: TimeSpan) => Promise<void>
 }
 
 /** Reads a room's seats from the vendor, and records the seats that differ from the ledger's. */
@@ -42,7 +46,7 @@ export class SeatReconciler implements SeatCheck {
   async check(roomId: string, room: RoomState): Promise<SeatCheckOutcome> {
     // The reconciliation check may have found an owner that no callback reported, so register the room's owners as participants.
     await this.deps.presence.addParticipants(roomId, [...new Set(listOwners(room.facts))])
-    const life = findLife(roomId, room, room.life?.life)
+    const life = findLife(room, room.life?.life)
     if (room.life?.status !== 'active' || !life) {
       return 'skipped'
     }
@@ -53,7 +57,7 @@ export class SeatReconciler implements SeatCheck {
   async checkInBackground(room: RoomState, roomRead: Observation, gracePeriod: GracePeriod): Promise<void> {
     const { roomId } = roomRead
     const lifeNumber = room.life?.life
-    const life = findLife(roomId, room, lifeNumber)
+    const life = findLife(room, lifeNumber)
     const observation = life && (await this.observe(this.deps.backgroundLive, roomId))
     if (!life || typeof observation !== 'object') {
       return
@@ -64,8 +68,8 @@ export class SeatReconciler implements SeatCheck {
       return this.rememberIfComplete(roomId, differences, observation, gracePeriod.ms)
     }
     await gracePeriod.add(roomId, JSON.stringify(differences.seats), async (isOutdated) => {
-      const currentRoom = await this.deps.ledger.loadCurrent(roomId)
-      const currentLife = findLife(roomId, currentRoom, lifeNumber)
+      const currentRoom = await this.deps.ledger.loadCurrent(roomId, { read: roomRead, graceMs: gracePeriod.ms })
+      const currentLife = findLife(currentRoom, lifeNumber)
       // The room may have ended since the read, but then the loss still affects its time on air.
       const readEndedAt = getLatestReadTime(observation)
       const lifeChanges = findLifeChangesNearRead(currentRoom, roomRead, gracePeriod.ms)
@@ -96,10 +100,17 @@ export class SeatReconciler implements SeatCheck {
     }
   }
 
-  private async record(roomId: string, life: RoomLifeBounds, observation: SeatObservation, graceMs: number): Promise<SeatCheckOutcome> {
+  private async record(roomId: string, life: CheckedLife, observation: SeatObservation, graceMs: number): Promise<SeatCheckOutcome> {
     const { streams, presence } = this.deps
     const compare = ({ seatEvents }: OnAirState): SeatDifferences =>
       findSeatDifferences(life, [...seatEvents.values()], observation, graceMs)
+    const { seats, lastKnownAt } = compare(await streams.load(roomId, selectLife(life)))
+    // The report comes first, because no later check would find this loss again.
+    if (seats.length > 0) {
+      const after = maxTimestamp(lastKnownAt ?? '', life.createdAfter)
+      const from = after === '' ? -Infinity : Date.parse(after) - getClockOffsetMs(this.deps)
+      await this.deps.reportLoss({ from, to: Date.parse(observation.sentAt) })
+    }
     const { written } = await streams.append(roomId, (state) => toFindings(roomId, observation, compare(state)), selectLife(life))
     const remaining = compare(await streams.load(roomId, selectLife(life)))
     if (remaining.seats.length === 0) {
@@ -126,11 +137,21 @@ const toFindings = (roomId: string, read: SeatObservation, { seats, lastKnownAt 
   return seats.length === 0 ? [] : [{ id, type: 'SeatsChanged', data: { roomId, seats }, metadata }]
 }
 
-const findLife = (roomId: string, room: RoomState, lifeNumber: number | undefined): RoomLifeBounds | undefined => {
-  const broadcasts = buildBroadcasts(roomId, room)
-  const index = broadcasts.findLastIndex(({ life }) => life === lifeNumber)
-  const previous = broadcasts[index - 1]
-  return broadcasts[index] && { ...broadcasts[index], previousEnd: previous?.endedAt ?? previous?.endedWithin?.by }
+interface CheckedLife extends RoomLifeBounds {
+  /** The vendor's `CreateTime`, or an empty string. If the create callback was lost, nothing else says how old the room is. */
+  readonly createdAfter: string
+}
+
+const findLife = (room: RoomState, lifeNumber: number | undefined): CheckedLife | undefined => {
+  const life = findRecentLifeBounds(room, lifeNumber)
+  if (!life) {
+    return undefined
+  }
+  const createdAfter = room.facts
+    .map(({ metadata }) => metadata.roomCreatedAt ?? '')
+    .filter((createdAt) => createdAt <= (life.startedAt ?? life.startedWithin!.by))
+    .reduce(maxTimestamp, '')
+  return { ...life, createdAfter }
 }
 
 const selectLife = (life: RoomLifeBounds) => ({ since: getTimeRangeOfLife(life).from ?? '' })

@@ -2,10 +2,10 @@ import { resolve } from 'node:path'
 import { readVisibleEventAt, StreamAccessDeniedError, UnreadableLedgerError, type EventLog } from '#store'
 import type { EventStoreSettings, SettingProblem, Settings } from '#platform/settings'
 import { merkleTreeStreams } from '../common/streams.js'
-import { readLastSeenEvent, type EventReference } from './last-seen-event.js'
+import { readLastSeenEvent, type EventReference } from '../continuity/data-dir-witness.js'
 import { describeLastUsedPrefix, getPrefixFilePath, readLastUsedPrefix } from './last-used-prefix.js'
 import { openStore } from './open-store.js'
-import { wasRestoredSinceLastRun } from './restore-progress.js'
+import { wasRestoredSinceLastRun } from '../continuity/restore-progress.js'
 import { isLedgerStream } from './stream-formats.js'
 
 /**
@@ -48,10 +48,10 @@ const findCopy = async (log: EventLog, { stream, revision, id }: EventReference)
 const findLaterEvent = async (previous: EventStoreSettings, lastSeen: EventReference | undefined): Promise<EventReference | undefined> => {
   try {
     await using cleanup = new AsyncDisposableStack()
-    const { store, maskedEvents } = await openStore(previous, { allowedMark: 'replaced' })
+    const { store } = await openStore(previous, { allowedMark: 'replaced' })
     cleanup.defer(() => store.close())
     // If the server has changed too, the previous prefix may belong to an unrelated ledger.
-    if (lastSeen && !maskedEvents?.has(lastSeen.position) && (await findCopy(store, lastSeen))?.position !== lastSeen.position) {
+    if (lastSeen && !store.isMasked(lastSeen.position) && (await findCopy(store, lastSeen))?.position !== lastSeen.position) {
       return undefined
     }
     let lastEvent: EventReference | undefined

@@ -2,7 +2,6 @@
 export { detectWrongPrefix } from './changed-prefix.js'
 export { detectMisplacedLedger } from './find-other-ledger.js'
 export { retryDuringOutage } from './retry-during-outage.js'
-export { findLostReport, pauseIfEventsLost } from './last-seen-event.js'
 export { saveLastUsedPrefix } from './last-used-prefix.js'
 export { addSettingNameToStoreError, assertNoOtherLedger, openLedger } from './open-ledger.js'
 export { openEventLog, openLedgerFile, openStore, type OpenedStore, type OpenStoreOptions } from './open-store.js'
@@ -16,6 +15,6 @@ export {
   RestoreMarkError,
   restoreProgressStream,
   type Replacement,
-} from './restore-progress.js'
+} from '../continuity/restore-progress.js'
 export { getRestoreDirectory, removeRestoreDirectory } from './restore-directory.js'
 export { isBackedUpStream, isExpiringStream, isLedgerStream, ledgerStreams, nonRoomStreams, stateStreams } from './stream-formats.js'

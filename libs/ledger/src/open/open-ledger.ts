@@ -10,7 +10,7 @@ import { detectMisplacedLedger } from './find-other-ledger.js'
 import { isInvalidStoreUrl } from './invalid-store-url.js'
 import { openStore, type OpenedStore, type OpenStoreOptions } from './open-store.js'
 import { detectOtherLedger, LedgerMissingError } from './own-ledger.js'
-import { RestoreMarkError } from './restore-progress.js'
+import { RestoreMarkError } from '../continuity/restore-progress.js'
 
 type OpenLedgerOptions = Pick<OpenStoreOptions, 'onWaiting' | 'waitsForHost' | 'overlayPath'>
 

@@ -12,13 +12,11 @@ import {
 import { isFact } from '#room'
 import { findEventDefect } from './find-defect.js'
 import { assertServerHasLedger, LedgerMissingError, readLedgerReference } from './own-ledger.js'
-import { assertNoRestoreMark, RestoreMarkError, type RestoreMark } from './restore-progress.js'
+import { assertNoRestoreMark, RestoreMarkError, type RestoreMark } from '../continuity/restore-progress.js'
 import { stateStreams } from './stream-formats.js'
 
 export interface OpenedStore {
   readonly store: EventStore
-  /** The rewritten events whose original content is still on the server's disk. Absent with SQLite, which removes that content. */
-  readonly maskedEvents?: { readonly isEmpty: () => boolean; readonly has: (position: bigint) => boolean }
   /**
    * Creates the ledger's projections. They run on the server with EventStoreDB, and in this process with SQLite. Stop them before closing
    * the store.
@@ -92,7 +90,6 @@ const openAdapter = async (
   const store = withMinimumReleaseChecks(filterForeignEvents(serverStore, findEventDefect))
   return {
     store,
-    maskedEvents: { isEmpty: () => rewritten.upTo() < 0n, has: rewritten.isAt },
     bindToLedger: async () => {
       const ledger = await readLedgerReference(store)
       const report = createRejectionReporter(logger)

@@ -6,7 +6,7 @@ import { describeEventStore, type SettingProblem, type Settings } from '#platfor
 import { ledgerStreamName, readFirstOwnEvent, readVisibleEventAt, StoreUnavailableError, type EventLog } from '#store'
 import { StateFile } from '../common/state-file.js'
 import { readInboxBacklog } from '../inbox/inbox-file.js'
-import { assertNoRestoreMark, wasRestoredSinceLastRun } from './restore-progress.js'
+import { assertNoRestoreMark, wasRestoredSinceLastRun } from '../continuity/restore-progress.js'
 
 /** Identifies a ledger by its first event, whose random ID survives backups, restores, and migrations. */
 export interface LedgerReference {

@@ -2,6 +2,7 @@ import { isRoomIdTakenByCaller, type CallPermit, type VendorCallResult } from '#
 import {
   decideObservation,
   decideOutcome,
+  findOutsideActors,
   matchesRequestedState,
   needsReconciliation,
   type Operation,
@@ -17,6 +18,8 @@ export type VendorCall = (permit: CallPermit) => Promise<VendorCallResult>
 export interface VendorCallDeps extends RoomReconciliationDeps {
   /** Requests a reconciliation check. Called when the ledger and the vendor appear to disagree about a room. */
   readonly scheduleReconcile: (roomId: string) => void
+  /** Called if the vendor's rejection shows that a callback that seemed to be the command's is an outside action. */
+  readonly onOutsideAction?: ((actorId: string) => void) | undefined
 }
 
 /**
@@ -36,7 +39,12 @@ export const callVendorAndRecordOutcome = async (
   const existing =
     kind === 'create-room' && vendor && isRoomIdTakenByCaller(vendor) ? await checkExistingRoom(deps, operation, vendor) : undefined
   const { outcome = toOutcome(operationId, result), observation } = existing ?? {}
-  const { state } = await ledger.record(roomId, (current) => decideOutcome(current, deriveId(outcome.type, operationId), outcome))
+  const { state } = await ledger.record(roomId, (current) => decideOutcome(current, deriveId(outcome.type, operationId), outcome), {
+    references: { operationId },
+  })
+  if (outcome.type === 'RequestRejected') {
+    findOutsideActors(state, ({ metadata }) => metadata.operationId === operationId).forEach((actorId) => deps.onOutsideAction?.(actorId))
+  }
   if (observation) {
     await ledger.record(roomId, (current) => decideObservation(current, observation))
   }

@@ -1,13 +1,10 @@
 import { hash } from 'node:crypto'
-import { toRoomStreamName, toRoomView, type OperationCommand, type RoomState, type RoomView } from '#room'
-import type { EventLog } from '#store'
-import { readLastRestoreMark } from '../common/history-marks.js'
+import { isUnchangedSince, toRoomView, type OperationCommand, type RoomState, type RoomView } from '#room'
 import type { RoomVersion } from '../rooms/room-generations.js'
 import type { RoomLedger } from '../rooms/room-ledger.js'
 
 interface IfMatchDeps {
   readonly ledger: RoomLedger
-  readonly store: EventLog
   readonly now: () => string
 }
 
@@ -37,40 +34,12 @@ export const hashRoomExtras = (room: RoomExtras): string | undefined => {
   return hash('sha256', JSON.stringify([pendingOperations, commandStatistics, remainder])).slice(0, 8)
 }
 
-/** How long a client is assumed to keep a tag that it read before a restore. */
-const staleTagLifetimeMs = 24 * 3_600_000
-
-const existedBeforeRecentRestore = async ({ store, now }: IfMatchDeps, roomId: string): Promise<boolean> => {
-  const restore = await readLastRestoreMark(store)
-  if (!restore || Date.parse(now()) - Date.parse(restore.restoredAt) >= staleTagLifetimeMs) {
-    return false
-  }
-  for await (const { type, position, metadata } of store.readStream(toRoomStreamName(roomId))) {
-    if (position < restore.position) {
-      return true
-    }
-    if (metadata['source'] !== 'command') {
-      // If the first fact is not the room's creation, the restore may have lost the room's earlier events.
-      return type !== 'RoomCreated' && String(metadata['roomCreatedAt'] ?? '') < restore.restoredAt
-    }
-  }
-  return false
-}
-
-/** Released clients build their tag from `revision`, so a tag without a generation matches by revision, except soon after a restore. */
-const selectCurrentTags = async (deps: IfMatchDeps, roomId: string, tags: readonly RoomTag[]): Promise<readonly RoomTag[]> => {
-  const { factRevision } = await deps.ledger.loadCurrent(roomId)
-  const candidates = tags.filter(({ revision }) => revision === factRevision)
-  if (candidates.length === 0) {
-    return []
-  }
-  const currentGeneration = await deps.ledger.readGeneration(roomId, factRevision)
-  const exactTags = candidates.filter(({ generation }) => generation === currentGeneration)
-  if (exactTags.length > 0) {
-    return exactTags
-  }
-  const bareTags = candidates.filter(({ generation }) => generation === undefined)
-  return bareTags.length > 0 && !(await existedBeforeRecentRestore(deps, roomId)) ? bareTags : []
+/** A tag without a generation fails if the room has one, because it may be from the time before the revision was used again. */
+const selectCurrentTags = async ({ ledger }: IfMatchDeps, roomId: string, tags: readonly RoomTag[]): Promise<readonly RoomTag[]> => {
+  const state = await ledger.loadCurrent(roomId, { revisions: tags.map(({ revision }) => revision) })
+  const candidates = tags.filter(({ revision }) => isUnchangedSince(state, revision))
+  const generations = await Array.fromAsync(candidates, ({ revision }) => ledger.readGeneration(roomId, revision))
+  return candidates.filter(({ generation }, index) => generation === generations[index])
 }
 
 /**

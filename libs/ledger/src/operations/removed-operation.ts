@@ -1,6 +1,6 @@
 import { readFirstOwnEvent, StoreUnavailableError, type EventStore, type RecordedEvent } from '#store'
 import { readLastRestoreMark } from '../common/history-marks.js'
-import { erasureJournalStream, listUnfinishedRewrites } from '../rewrite/erasure-journal.js'
+import { erasureJournalStream, listUnfinishedRewrites } from '../rewrite/rewrite-journal.js'
 import { erasedRequestHash } from './idempotency.js'
 
 /** Releases up to 0.3.0, whose claims have no `version`, also emptied requests that were newer than the cutoff. */
@@ -32,7 +32,7 @@ export const mayOperationBeRemoved = async (store: EventStore, claim: RecordedEv
     return false
   }
   // An erasure moves the room first, and then replaces the claim with one that has the new room ID.
-  await store.syncRewrites?.()
+  await store.syncRewrites()
   const isErasing = (await listUnfinishedRewrites(store)).some(({ erasureId }) => laterErasureIds.has(erasureId))
   if (isErasing || (await readFirstOwnEvent(store, claim.stream))?.id !== claim.id) {
     throw new StoreUnavailableError('An erasure must finish before this Idempotency-Key can be checked')

@@ -41,7 +41,7 @@ export const createCommandQueue = (roomMutex: KeyedMutex, maxPerRoom = maxComman
   }
 }
 
-export interface OperationRequest extends Pick<OperationCommand, 'kind' | 'roomId' | 'parameters' | 'reason' | 'requestedBy'> {
+export interface OperationRequest extends Pick<OperationCommand, 'kind' | 'roomId' | 'parameters' | 'reason' | 'requestedBy' | 'life'> {
   /** The room must have one of these versions. `*` matches any known room. */
   readonly ifMatch?: readonly (RoomTag | '*')[] | undefined
   readonly callVendor: VendorCall
@@ -80,7 +80,7 @@ export const createOperationRunner = (deps: OperationRunnerDeps) => {
 
   const recordAndCall = async (
     command: OperationCommand,
-    { idempotencyKey, ifMatch, callVendor }: OperationRequest,
+    { idempotencyKey, ifMatch, life, callVendor }: OperationRequest,
     permit: CallPermit,
   ): Promise<Operation | Refusal> => {
     if (command.retryOf !== undefined) {
@@ -89,14 +89,19 @@ export const createOperationRunner = (deps: OperationRunnerDeps) => {
       return { refused: 'idempotency-key-reused' }
     }
     const getPreconditions = ifMatch && (await prepareIfMatch(deps, command.roomId, ifMatch))
+    const revisions = ifMatch?.flatMap((tag) => (tag === '*' ? [] : tag.revision))
     const {
       result: decision,
       appended,
       state,
-    } = await ledger.record(command.roomId, (current) => {
-      const result = decideRequest(current, { ...command, ...getPreconditions?.(current) })
-      return { events: result.ok ? result.events : [], result }
-    })
+    } = await ledger.record(
+      command.roomId,
+      (current) => {
+        const result = decideRequest(current, { ...command, life, ...getPreconditions?.(current) })
+        return { events: result.ok ? result.events : [], result }
+      },
+      { references: { retryOf: command.retryOf, revisions } },
+    )
     if (!decision.ok) {
       return { refused: decision.refusal, revision: decision.revision }
     }

@@ -34,7 +34,7 @@ export const readDrift = (deps: DriftCheckDeps, roomId: string, isEligible: (roo
     if (hasBacklog?.()) {
       return { outcome: 'skipped' } as const
     }
-    const room = await ledger.loadCurrent(roomId)
+    const room = await ledger.loadCurrent(roomId, { read, graceMs: gracePeriod.ms })
     const drift = findDrift(room, read, gracePeriod.ms)
     // A check from before an open command is the better bound, should that command's callback be lost.
     if (read.exists && getOpenOperations(room).length === 0 && (drift?.kind === 'same' || drift?.kind === 'new-values')) {
@@ -49,5 +49,6 @@ export const recordDrift = async (deps: DriftCheckDeps, read: Observation): Prom
   if (isClockFarAhead(deps) || (await isBeingImported(deps, await ledger.loadCurrent(read.roomId)))) {
     return undefined
   }
-  return (await recordDecision(ledger, read.roomId, (room) => decideDrift(room, read, gracePeriod.ms))).found
+  const graceMs = gracePeriod.ms
+  return (await recordDecision(ledger, { read, graceMs }, (room) => decideDrift(room, read, graceMs))).found
 }

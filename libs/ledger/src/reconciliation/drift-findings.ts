@@ -55,7 +55,7 @@ export class DriftFindings {
     const { ledger, gracePeriod, deletionGuard } = this.deps
     const { roomId } = read
     if (this.newlyMissing.has(roomId)) {
-      const room = await ledger.loadCurrent(roomId).finally(() => this.newlyMissing.delete(roomId))
+      const room = await ledger.loadCurrent(roomId, { read, graceMs: gracePeriod.ms }).finally(() => this.newlyMissing.delete(roomId))
       if (findDrift(room, read, gracePeriod.ms)?.kind !== 'missing') {
         deletionGuard.recordPresent(roomId)
         return undefined

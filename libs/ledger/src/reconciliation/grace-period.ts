@@ -2,7 +2,7 @@ import { forEachConcurrent, PeriodicTask } from '#async'
 import { toOnAirStreamName, toRoomStreamName } from '#room'
 import { readLastOwnEvent, StoreUnavailableError, type EventLog } from '#store'
 import { ignoreAccessDenied } from '../common/access-denied.js'
-import { erasureJournalStream } from '../rewrite/erasure-journal.js'
+import { erasureJournalStream } from '../rewrite/rewrite-journal.js'
 
 /** Returns the grace period: how long a callback may take, and how far a read may lag. */
 export const getGraceMs = (confirmationTimeoutMs: number): number => Math.min(confirmationTimeoutMs, 10_000)

@@ -100,9 +100,10 @@ interface Task {
 }
 
 /**
- * Ensures that every operation eventually completes. It polls the open operations several times a second and resolves those that are due.
- * If the vendor gives no clear response, the operation is retried with backoff, and operations with fewer failures go first. No work is
- * lost on restart, because the open operations and the rooms to reconcile are derived from the ledger.
+ * Ensures that every operation eventually completes. It polls the open operations several times a second, or less often if there are
+ * thousands, and resolves those that are due. If the vendor gives no clear response, the operation is retried with backoff, and operations
+ * with fewer failures go first. No work is lost on restart, because the open operations and the rooms to reconcile are derived from the
+ * ledger.
  */
 export const createOperationReconciler = (deps: OperationReconcilerDeps) => {
   const { ledger, openOperations, roomsToReconcile, confirmationMs, promptMs, callMs, secondCheckMs = 5000, onError } = deps
@@ -110,6 +111,9 @@ export const createOperationReconciler = (deps: OperationReconcilerDeps) => {
   const scheduledRooms = new Set<string>()
   const inFlight = new Map<string, Promise<void>>()
   let nextSweep = 0
+  /** The tasks that were due at the last poll, and have not been started. */
+  let dueTasks = new Set<Task>()
+  let ticksUntilPoll = 0
 
   const track = (key: string, status = ''): Progress => {
     const existing = progressByKey.get(key)
@@ -243,16 +247,24 @@ export const createOperationReconciler = (deps: OperationReconcilerDeps) => {
 
   const startDueTasks = async (signal: AbortSignal): Promise<void> => {
     if (deps.hasBacklog?.()) {
+      ticksUntilPoll = 0
       return
     }
-    sweep()
-    for (const task of await collectDueTasks(signal)) {
+    ticksUntilPoll -= 1
+    if (ticksUntilPoll <= 0) {
+      sweep()
+      dueTasks = new Set(await collectDueTasks(signal))
+      // A poll reads every open operation, so polls are spread out to cost one page a tick.
+      ticksUntilPoll = Math.ceil(progressByKey.size / pageSize)
+    }
+    for (const task of dueTasks) {
       if (signal.aborted || deps.hasBacklog?.() || inFlight.size >= maxConcurrent) {
         return
       }
       if (inFlight.has(task.roomId)) {
         continue
       }
+      dueTasks.delete(task)
       const attempted = attempt(task).finally(() => inFlight.delete(task.roomId))
       inFlight.set(task.roomId, attempted)
     }
@@ -267,7 +279,7 @@ export const createOperationReconciler = (deps: OperationReconcilerDeps) => {
       await ticker.stop()
       await Promise.all(inFlight.values())
     },
-    /** Schedules a reconciliation check of the room for the next tick. */
+    /** Schedules a reconciliation check of the room for the next poll. */
     scheduleReconcile: (roomId: string): void => void scheduledRooms.add(roomId),
     /** Returns true if a reconciliation check of the room is running or scheduled. */
     isReconciling: (roomId: string): boolean => inFlight.has(roomId) || scheduledRooms.has(roomId),

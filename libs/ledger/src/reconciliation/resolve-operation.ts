@@ -1,4 +1,5 @@
 import {
+  decideOtherChanges,
   decideResolution,
   findReversedFields,
   isOperationOpen,
@@ -39,15 +40,15 @@ export const resolveOperation = (deps: ResolveOperationDeps, { roomId, operation
     }
     const options = { lateExecutionMs, wasContradictedBefore, rejectionEventId: deriveId('RequestRejected', operationId) }
     const isTrusted = observation.exists || kind === 'destroy-room' || (await mayRecordAsGone())
+    // A resolution compares the read with the room as it was at the request, so it takes the full history.
     const { result, state } = await ledger.record(roomId, (current) => {
       const operation = findOpenOperation(current)
-      const events = operation ? decideResolution(current, operation, observation, options) : []
-      if (events === 'contradicted') {
-        return { events: [], result: { isContradicted: true } }
-      }
+      const resolution = operation ? decideResolution(current, operation, observation, options) : []
+      const isContradicted = resolution === 'contradicted'
+      const events = isContradicted ? decideOtherChanges(current, operation!, observation) : resolution
       // If the missing room may not be marked as destroyed yet, store only the rejection of the operation.
       const eventsToRecord = isTrusted ? events : events.filter(({ event }) => event.type === 'RequestRejected')
-      return { events: eventsToRecord, result: { isContradicted: false } }
+      return { events: eventsToRecord, result: { isContradicted } }
     })
     if (!findOpenOperation(state)) {
       return 'ended'
@@ -60,12 +61,20 @@ export const resolveOperation = (deps: ResolveOperationDeps, { roomId, operation
  * operation needs it.
  * @returns undefined if the check must be repeated
  */
-const readForOperation = async (deps: ResolveOperationDeps, operation: Operation, room: RoomState): Promise<Observation | undefined> => {
+const readForOperation = async (
+  deps: ResolveOperationDeps,
+  operation: Operation,
+  roomBefore: RoomState,
+): Promise<Observation | undefined> => {
   const { roomId, operationId, kind, status, parameters } = operation
   const isRequested = (field: RoomField): boolean => (field === 'owner' ? 'newOwner' : field) in parameters
-  const readRoom = () => fetchRoomObservation(deps, roomId, room, operationId)
+  const readRoom = () => fetchRoomObservation(deps, roomId, roomBefore, operationId)
   const first = await readRoom()
-  if ('failure' in first || mayLagBehindCallbacks(room, first, deps.graceMs)) {
+  if ('failure' in first) {
+    return undefined
+  }
+  const room = await deps.ledger.completeRoom(roomId, roomBefore, { read: first, graceMs: deps.graceMs })
+  if (mayLagBehindCallbacks(room, first, deps.graceMs)) {
     return undefined
   }
   // The vendor's OK to a destroy is a witness that the room is gone.

@@ -1,8 +1,8 @@
 import { findStartOfLoss } from '#room'
 import type { EventLog, EventStore, RecordedEvent } from '#store'
 import { markRestored } from '../common/history-marks.js'
-import { pauseAfterLoss, pauseWebhooks, readRetentionPause } from '../common/retention-pause.js'
-import { ErasureJournal, erasureJournalStream } from '../rewrite/erasure-journal.js'
+import { pauseAfterLoss, pauseWebhooks, readLossPause } from '../continuity/pause.js'
+import { RewriteJournal, erasureJournalStream } from '../rewrite/rewrite-journal.js'
 import { toPages } from '../stored-events/stream-pages.js'
 import { compareLedgers } from './compare-ledgers.js'
 import { copyErasedEvents, readAtPosition, recordCopiedEvents, type RestoredLedger } from './copy-erased-events.js'
@@ -72,7 +72,7 @@ export const carryOverDecisions = async (deps: CarryOverDeps, replaced: Replaced
   }
   await markRestored(store, stamp.now, lostSince)
   // The backup can have webhooks that the replaced ledger did not know when it was paused.
-  if (await readRetentionPause(store)) {
+  if (await readLossPause(store)) {
     await pauseWebhooks(store, stamp.now)
   }
   return report
@@ -103,7 +103,7 @@ const carryOverFrom = async (deps: CarryOverDeps, replaced: ReplacedLedger, back
   await recordCopiedEvents(deps, copiedPositions, new Set(erasures.map(({ erasureId }) => erasureId)))
   await deps.finishRewrites()
   if (copiedPositions.length > 0 && erasures.every(({ isApplied }) => !isApplied)) {
-    await store.compact!()
+    await store.compact()
   }
 
   // A ledger that was begun from scratch, or an older copy of the backup, does not know what was decided after the backup.
@@ -134,7 +134,7 @@ const appendDecisions = async (
     const { stream, type, data } = decision
     const erasure = erasures.find(({ erasureId }) => erasureId === data['erasureId'])
     if (type === 'ErasureBegun' && erasure?.request) {
-      await new ErasureJournal(store, () => erasure.requestedAt).begin(erasure.erasureId, erasure.request)
+      await new RewriteJournal(store, () => erasure.requestedAt).begin(erasure.erasureId, erasure.request)
       await deps.finishRewrites()
       continue
     }
@@ -159,7 +159,7 @@ const appendSingleUseEvents = async (
     if (!page || page.done) {
       return { usedKeys, hasAllKeys: page !== undefined }
     }
-    const missing = page.value.filter(({ stream }) => store.revisionOf!(stream) < 0)
+    const missing = page.value.filter(({ stream }) => store.peekRevision(stream) === -1)
     await Promise.all(missing.map((event) => store.append(event.stream, [toCarriedEvent(event)], 'noStream')))
     usedKeys += missing.filter(({ type }) => type === 'IdempotencyKeyClaimed').length
   }

@@ -2,7 +2,7 @@
 import { getRoomIdOfStream, livesEmptiedEventType } from '#room'
 import type { EventLog, EventReplacement, EventStore, RecordedEvent } from '#store'
 import type { EnvelopeContext } from '../common/envelope.js'
-import { ErasureJournal } from '../rewrite/erasure-journal.js'
+import { RewriteJournal } from '../rewrite/rewrite-journal.js'
 import { ErasureRecorder, getErasureId } from '../rewrite/erasure-recorder.js'
 import { readStoredEvents, toPages } from '../stored-events/stream-pages.js'
 import type { LedgerComparison, SharedPosition } from './compare-ledgers.js'
@@ -41,10 +41,10 @@ export const copyErasedEvents = async (
   const streams = [...erasedPositions].filter(([stream]) => !unsharedRooms.has(getRoomIdOfStream(stream)))
   if (streams.length > 0) {
     // The store cannot rewrite the last event in the log.
-    await new ErasureJournal(store, stamp.now).markResumed('restore')
+    await new RewriteJournal(store, stamp.now).markResumed('restore')
   }
   for (const [stream, positions] of streams) {
-    using _lock = store.lockStream!(stream)
+    using _lock = store.lockStream(stream)
     for await (const page of toPages(readReplacements(store, replaced, positions))) {
       await store.rewrite(page)
     }

@@ -4,7 +4,7 @@ import { emptyRoot, restoresStream } from '#audit'
 import { ledgerStreamName, minimumReleaseStream, type EventLog, type EventToAppend, type RecordedEvent } from '#store'
 import { createSalt } from '../common/envelope.js'
 import { erasedRequestHash } from '../operations/idempotency.js'
-import { erasureJournalStream } from '../rewrite/erasure-journal.js'
+import { erasureJournalStream } from '../rewrite/rewrite-journal.js'
 import { isStatementEntry } from '../coverage/statements.js'
 import {
   accessLogStream,

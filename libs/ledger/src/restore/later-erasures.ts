@@ -1,6 +1,6 @@
 import { type EventLog, type RecordedEvent } from '#store'
 import type { RecordedErasure } from '../erasure/erasure-history.js'
-import { erasureJournalStream, listPendingErasures } from '../rewrite/erasure-journal.js'
+import { erasureJournalStream, listPendingErasures } from '../rewrite/rewrite-journal.js'
 import type { ErasureRequestWithCounts } from '../rewrite/journal-entries.js'
 import type { LedgerComparison } from './compare-ledgers.js'
 

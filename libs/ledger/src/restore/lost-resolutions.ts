@@ -10,7 +10,9 @@ export interface LostResolution extends TimeSpan {
   readonly reason: string | undefined
 }
 
-const isResolution = ({ stream, data }: RecordedEvent): boolean => stream === coverageStream && data['cause'] === 'resolved'
+/** A reopening only adds doubt, so it is carried over. */
+const isResolution = ({ stream, data }: RecordedEvent): boolean =>
+  stream === coverageStream && data['cause'] === 'resolved' && !('reopenedGaps' in data)
 
 const isResolutionEntry = ({ stream, data }: RecordedEvent): boolean =>
   stream === accessLogStream && data['route'] === statementRoutes.resolved

@@ -4,7 +4,7 @@ import { basename, dirname, join, resolve } from 'node:path'
 import { replaceFileAtomicallySync } from '#files'
 import type { EventLog } from '#store'
 import { StateFile } from '../common/state-file.js'
-import { hasReplacedAnotherLedger } from '../open/restore-progress.js'
+import { hasReplacedAnotherLedger } from '../continuity/restore-progress.js'
 
 /** Follows the name of `DATA_DIR` in the name of the directory to which a restore moves the existing data by default. */
 export const movedDataInfix = '-before-restore-'

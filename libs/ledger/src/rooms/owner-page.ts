@@ -3,6 +3,7 @@ import type { Page } from '#index'
 import {
   buildSegmentTimeline,
   hasUncertainPeriodBegun,
+  withRejectedCommand,
   type OwnerGap,
   type OwnerTrailEntry,
   type OwnerTrailItem,
@@ -96,8 +97,10 @@ export const readCitedOwners = async (timeline: RoomTimeline, at: string, eviden
     .filter(({ eventId }) => evidence.includes(eventId))
     .map((item) => toOwnersItem(timeline, item))
 
-const toOwnersItem = ({ roomId, operations }: RoomTimeline, { revision, ...item }: OwnerTrailItem): OwnersItem =>
-  Object.assign(item, operations.getAttribution(item.operationId), { position: encodeRoomPosition(roomId, revision) })
+const toOwnersItem = ({ roomId, operations }: RoomTimeline, { revision, ...stored }: OwnerTrailItem): OwnersItem => {
+  const item = operations.get(stored.operationId ?? '')?.wasRefused ? withRejectedCommand(stored) : stored
+  return Object.assign(item, operations.getAttribution(item.operationId), { position: encodeRoomPosition(roomId, revision) })
+}
 
 /**
  * Where a page of the owner trail starts. Reading begins at the timeline segment with the index `segment`, and skips the first `skipCount`

@@ -26,11 +26,14 @@ export const readProjectedEntries = async <Entry extends RoomProjectionEntry>(
     await yieldIfBusy()
     entries.push(await projections.readEmittedFor(`${emitted}-${roomId}`, run))
   }
-  // The projections do not emit these two fields. Adding them there would make every EventStoreDB server emit all entries again.
+  // The projections do not emit these fields. Adding them there would make every EventStoreDB server emit all entries again.
   const addedFields = new Map(
     facts
-      .filter((fact) => isImported(fact) || fact.metadata.clockOffsetMs !== undefined)
-      .map((fact) => [fact.revision, { imported: isImported(fact) || undefined, clockOffsetMs: fact.metadata.clockOffsetMs }]),
+      .filter((fact) => isImported(fact) || fact.metadata.clockOffsetMs !== undefined || fact.metadata.source === 'reconciliation')
+      .map((fact) => {
+        const { clockOffsetMs, window, roomCreatedAt } = fact.metadata
+        return [fact.revision, { imported: isImported(fact) || undefined, clockOffsetMs, window, roomCreatedAt }]
+      }),
   )
   return (entries.flat() as Entry[]).map((entry) =>
     addedFields.has(entry.revision) ? { ...entry, ...addedFields.get(entry.revision) } : entry,

@@ -7,17 +7,21 @@ import {
   getReportedOwners,
   getRoomStateInSegment,
   getVendorRequestTime,
-  isCreateEventWithoutMilliseconds,
+  hasOk,
+  isRoundedCreate,
   isFact,
+  maxShiftMs,
   maxTimestamp,
   summarizeFact,
   withPlausibleTime,
   type Operation,
+  type OperationParameters,
   type RecordedFact,
   type RoomStateAsOf,
   type Source,
 } from '#room'
 import type { RoomLedger } from './room-ledger.js'
+import type { IndexedOperation } from './timeline/operation-index.js'
 import type { RoomTimeline } from './timeline/room-timeline.js'
 
 /** A room just before a command took effect, or when it was requested if no callback shows that it did. */
@@ -37,6 +41,8 @@ interface Moment {
   readonly latestAt: string
   /** The facts that may have occurred either before or after the command. */
   readonly concurrentFacts: readonly RecordedFact[]
+  /** The callbacks that are dated before the moment, but may have followed the command. */
+  readonly overtakingFacts?: readonly RecordedFact[]
 }
 
 const unknownRoom: RoomBeforeOperation = { owner: null, roomName: null }
@@ -72,10 +78,14 @@ const readRoomBeforeOperation = async (timeline: RoomTimeline, operation: Operat
     return unknownRoom
   }
   const callbackTime = await findCallbackTime(timeline, operation)
-  const { at, latestAt, concurrentFacts } =
-    callbackTime === undefined
-      ? await moveBeforeOwnFindings(timeline, operation, await findMomentOfRequest(timeline, operation, requestRevision))
-      : await findMomentBeforeCallback(timeline, operation, callbackTime)
+  const {
+    at,
+    latestAt,
+    concurrentFacts,
+    overtakingFacts = [],
+  } = callbackTime === undefined
+    ? await moveBeforeOwnFindings(timeline, operation, await findMomentOfRequest(timeline, operation, requestRevision))
+    : await findMomentBeforeCallback(timeline, operation, callbackTime)
 
   const { state, uncertain: uncertainAtFirst } = await readStateAt(timeline, at)
   if (!state.life) {
@@ -84,23 +94,94 @@ const readRoomBeforeOperation = async (timeline: RoomTimeline, operation: Operat
   const uncertain = latestAt === at ? uncertainAtFirst : [...uncertainAtFirst, ...(await readStateAt(timeline, latestAt)).uncertain]
 
   // A destroyed room keeps its last values, but they say nothing about a later broadcast with the same room ID.
-  const didRoomExist = callbackTime !== undefined || operation.vendor?.errorCode === 0
+  const didRoomExist = callbackTime !== undefined || hasOk(operation)
   const mayBeReopened = uncertain.some(({ field, candidates }) => field === 'status' && candidates[0] === 'destroyed')
   const isAboutLaterLife = mayBeReopened || (state.life.status === 'destroyed' && (isCreate || didRoomExist))
-  const mayPrecedeCreate = !didRoomExist && state.facts.some((fact) => mayBeCreatedAfterRequest(fact, at, requestRevision))
+  const mayPrecedeCreate =
+    (!didRoomExist || state.life.life > 1) && state.facts.some((fact) => mayBeCreatedAfterRequest(fact, at, requestRevision))
   if (isAboutLaterLife || mayPrecedeCreate) {
     return unknownRoom
   }
 
-  const keepIfCertain = (name: string, value: string | null, getReported: (fact: RecordedFact) => string | null | undefined) => {
-    const isContested = concurrentFacts.map(getReported).some((reported) => reported !== undefined && reported !== value)
-    return isContested || uncertain.some(({ field }) => field === name) ? null : value
+  const mayShowEffect = ({ revision, metadata }: RecordedFact): boolean =>
+    revision > requestRevision &&
+    metadata.occurredAt > addMilliseconds(at, -estimateErrorMs) &&
+    (callbackTime === undefined || metadata.source === 'reconciliation')
+  // A finding's time is vague. It causes no doubt if its command and this command both have callbacks, because callbacks have exact times.
+  const isOrderKnown = ({ metadata }: RecordedFact): boolean =>
+    callbackTime !== undefined && timeline.operations.get(metadata.operationId ?? '')?.hasCertainCallback === true
+  const nearFindings = (await readFindingsAround(timeline, operation, at, requestRevision)).filter((fact) => !isOrderKnown(fact))
+  const { newOwner, roomName } = operation.parameters
+  const keepIfCertain = (
+    name: 'owner' | 'roomName',
+    value: string | null,
+    requested: unknown,
+    getReported: (fact: RecordedFact) => string | null | undefined,
+  ) => {
+    const isContested =
+      concurrentFacts.map(getReported).some((reported) => reported !== undefined && reported !== value) ||
+      [...nearFindings, ...overtakingFacts].some((fact) => getReported(fact) !== undefined)
+    // If our clock is ahead, a report of the command's own value can seem to precede the request.
+    const mayBeOwnValue = value === requested && state.facts.some((fact) => getReported(fact) === value && mayShowEffect(fact))
+    const mayFollowHiddenChange = followsDoubtfulCommand(
+      timeline.operations.get(operation.operationId)!,
+      name === 'owner' ? 'newOwner' : name,
+      value === requested && callbackTime !== undefined,
+    )
+    return isContested || mayBeOwnValue || mayFollowHiddenChange || uncertain.some(({ field }) => field === name) ? null : value
   }
   return {
-    owner: keepIfCertain('owner', state.life.owner, (fact) => getReportedOwners(fact).to),
-    roomName: keepIfCertain('roomName', state.life.info.roomName ?? null, (fact) => getReportedInfo(fact).roomName),
+    owner: keepIfCertain('owner', state.life.owner, newOwner, (fact) => getReportedOwners(fact).to),
+    roomName: keepIfCertain('roomName', state.life.info.roomName ?? null, roomName, (fact) => getReportedInfo(fact).roomName),
     ...(state.life.info.roomName === null && { isRoomNameErased: true }),
   }
+}
+
+/**
+ * Returns the changes that may have happened on either side of the command: those that were found after the request, and those that were
+ * found before it but are dated after it.
+ */
+const readFindingsAround = async (
+  timeline: RoomTimeline,
+  { operationId }: Operation,
+  at: string,
+  requestRevision: number,
+): Promise<readonly RecordedFact[]> => {
+  const facts = await readFactsBetween(timeline, addMilliseconds(at, -estimateErrorMs), addMilliseconds(at, estimateErrorMs))
+  return facts.filter(
+    ({ type, revision, metadata }) =>
+      metadata.window &&
+      type !== 'RoomObserved' &&
+      (revision > requestRevision || metadata.occurredAt > at) &&
+      metadata.operationId !== operationId,
+  )
+}
+
+/**
+ * True if the previous command for the field, sent moments earlier, leaves the field's value before this command in doubt.
+ * @param repeatsValue This command has a callback, although the ledger already had its value. It may have undone an unreported change.
+ */
+const followsDoubtfulCommand = (operation: IndexedOperation, field: keyof OperationParameters, repeatsValue: boolean): boolean => {
+  const previous = findRecentCommand(operation, field)
+  if (!previous) {
+    return false
+  }
+  const isPreviousUnreported = !previous.hasCertainCallback
+  if (operation.hasCertainCallback) {
+    return repeatsValue && isPreviousUnreported && previous.parameters[field] !== operation.parameters[field]
+  }
+  // Without a certain callback, a report of this command's change may belong to the previous command.
+  return repeatsValue || isPreviousUnreported
+}
+
+const findRecentCommand = ({ requestedAt, previous }: IndexedOperation, field: keyof OperationParameters): IndexedOperation | undefined => {
+  const since = addMilliseconds(requestedAt, -maxShiftMs)
+  for (let earlier = previous; earlier && earlier.requestedAt > since; earlier = earlier.previous) {
+    if (field in earlier.parameters && !earlier.wasRefused) {
+      return earlier
+    }
+  }
+  return undefined
 }
 
 /** Unlike `readRoomAsOf`, this leaves out the open operations, because finding them takes time for each operation of the room. */
@@ -160,8 +241,11 @@ const findMomentOfRequest = async (timeline: RoomTimeline, operation: Operation,
     .filter(({ revision }) => revision < requestRevision)
     .reduce((latest, { metadata }) => maxTimestamp(latest, metadata.occurredAt), estimate)
   if (operation.clockOffsetMs === undefined) {
+    // The vendor's clock can be behind unnoticed, so a callback that arrived after the request may also have followed it.
+    const recentFacts = await readFactsBetween(timeline, addMilliseconds(estimate, -estimateErrorMs), at)
+    const overtakingFacts = recentFacts.filter(({ revision, metadata }) => revision > requestRevision && metadata.source === 'callback')
     // An uncertain period begins just after a fact's time.
-    return { at, latestAt: at === estimate ? at : addMilliseconds(at, 1), concurrentFacts: [] }
+    return { at, latestAt: at === estimate ? at : addMilliseconds(at, 1), concurrentFacts: [], overtakingFacts }
   }
   const laterFacts = nearbyFacts.filter(({ metadata }) => metadata.occurredAt > at)
   // The effect of this command or of a later one follows the request, and so does every fact after it.
@@ -180,9 +264,7 @@ const findMomentOfRequest = async (timeline: RoomTimeline, operation: Operation,
 
 /** A `CreateTime` is in whole seconds, so the room can have been created up to a second after the fact's time. */
 const mayBeCreatedAfterRequest = (fact: RecordedFact, at: string, requestRevision: number): boolean =>
-  fact.revision > requestRevision &&
-  isCreateEventWithoutMilliseconds(summarizeFact(fact)) &&
-  at < addMilliseconds(fact.metadata.occurredAt, 1000)
+  fact.revision > requestRevision && isRoundedCreate(summarizeFact(fact)) && at < addMilliseconds(fact.metadata.occurredAt, 1000)
 
 /** Returns the facts that occurred in (`after`, `by`], in order. */
 const readFactsBetween = async (

@@ -1,7 +1,7 @@
 import { emptiedEventType, toRoomStreamName } from '#room'
 import { getSaltPrefix, readFirstOwnEvent, StreamCache, type EventLog, type RecordedEvent } from '#store'
 import { restoreMarksStream, roomMovesStream } from '../common/history-marks.js'
-import { erasureJournalStream } from '../rewrite/erasure-journal.js'
+import { erasureJournalStream } from '../rewrite/rewrite-journal.js'
 
 /** Identifies a state of a room, as its `ETag` does. */
 export interface RoomVersion {

@@ -4,7 +4,10 @@ import { AggregateStore, type AggregateStoreOptions, type CommandOptions, type E
 import { isRoomNotFound, toRfc3339, toUnixMs } from '#live-engine'
 import {
   estimateRoomBytes,
-  evolveRoom,
+  decideOnCachedRoom,
+  evolveCachedRoom,
+  needsFullHistory,
+  restoreRemovedFacts,
   getRoomStateInSegment,
   initialRoomState,
   assignLifeNumbers,
@@ -14,7 +17,9 @@ import {
   parseRoomStreamName,
   toRoomStreamName,
   type UncommittedRoomEvent,
+  type CachedRoom,
   type Operation,
+  type PastReferences,
   type RoomState,
 } from '#room'
 import { UnchangedRoomCache } from './unchanged-checks.js'
@@ -35,11 +40,11 @@ const maxCachedFinishedRooms = 500
 /** Called when a new room event confirms an operation. */
 export type OperationConfirmedListener = (operation: Operation, confirmation: NonNullable<Operation['confirmation']>) => void
 
-export interface RoomLedgerOptions extends Pick<AggregateStoreOptions<RoomState>, 'onTruncated'> {
+export interface RoomLedgerOptions extends Pick<AggregateStoreOptions<CachedRoom>, 'onTruncated'> {
   /** Returns the stored snapshot of a room's state, if there is one. */
-  readonly loadSnapshot?: (roomId: string) => VersionedState<RoomState> | undefined
+  readonly loadSnapshot?: (roomId: string) => VersionedState<CachedRoom> | undefined
   /** Returns a recent state of a room without reading its stream. See `AggregateStoreOptions.guessState`. */
-  readonly guessRoom?: ((roomId: string) => VersionedState<RoomState> | 'empty' | undefined) | undefined
+  readonly guessRoom?: ((roomId: string) => VersionedState<CachedRoom> | 'empty' | undefined) | undefined
   /** Called when a room's snapshot does not match the state computed from its full history. */
   readonly onSnapshotMismatch?: (roomId: string) => void
   /** The minimum number of facts in a segment of a room's timeline. */
@@ -50,6 +55,11 @@ export interface RoomLedgerOptions extends Pick<AggregateStoreOptions<RoomState>
 export type RoomDecision<Result> =
   | readonly UncommittedRoomEvent[]
   | { readonly events: readonly UncommittedRoomEvent[]; readonly result: Result }
+
+export interface RecordOptions extends CommandOptions {
+  /** The points in the room's past that the decision refers to. If they are omitted, the decision gets the room's full history. */
+  readonly references?: PastReferences
+}
 
 export interface RoomAppendResult<Result> {
   /** The result from the last call to `decide`, which may run again after a conflict. */
@@ -85,7 +95,7 @@ export const createRoomLedger = (
   const changes = new EventEmitter().setMaxListeners(0)
   let newestWrite = { position: -1n, restoreCount: 0 }
 
-  const countRestores = (): number => store.logReplacements?.count ?? 0
+  const countRestores = (): number => store.logReplacements.count
   // A restored log is shorter, so reads would wait in vain for a position from before the restore.
   const lastWrittenPosition = (): bigint => (newestWrite.restoreCount === countRestores() ? newestWrite.position : -1n)
   const noteWrittenPosition = (position: bigint): void => {
@@ -94,7 +104,10 @@ export const createRoomLedger = (
     }
   }
   const load = async (roomId: string): Promise<RoomState> => (await rooms.loadFull(toRoomStreamName(roomId))).state
-  const loadCurrent = async (roomId: string): Promise<RoomState> => (await rooms.load(toRoomStreamName(roomId))).state
+  const completeRoom = async (roomId: string, room: CachedRoom, references: PastReferences): Promise<CachedRoom> =>
+    needsFullHistory(room, references) ? restoreRemovedFacts(room, await load(roomId)) : room
+  const loadCurrent = async (roomId: string, references: PastReferences = {}): Promise<CachedRoom> =>
+    completeRoom(roomId, (await rooms.load(toRoomStreamName(roomId))).state, references)
 
   const reportConfirmations = ({ operations }: RoomState, appended: readonly string[]): void => {
     for (const operation of operations) {
@@ -121,8 +134,11 @@ export const createRoomLedger = (
     /** Returns the room with its full history. This gets slower as the history grows, so queries use `queryTimeline` instead. */
     load,
 
-    /** Returns the room's current state, possibly without its older history. Domain functions throw if they need the omitted history. */
+    /** Returns the room's current state. Its older facts may be omitted, unless one of the references leads to them. */
     loadCurrent,
+
+    /** Adds the older facts to an earlier result of `loadCurrent`, if one of the references leads to them. */
+    completeRoom,
 
     unchangedChecks: new UnchangedRoomCache(store),
 
@@ -148,7 +164,7 @@ export const createRoomLedger = (
     unknownRoomRefusal: (roomId: string): Refusal => ({
       refused: 'unknown-room',
       roomId,
-      isDeleted: store.isDeleted?.(toRoomStreamName(roomId)) ?? false,
+      isDeleted: store.isDeleted(toRoomStreamName(roomId)) ?? false,
     }),
 
     /** Returns the revision of the room's last event, or -1 if it has none. */
@@ -185,20 +201,15 @@ export const createRoomLedger = (
     record: async <Result = undefined>(
       roomId: string,
       decide: (state: RoomState) => RoomDecision<Result>,
-      commandOptions?: CommandOptions,
+      { references, ...commandOptions }: RecordOptions = {},
     ): Promise<RoomAppendResult<Result>> => {
       const stream = toRoomStreamName(roomId)
       const { result, state, appended, revision, position } = await rooms.handle(
         stream,
         (current) => {
-          const decision = decide(current)
-          const events = 'events' in decision ? decision.events : decision
-          const lives = assignLifeNumbers(current, events)
-          return {
-            events: events.map((event, index) => addEventMetadata(event, stamp, lives[index])),
-            // If `decide` returned only an array of events, there is no result and the `Result` type defaults to undefined.
-            result: ('events' in decision ? decision.result : undefined) as Result,
-          }
+          const decision = decideOnCachedRoom(current, references, (room) => withResult(decide(room)))
+          const lives = assignLifeNumbers(current, decision.events)
+          return { ...decision, events: decision.events.map((event, index) => addEventMetadata(event, stamp, lives[index])) }
         },
         commandOptions,
       )
@@ -219,7 +230,11 @@ export const createRoomLedger = (
 }
 export type RoomLedger = ReturnType<typeof createRoomLedger>
 
-const isCompacted = (room: RoomState): boolean => room.snapshot !== undefined
+/** If `decide` returned only an array of events, there is no result and the `Result` type defaults to undefined. */
+const withResult = <Result>(decision: RoomDecision<Result>) =>
+  'events' in decision ? decision : { events: decision, result: undefined as Result }
+
+const isCompacted = (room: CachedRoom): boolean => room.snapshot !== undefined
 
 /**
  * True for a destroyed room whose ID was used only once, and which is cheap to load again. If each broadcast has a new ID, such rooms would
@@ -244,12 +259,12 @@ const matchesCurrentState = async ({ roomId, room, segments, reader }: RoomTimel
 const createRoomAggregates = (
   store: EventStore,
   { loadSnapshot, guessRoom, ...storeOptions }: RoomLedgerOptions,
-): AggregateStore<RoomState> =>
-  new AggregateStore<RoomState>({
+): AggregateStore<CachedRoom> =>
+  new AggregateStore<CachedRoom>({
     store,
     initialState: () => initialRoomState,
     evolvesForeignEvents: true,
-    evolve: (state, events) => evolveRoom(state, readRoomEvents(events, isRoomNotFound)),
+    evolve: (state, events) => evolveCachedRoom(state, readRoomEvents(events, isRoomNotFound)),
     weigh: estimateRoomBytes,
     maxWeight: maxCachedRoomBytes,
     guessState: (stream) => guessRoom?.(parseRoomStreamName(stream)),

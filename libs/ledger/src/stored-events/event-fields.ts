@@ -37,7 +37,7 @@ const parameterKinds = toKindMap({
   other: `requestedBy name eventId erasureId operationId cursor after minPosition limit size consistentWith from to at knownAt since zone
     format bom types kind reviewed routine lateMs holdId active automatic dryRun status sort order count ids checkpoint
     minSeconds wholeSeconds recordedSince include scopes mayActFor rotated retried
-    ending endedFrom endedTo cause content script`.split(/\s+/),
+    ending endedFrom endedTo cause content script life takedown coHosted initiator until briefRestarts`.split(/\s+/),
 })
 
 /** The access log numbers the further values of a repeated parameter, as in `owner[1]`. */

@@ -1,6 +1,6 @@
 import { yieldIfBusy } from '#async'
 import { livesEmptiedEventType } from '#room'
-import { canHideEvents, readStreamFromLog, StreamAccessDeniedError, type EventLog, type RawEventLog, type RecordedEvent } from '#store'
+import { readStreamFromLog, StreamAccessDeniedError, type EventLog, type RawEventLog, type RecordedEvent } from '#store'
 import { isOwnEvent } from './own-events.js'
 import { getCallbackEvidence } from './stored-callback.js'
 
@@ -58,7 +58,7 @@ async function* readIncludingHidden(log: RawEventLog, stream: string, revisions?
     const from = Math.max(read.from, (last?.revision ?? -1) + 1)
     const events = await Array.fromAsync(log.readStream(stream, { from, limit: read.limit })).catch(ignoreAccessDenied)
     const hasGap = events.length === 0 ? !last : events.at(-1)!.revision !== from + events.length - 1
-    if (canHideEvents(log) && hasGap) {
+    if (log.canHideEvents && hasGap) {
       yield* readStreamFromLog(log, stream, last?.position)
       return
     }
@@ -96,7 +96,7 @@ export const readLastVisibleEvent = async (log: EventLog, stream: string): Promi
 
 /** Like `readStoredEvents`, for a stream that may not exist. It searches the log only if the server restricts the stream. */
 export async function* readOptionalStream(log: EventLog, stream: string): AsyncGenerator<RecordedEvent> {
-  if ((await readLastVisibleEvent(log, stream)) || (await log.inspectStream?.(stream))?.restriction) {
+  if ((await readLastVisibleEvent(log, stream)) || (await log.inspectStream(stream)).restriction) {
     yield* readStoredEvents(log, stream)
   }
 }
@@ -131,6 +131,7 @@ export const toOutline = (event: RecordedEvent): RecordedEvent => {
   }
   const { id, stream, revision, position, type, data } = event
   const { schema, occurredAt, recordedAt, timeSource, claimedAt, occurredAfter, source, actor, operationId, attribution } = event.metadata
+  const { window, roomCreatedAt } = event.metadata
   const evidence = getCallbackEvidence(event)
   // A fold treats a callback without a content hash as a possible duplicate.
   const callback = evidence && evidence.contentSha256 === undefined ? {} : undefined
@@ -142,6 +143,8 @@ export const toOutline = (event: RecordedEvent): RecordedEvent => {
     timeSource,
     claimedAt,
     occurredAfter,
+    window,
+    roomCreatedAt,
     source,
     actor,
     operationId,

@@ -21,6 +21,34 @@ const setUp = () => {
   return { store, ledger, quarantine, send, listed: listQuarantine }
 }
 
+describe("a quarantined callback's reason", () => {
+  it('is stored with its code', async () => {
+    const { store, send, listed } = setUp()
+    await send('Live.New', '{}')
+    const [{ data }] = await Array.fromAsync(store.readStream('callbackQuarantine-Live.New'))
+    expect([data, ...(await listed()).items]).toMatchObject([{ whyCode: 'unknown-command' }, { whyCode: 'unknown-command' }])
+  })
+
+  it.each([
+    ['CallbackCommand is required', 'missing-command'],
+    ['the address names another CallbackCommand than the body', 'command-mismatch'],
+    ['unknown CallbackCommand', 'unknown-command'],
+    ['a key comes twice', 'unusable-json'],
+    ['RoomId is required; opType must be add or delete', 'invalid-fields'],
+    ['it was received for another application (7)', 'other-application'],
+    ["the event store denies access to the room's stream", 'access-denied'],
+    ["the room's stream was permanently deleted from the event store", 'stream-deleted'],
+    ['its event could not be appended', 'append-failed'],
+    ['something else', 'other'],
+  ])('gets a code if an earlier release stored only "%s"', async (why, whyCode) => {
+    const { store, listed } = setUp()
+    const metadata = { schema: 1, occurredAt: yesterday, recordedAt: yesterday, callback: {} }
+    const event = { id: crypto.randomUUID(), type: 'CallbackQuarantined', data: { command: 'Live.Old', why }, metadata }
+    await store.append('callbackQuarantine-Live.Old', [event], 'any')
+    expect((await listed()).items).toMatchObject([{ why, whyCode }])
+  })
+})
+
 describe('replaying a quarantined callback', () => {
   const command = 'Live.CallbackAfterUpdateRoomInfo'
   const eventId = '0f0e7c68-5f5e-5a0e-9b55-0d8a7a0a7a01'

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { onTestFinished, vi } from 'vitest'
+import { expect, onTestFinished, vi } from 'vitest'
 import { callbackCommands, type CallbackConfigReading } from '#live-engine'
 import { silentLogger as logger } from '../../../../test/support/service/test-logger.js'
 import { createMemoryStore } from '../../../store/test/support/memory-store.js'
@@ -24,7 +24,7 @@ export const simulate = ({ config = correctConfig, isShared = false } = {}) => {
     vi.restoreAllMocks()
     rmSync(dataDir, { recursive: true })
   })
-  const store = { ...createMemoryStore(), ...(isShared && { syncRewrites: async () => -1n }) }
+  const store = { ...createMemoryStore(), isShared }
   const epoch = Date.now()
   const now = () => Date.now()
   const outside = { config, isProxyUp: true, probes: 0, clockLeadMs: 0, hasLoss: false, readings: 0, requestMs: 0, responseMs: 0 }
@@ -36,7 +36,12 @@ export const simulate = ({ config = correctConfig, isShared = false } = {}) => {
     return isProxyUp ? undefined : 'ECONNREFUSED'
   }
   const recentLosses: { from: number; to: number }[] = []
-  const losses = { findOutages: async () => [], hasLossIn: async () => outside.hasLoss, listRecentLosses: async () => recentLosses }
+  const losses = {
+    findOutages: async () => [],
+    hasLossIn: async () => outside.hasLoss,
+    listRecentLosses: async () => recentLosses,
+    reopenResolvedGaps: async () => undefined,
+  }
   /** Reconciliation finds a change that happened after this many seconds. */
   const findLossAfter = (seconds: number) => recentLosses.push({ from: epoch + seconds * 1000, to: now() })
 
@@ -90,3 +95,8 @@ export const simulate = ({ config = correctConfig, isShared = false } = {}) => {
 
 export const pass = (seconds: number) => vi.advanceTimersByTimeAsync(seconds * 1000)
 const travel = async (ms: number) => ms > 0 && new Promise((resolve) => setTimeout(resolve, ms))
+
+export const hour = 3_600
+export const withoutCommand = (name: string) => ({ ...correctConfig, commands: commands.filter((command) => command !== name) })
+
+export const between = (min: number, max: number) => expect.toSatisfy((value) => min <= value && value <= max, `between ${min} and ${max}`)

@@ -12,7 +12,7 @@ import { withRawView } from '../../../../test/support/fixtures/raw-view.js'
 import { createDirectory, simulate } from './simulate-instances.js'
 
 const day = 86_400
-const createSharedStore = (): EventStore => ({ ...createMemoryStore(), syncRewrites: async () => -1n })
+const createSharedStore = (): EventStore => ({ ...createMemoryStore(), isShared: true })
 
 describe('the gaps', () => {
   it('include no restore if two instances take each other for gone at the moment at which both report again', async () => {

@@ -24,7 +24,7 @@ export const simulate = (store: EventStore = createMemoryStore()) => {
   const sharedNow = () => epoch + (clock.seconds + clock.error) * 1000
   const running = new Set<Coverage>()
 
-  const start = async (name = 'a', hasBuiltInSandbox = false, clockLag = 0) => {
+  const start = async (name = 'a', hasBuiltInSandbox = false, clockLag = 0, socketId?: string) => {
     const now = () => sharedNow() - clockLag * 1000
     const dataDir = join(directory, name)
     mkdirSync(dataDir, { recursive: true })
@@ -36,6 +36,7 @@ export const simulate = (store: EventStore = createMemoryStore()) => {
       steadyNow: () => clock.seconds * 1000,
       hasBuiltInSandbox,
       hasCallbackHolder: true,
+      socketId,
       logger,
     })
     const coverage = new Coverage({ store, tracker, now, logger })

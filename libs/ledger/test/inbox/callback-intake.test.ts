@@ -74,7 +74,7 @@ describe('the callback intake', () => {
     start(store)
 
     {
-      using _lock = store.lockStream!('room-a')
+      using _lock = store.lockStream('room-a')
       // The second callback arrives while the drain waits for the lock.
       for (const [index, roomId] of ['a', 'b'].entries()) {
         const receipt = send(create(roomId))

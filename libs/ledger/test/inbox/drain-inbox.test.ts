@@ -76,7 +76,7 @@ describe('a drain into a long stream of gifts, on a store that does not always d
     start(withRawView({ ...store, readStream }), { eventIndex: index })
     await intake.flush()
 
-    expect(store.revisionOf!(stream) + 1).toBe(storedCount + 3)
+    expect(store.peekRevision(stream) + 1).toBe(storedCount + 3)
     expect(readCount).toBeLessThan(10)
   })
 })

@@ -19,7 +19,8 @@ describe('appending on-air events', () => {
   it('records a redelivered callback again if its event was lost when a backup was restored', async () => {
     let server = createMemoryStore()
     const store = withRawView({
-      invalidation: server.invalidation,
+      ...server,
+      peekRevision: () => undefined,
       append: (...args) => server.append(...args),
       readStream: (...args) => server.readStream(...args),
     }) as EventStore

@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import type { PresenceCallback } from '#live-engine'
-import { CacheInvalidation, StoreUnavailableError, type EventStore } from '#store'
+import { StoreUnavailableError, type EventStore } from '#store'
+import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { createCallbackReceiver } from '../../src/index.js'
 import type { ParticipantIndex } from '../../src/on-air/participants.js'
 import { PresenceBuffer } from '../../src/on-air/presence-buffer.js'
@@ -18,7 +19,7 @@ const report: PresenceCallback = {
 }
 
 const receiveReport = (storeMethods: Partial<EventStore>, caughtUp: boolean) => {
-  const store = { ...storeMethods, invalidation: new CacheInvalidation() } as EventStore
+  const store = { ...createMemoryStore(), peekRevision: () => undefined, ...storeMethods }
   const stamp = { sdkAppId: 1, now: () => report.occurredAt }
   const ledger = createRoomLedger(store, stamp)
   const roomIndex = {
@@ -58,6 +59,7 @@ describe('the handling of member callbacks about viewers', () => {
       fileId,
       isParticipant: () => false,
       lastParticipantId: () => 0,
+      hurry: () => undefined,
       listParticipants: () => participants.splice(0),
     }
     const record = vi.fn<() => Promise<void>>()

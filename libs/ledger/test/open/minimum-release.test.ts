@@ -69,7 +69,7 @@ describe('the minimum-release mark', () => {
     const store = await open()
     await store.assertWritable()
     expect(readFormat()).toBe(2)
-    await Promise.all([store.compact!(), raiseMinimumRelease(store, legalHolds)])
+    await Promise.all([store.compact(), raiseMinimumRelease(store, legalHolds)])
     await store.close()
     await (await open()).assertWritable()
     expect(readFormat()).toBe(3)

@@ -5,7 +5,7 @@ import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { markRestored } from '../../src/common/history-marks.js'
 import { claimIdempotencyKey } from '../../src/operations/idempotency.js'
 import { planAttempt } from '../../src/operations/plan-attempt.js'
-import { erasureJournalStream } from '../../src/rewrite/erasure-journal.js'
+import { erasureJournalStream } from '../../src/rewrite/rewrite-journal.js'
 
 const command = { operationId: 'first', requestId: 'request', kind: 'destroy-room', roomId: 'hall', parameters: {}, requestedBy } as const
 const throttled = { ...command, status: 'rejected', cause: null, vendor: { errorCode: 60007 } }

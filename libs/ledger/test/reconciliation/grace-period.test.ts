@@ -2,7 +2,7 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import { createNonRoomEvent } from '#store'
 import { createMemoryStore } from '../../../store/test/support/memory-store.js'
 import { GracePeriod } from '../../src/reconciliation/grace-period.js'
-import { erasureJournalStream } from '../../src/rewrite/erasure-journal.js'
+import { erasureJournalStream } from '../../src/rewrite/rewrite-journal.js'
 
 const beginErasure = (store) =>
   store.append(erasureJournalStream, [createNonRoomEvent('ErasureBegun', {}, new Date().toISOString())], 'any')

@@ -37,7 +37,7 @@ const withIdLookup = (store: EventStore): EventStore => {
   const ids = new Set<string>()
   return {
     ...store,
-    hasEvent: (_, id) => ids.has(id),
+    peekIds: (_, wanted) => ids.intersection(new Set(wanted)),
     append: async (stream, events, expected) => {
       const result = await store.append(stream, events, expected)
       if (result.ok) {
@@ -71,9 +71,11 @@ describe('a room with a long history', () => {
           compactedRuns += 1
         }
         const events = (await Array.fromAsync(store.readStream('room-long-0'))).map(toRoomEvent)
-        expect(events.filter(isFact)).toHaveLength(callbackCount)
+        // A destroy that overtakes its create adds the start of a life.
+        const isCallback = ({ metadata }) => metadata.source === 'callback'
+        expect(events.filter(isFact).filter(isCallback)).toHaveLength(callbackCount)
         expect(toRoomView('long-0', room)).toEqual(toRoomView('long-0', foldRoom(events)))
-        expect((await ledger.load('long-0')).facts).toHaveLength(callbackCount)
+        expect((await ledger.load('long-0')).facts.filter(isCallback)).toHaveLength(callbackCount)
       }),
       { numRuns: 10 },
     )

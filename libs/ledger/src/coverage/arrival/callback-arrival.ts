@@ -28,6 +28,8 @@ export interface LossSource {
   hasLossIn(span: TimeSpan): Promise<boolean>
   /** Returns the periods in which the recently found losses happened. */
   listRecentLosses(): Promise<readonly TimeSpan[]>
+  /** Reopens each resolved gap in which a loss has been found since its resolution. */
+  reopenResolvedGaps(): Promise<void>
 }
 
 export interface CallbackArrivalDeps extends Pick<ConfigWatchDeps, 'requirements' | 'readConfig'>, RefusalJudgeDeps {
@@ -68,7 +70,12 @@ export class CallbackArrival {
     this.config = new ConfigWatch({ ...deps, notes })
     this.probe = deps.probe && new Probe({ ...deps, ...deps.probe, notes })
     // Each source has its own task, so that one that hangs does not delay the others.
-    const jobs = [() => this.readConfigIfDue(), (signal: AbortSignal) => this.probe?.sendIfDue(signal), () => this.check()]
+    const jobs = [
+      () => this.readConfigIfDue(),
+      (signal: AbortSignal) => this.probe?.sendIfDue(signal),
+      () => this.check(),
+      () => deps.losses.reopenResolvedGaps(),
+    ]
     this.tasks = jobs.map((run) => new PeriodicTask({ intervalMs: msUntilNextSecond, run, onError: this.logFailure, runOnStart: true }))
   }
 

@@ -1,6 +1,6 @@
 import { listEssentialCommands } from '#live-engine'
 import type { GapSpan } from '#room'
-import { isSharedStore, type EventLog } from '#store'
+import { type EventLog } from '#store'
 import { CoverageReader } from '../coverage-log.js'
 import { readInstanceFile } from '../instance-file.js'
 import { selectSilentInstances } from '../other-instances.js'
@@ -52,7 +52,7 @@ export const readArrivalReport = async (store: EventLog, dataDir: string) => {
   const probeOutages = reader.outages.filter(({ part, detectedAt }) => part === 'path' && detectedAt > (evidence.path ?? -Infinity))
   return {
     outage: findCurrentOutage(reader.outages, reader.observedGaps, evidence, now),
-    silentInstances: isSharedStore(store) ? selectSilentInstances(reader, instance, now) : [],
+    silentInstances: store.isShared ? selectSilentInstances(reader, instance, now) : [],
     proofs: [...reader.proofs, ...(arrival?.proofs ?? [])],
     /** When each outage ended that the probe has found since its last success. */
     probeOutageEnds: probeOutages.map(({ to }) => to),

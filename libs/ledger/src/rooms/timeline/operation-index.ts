@@ -1,4 +1,13 @@
-import { getOperationId, isRequest, toStatedReason, type Requester, type RoomEvent, type StatedReason } from '#room'
+import {
+  getOperationId,
+  isRequest,
+  isVendorRejection,
+  toStatedReason,
+  type OperationParameters,
+  type Requester,
+  type RoomEvent,
+  type StatedReason,
+} from '#room'
 
 export interface RequestAttribution extends StatedReason {
   readonly requestedBy?: Requester
@@ -13,6 +22,13 @@ export interface IndexedOperation {
   readonly revisions: number[]
   /** The time, in Unix milliseconds, after which the operation no longer changes. A query for a later time sees its current state. */
   settledAtMs: number
+  /** True if the vendor itself has rejected it. A late callback can still confirm an operation that a check has rejected. */
+  wasRefused?: true
+  /** True if a callback is certainly the operation's own. */
+  hasCertainCallback?: true
+  readonly parameters: OperationParameters
+  /** The operation that was requested before this one. */
+  readonly previous: IndexedOperation | undefined
 }
 
 /**
@@ -26,6 +42,7 @@ export class OperationIndex {
   readonly #operations = new Map<string, IndexedOperation>()
   /** The latest `occurredAt` or `recordedAt` of all events added so far. */
   #latestTime = ''
+  #lastOperation: IndexedOperation | undefined
 
   get size(): number {
     return this.#operations.size
@@ -36,19 +53,28 @@ export class OperationIndex {
     const { occurredAt, recordedAt } = event.metadata
     this.#latestTime = [this.#latestTime, occurredAt, recordedAt].reduce((latest, time) => (time > latest ? time : latest))
     if (isRequest(event) && !this.#operations.has(event.data.operationId)) {
-      const { operationId, requestedBy, reason } = event.data
+      const { operationId, requestedBy, reason, parameters } = event.data
       const attribution = { requestedBy, ...toStatedReason(reason) }
-      this.#operations.set(operationId, {
+      this.#lastOperation = {
         operationId,
         attribution,
         requestedAt: occurredAt < recordedAt ? occurredAt : recordedAt,
         revisions: [],
         settledAtMs: 0,
-      })
+        parameters: parameters ?? {},
+        previous: this.#lastOperation,
+      }
+      this.#operations.set(operationId, this.#lastOperation)
     }
     const operation = this.#operations.get(getOperationId(event) ?? '')
     if (operation) {
       operation.revisions.push(event.revision)
+      if (isVendorRejection(event)) {
+        operation.wasRefused = true
+      }
+      if (event.metadata.source === 'callback' && event.metadata.attribution !== 'ambiguous') {
+        operation.hasCertainCallback = true
+      }
       operation.settledAtMs = Date.parse(this.#latestTime) + maxCreateDelayMs
     }
   }

@@ -1,6 +1,7 @@
 import { yieldIfBusy } from '#async'
 import {
   createSegment,
+  findFirstAffectedSegment,
   findSegmentAt,
   buildSegmentTimeline,
   splitIntoSegments,
@@ -39,23 +40,25 @@ export class SegmentBuilder {
     this.#minFacts = minFacts
   }
 
-  /** The start time of the segment being built. Events that occurred before this time must not be added. */
-  get start(): string {
-    return this.#snapshot.start
+  /** True if the event would change a segment that is already complete. Such an event must not be added. */
+  isLate(event: RoomEvent): boolean {
+    return findFirstAffectedSegment(this.#segments, this.#snapshot.start, event) < this.#segments.length
   }
 
-  async add(events: readonly RoomEvent[]): Promise<void> {
+  /** @param completeUntil If set, more events from this time on will be added, whether or not they are late. */
+  async add(events: readonly RoomEvent[], completeUntil?: string): Promise<void> {
     this.#events = this.#events.concat(events)
     if (this.#events.length >= this.#nextSplitAt) {
-      await this.#split()
+      await this.#split(completeUntil)
     }
   }
 
-  /** Adds a long list of events without blocking the event loop. The list may be unsorted, but no event may be older than `start`. */
+  /** Adds a long list of events without blocking the event loop. The list may be unsorted, but must follow all earlier lists. */
   async addInBatches(events: readonly RoomEvent[]): Promise<void> {
     const sorted = events.toSorted(compareByEventTime)
     for (let offset = 0; offset < sorted.length; offset += eventsPerBatch) {
-      await this.add(sorted.slice(offset, offset + eventsPerBatch))
+      const batch = sorted.slice(offset, offset + eventsPerBatch)
+      await this.add(batch, batch.at(-1)!.metadata.occurredAt)
     }
   }
 
@@ -67,12 +70,13 @@ export class SegmentBuilder {
     return { segments: [...this.#segments, last], lastEvents }
   }
 
-  async #split(): Promise<void> {
+  async #split(completeUntil?: string): Promise<void> {
     if (this.#events.length <= this.#minFacts) {
       return
     }
     await yieldIfBusy()
-    const { segments, tail } = splitIntoSegments({ snapshot: this.#snapshot, ...toSegmentEvents(this.#events) }, this.#minFacts)
+    const pending = { snapshot: this.#snapshot, ...toSegmentEvents(this.#events) }
+    const { segments, tail } = splitIntoSegments(pending, this.#minFacts, completeUntil)
     this.#segments.push(...segments)
     this.#snapshot = tail.snapshot
     this.#events = [...tail.facts, ...tail.calls]
@@ -109,9 +113,9 @@ export const addEventsToSegments = async (
 
   const lateEvents: RoomEvent[] = []
   for await (const batch of batches) {
-    const { start } = builder
-    lateEvents.push(...batch.filter(({ metadata }) => metadata.occurredAt < start))
-    await builder.add(batch.filter(({ metadata }) => metadata.occurredAt >= start))
+    const { late = [], current = [] } = Object.groupBy(batch, (event) => (builder.isLate(event) ? 'late' : 'current'))
+    lateEvents.push(...late)
+    await builder.add(current)
   }
   const extended = await builder.finish()
   reader.replaceCachedEvents(last, extended.segments.at(-1)!, extended.lastEvents)
@@ -123,7 +127,8 @@ const insertLateEvents = async (
   lateEvents: readonly RoomEvent[],
 ): Promise<readonly TimelineSegment[]> => {
   const lateEventsByIndex = Map.groupBy(lateEvents, ({ metadata }) => findSegmentAt(segments, metadata.occurredAt))
-  const first = segments.findIndex((_, index) => lateEventsByIndex.has(index))
+  const [complete, { snapshot }] = [segments.slice(0, -1), segments.at(-1)!]
+  const first = lateEvents.reduce((lowest, event) => Math.min(lowest, findFirstAffectedSegment(complete, snapshot.start, event)), Infinity)
   const builder = new SegmentBuilder(segments.slice(0, first), segments[first]!.snapshot, minFacts)
   for (let index = first; index < segments.length; index += 1) {
     const { facts, calls } = await reader.readSegment(roomId, segments[index]!)
@@ -155,7 +160,7 @@ export const filterSegments = async (
   const builder = new SegmentBuilder(segments.slice(0, first), segments[first]!.snapshot, minFacts)
   for (const segment of segments.slice(first).filter(filter.includesAny)) {
     const { facts, calls } = await reader.readSegment(roomId, segment)
-    await builder.add([...facts, ...calls].filter(filter.includes))
+    await builder.addInBatches([...facts, ...calls].filter(filter.includes))
   }
   return (await builder.finish()).segments
 }
