@@ -29,10 +29,11 @@ export const openIndexWriter = (options: RoomIndexOptions): Promise<Projector> =
 /**
  * Opens the read side of the index.
  * @param projector The write side of the index. Stopping the reader also stops the projector.
+ * @param trustedOperators The accounts whose outside actions are no anomalies.
  */
-export const openIndexReader = (projector: Projector, options: ReadModelFileOptions) => {
+export const openIndexReader = (projector: Projector, options: ReadModelFileOptions, trustedOperators?: readonly string[]) => {
   const { logger } = options
-  const { read, ...lifecycle } = openReadModelReader(projector, options, createIndexQueries)
+  const { read, ...lifecycle } = openReadModelReader(projector, options, (db) => createIndexQueries(db, trustedOperators))
   /** Wraps a query so that it always runs against the current file, even after a rebuild. */
   const query = <Name extends keyof IndexQueries>(name: Name) =>
     ((...args: unknown[]) => read((reader) => Reflect.apply(reader[name], reader, args))) as IndexQueries[Name]
@@ -71,6 +72,7 @@ export const openIndexReader = (projector: Projector, options: ReadModelFileOpti
     listAnomaliesWithoutTotal: query('listAnomaliesWithoutTotal'),
     scanRoomAnomalies: query('scanRoomAnomalies'),
     listBroadcasts: query('listBroadcasts'),
+    listCauses: query('listCauses'),
     readBroadcastDetails: query('readBroadcastDetails'),
     firstBroadcastStart: query('firstBroadcastStart'),
     listOnAirPeriods: query('listOnAirPeriods'),

@@ -54,7 +54,7 @@ type OpenOperationsRequest = { readonly limit: number; readonly after?: Pick<Ope
 const toRoomIds = (rows: readonly Record<string, SQLOutputValue>[]): readonly string[] => rows.map((row) => String(row['room_id']))
 
 /** Prepares all queries of the room index. */
-export const createIndexQueries = (db: DatabaseSync) => {
+export const createIndexQueries = (db: DatabaseSync, trustedOperators?: readonly string[]) => {
   const onAirHistory = createOnAirHistoryReader(db)
   const selectNewestRecordedAt = db.prepare(newestRecordedAtSql)
   const selectOperationRoom = db.prepare('SELECT room_id FROM operations WHERE operation_id = ?')
@@ -73,7 +73,7 @@ export const createIndexQueries = (db: DatabaseSync) => {
   const selectUnreportedSummary = db.prepare(unreportedSql)
   const selectUnreportedChanges = db.prepare(unreportedListSql)
   return {
-    ...createAnomalyReader(db),
+    ...createAnomalyReader(db, trustedOperators),
     ...createBroadcastReader(db),
     ...createBroadcastDetailsReader(db),
     ...createOnAirReader(db),

@@ -5,11 +5,9 @@ import { foldText } from '#formats'
 import { textSearchCondition } from './common/filters.js'
 import { parseViewColumn } from './common/paging.js'
 
-const [containsTextSql] = textSearchCondition('')
-
 /** Builds the SQL that searches rooms by text. The sort order matches an index, so the scan stops as soon as it has enough rows. */
-export const searchRoomsSql = (status: RoomView['status']): string => `
-  SELECT room_id FROM rooms WHERE status = '${status}' AND ${containsTextSql} ORDER BY updated_at DESC LIMIT ?`
+export const searchRoomsSql = (status: RoomView['status'], text = ''): string => `
+  SELECT room_id FROM rooms WHERE status = '${status}' AND ${textSearchCondition(text)[0]} ORDER BY updated_at DESC LIMIT ?`
 
 export const searchAccountsSql = `
   SELECT DISTINCT account FROM named_owners WHERE instr(account, ?) OR instr(upper(account), ?) LIMIT ?`
@@ -17,8 +15,6 @@ export const searchAccountsSql = `
 /** Creates the substring search over rooms and accounts. An exact match comes first, followed by active rooms. */
 export const createSearchQueries = (db: DatabaseSync) => {
   const selectView = db.prepare('SELECT view FROM room_views WHERE room_id = ?')
-  const searchActiveRooms = db.prepare(searchRoomsSql('active'))
-  const searchDestroyedRooms = db.prepare(searchRoomsSql('destroyed'))
   const searchAccounts = db.prepare(searchAccountsSql)
   const searchPeople = db.prepare('SELECT person AS account FROM people WHERE instr(person, ?) OR instr(upper(person), ?) LIMIT ?')
   const selectExactAccount = db.prepare(
@@ -40,9 +36,9 @@ export const createSearchQueries = (db: DatabaseSync) => {
     search: (text: string, limit: number): SearchResults => {
       const [, ...values] = textSearchCondition(text)
       const roomIds = new Set([text])
-      for (const statement of [searchActiveRooms, searchDestroyedRooms]) {
+      for (const status of ['active', 'destroyed'] as const) {
         if (roomIds.size <= limit) {
-          for (const row of statement.all(...values, limit)) {
+          for (const row of db.prepare(searchRoomsSql(status, text)).all(...values, limit)) {
             roomIds.add(String(row['room_id']))
           }
         }

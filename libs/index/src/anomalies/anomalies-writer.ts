@@ -1,6 +1,6 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { packId, packJson, packTime, unpackColumn } from '#index/projectors'
-import { findNewAnomalies, findRoomAnomalies, defaultLateCallbackMs, type Anomaly } from '#room'
+import { findNewCachedAnomalies, findRecentAnomalies, defaultLateCallbackMs, type Anomaly } from '#room'
 import type { RoomChange, TableWriter } from '../common/room-change.js'
 
 const options = { lateMs: defaultLateCallbackMs }
@@ -10,8 +10,8 @@ export const createAnomaliesWriter = (db: DatabaseSync): TableWriter => {
   const selectByRoom = db.prepare('SELECT event_id, kind, view FROM anomalies WHERE room_id = ?')
   const deleteAnomaly = db.prepare('DELETE FROM anomalies WHERE room_id = ? AND event_id = ? AND kind = ?')
   const insertAnomaly = db.prepare(
-    `INSERT INTO anomalies (room_id, event_id, kind, known_at, occurred_at, is_reviewed, is_routine, view)
-     VALUES (?, ?, ?, ?, ?, ?, ?, ?)`,
+    `INSERT INTO anomalies (room_id, event_id, kind, known_at, occurred_at, is_reviewed, is_routine, outsider, view)
+     VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)`,
   )
   const write = (anomaly: Anomaly, view: Uint8Array = packJson(anomaly)): void => {
     const { roomId, eventIds, kind, knownAt, occurredAt, reviews } = anomaly
@@ -26,6 +26,7 @@ export const createAnomaliesWriter = (db: DatabaseSync): TableWriter => {
       packTime(occurredAt),
       Number(reviews !== undefined),
       Number('routine' in anomaly),
+      anomaly.kind === 'outside-action' ? anomaly.actor.id : '',
       view,
     )
   }
@@ -35,18 +36,18 @@ export const createAnomaliesWriter = (db: DatabaseSync): TableWriter => {
     }
     // If the room's older events were compacted into a snapshot, their anomalies cannot change. Compare only the remaining anomalies.
     if (state.snapshot) {
-      return findRoomAnomalies(roomId, previous, options).map(toRow)
+      return findRecentAnomalies(roomId, previous, options).map(toRow)
     }
     return selectByRoom.all(roomId).map(({ event_id, kind, view }) => ({ eventId: unpackColumn(event_id), kind, view }) as Row)
   }
   return (change) => {
     const { roomId, state, previous } = change
-    const added = previous && findNewAnomalies(roomId, previous, state, options)
+    const added = previous && findNewCachedAnomalies(roomId, previous, state, options)
     if (added) {
       return added.forEach((anomaly) => write(anomaly))
     }
     const staleRows = new Map(findExistingRows(change).map((row) => [keyOf(row), row]))
-    for (const anomaly of findRoomAnomalies(roomId, state, options)) {
+    for (const anomaly of findRecentAnomalies(roomId, state, options)) {
       const row = toRow(anomaly)
       const existing = staleRows.get(keyOf(row))
       if (!existing || Buffer.compare(existing.view, row.view) !== 0) {

@@ -40,6 +40,9 @@ const columnTypes = {
   ending: Uint32Array,
   /** The distinct categories, separated by commas, or null if there are none. */
   categories: Uint32Array,
+  /** For a takedown, the account that ended the broadcast, or `''` if a command names nobody. Otherwise, null. */
+  takenDownBy: Uint32Array,
+  hasSeveralOwners: Uint8Array,
   /** 1 if the broadcast has separate ownership periods (see `ownersOf`). This column exists only in memory. */
   isShared: Uint8Array,
   /** 1 if seats were recorded for the broadcast (see `onAirOf`). This column exists only in memory. */
@@ -49,7 +52,7 @@ type ColumnName = keyof typeof columnTypes
 type Columns = { [Name in ColumnName]: InstanceType<(typeof columnTypes)[Name]> }
 const columnNames = Object.keys(columnTypes) as readonly ColumnName[]
 const storedColumnNames = columnNames.slice(0, -2)
-const isStringColumn = columnNames.map((name) => ['room', 'cause', 'leader', 'ending', 'categories'].includes(name))
+const isStringColumn = columnNames.map((name) => ['room', 'cause', 'leader', 'ending', 'categories', 'takenDownBy'].includes(name))
 const allocateColumns = (length: number) => Object.fromEntries(columnNames.map((name) => [name, new columnTypes[name](length)])) as Columns
 
 /** The number of changed rows to load at a time. One batch takes about a millisecond. */
@@ -57,7 +60,7 @@ const loadBatchSize = 200
 
 /**
  * Caches the numeric data of all broadcasts in memory, in one typed array per column. Scanning a million broadcasts takes a few
- * milliseconds for any filter and sort order, so no SQL index has to be updated when a callback arrives. Each broadcast uses about 140 bytes.
+ * milliseconds for any filter and sort order, so no SQL index has to be updated when a callback arrives. Each broadcast uses about 145 bytes.
  */
 export const createBroadcastColumns = (db: DatabaseSync) => {
   const columns = allocateColumns(1024)

@@ -1,10 +1,11 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { packJson } from '#index/projectors'
 import {
-  buildBroadcasts,
+  buildRecentBroadcasts,
   getKnownOnAirInterval,
   maxTimestamp,
   getEarliestBroadcastEnd,
+  getEndingAuthor,
   getKnownOwnerPeriods,
   findLongestServingOwner,
   affectsBroadcasts,
@@ -33,9 +34,10 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
   const replaceFigures = db.prepare(
     `INSERT OR REPLACE INTO broadcast_figures (
        change, broadcast, owners, on_air, room_id, life, from_ms, to_ms, earliest_ms, latest_ms, seconds, cause, leader, viewers,
-       gifts_sent, gift_coins, gift_senders, likes, has_totals, is_uncertain, recorded_ms, has_on_air_warnings, ending, categories
+       gifts_sent, gift_coins, gift_senders, likes, has_totals, is_uncertain, recorded_ms, has_on_air_warnings, ending, categories,
+       taken_down_by, has_several_owners
      )
-     VALUES (NULL, (SELECT id FROM broadcasts WHERE room_id = ? AND life = ?), ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
+     VALUES (NULL, (SELECT id FROM broadcasts WHERE room_id = ? AND life = ?), ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
   )
   const markFiguresDeleted = db.prepare(
     'INSERT OR REPLACE INTO broadcast_figures (broadcast, life) SELECT id, 0 FROM broadcasts WHERE room_id = ? AND life > ?',
@@ -127,6 +129,8 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
       hasOnAirWarnings: Number(broadcast.onAirWarnings !== undefined),
       ending: broadcast.ending?.kind ?? null,
       categories: [...new Set(broadcast.category)].join() || null,
+      takenDownBy: broadcast.isTakedown ? (getEndingAuthor(broadcast.ending!) ?? '') : null,
+      hasSeveralOwners: Number(new Set(broadcast.owners.flatMap(({ account }) => account ?? [])).size > 1),
     }
     replaceFigures.run(roomId, life, ...Object.values(figures))
   }
@@ -188,7 +192,7 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
         }
         return
       }
-      const rows = buildBroadcasts(roomId, state)
+      const rows = buildRecentBroadcasts(roomId, state)
       for (const row of rows) {
         write(row)
         writeUntimedOwners(row)
@@ -217,7 +221,7 @@ const mayChangeBroadcasts = (
     life?.life !== previousLife?.life ||
     facts[previousFacts.length - 1] !== previousFacts.at(-1) ||
     added.some((fact, index) => affectsBroadcasts(fact) || fact.revision < (added[index - 1]?.revision ?? 0)) ||
-    (life?.status === 'destroyed' && previousOperations !== operations) ||
+    (life?.status === 'destroyed' && (previousOperations !== operations || added.length > 0)) ||
     // The outcome of a destroy command can arrive after the room was opened again.
     operations.some((operation, index) => operation.kind === 'destroy-room' && operation !== previousOperations[index])
   )

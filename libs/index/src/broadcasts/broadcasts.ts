@@ -1,7 +1,9 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { compareStrings, mergeIntervals, toBroadcastView, type Broadcast, type Interval } from '#room'
 import { createBroadcastColumns, type BroadcastColumns } from './broadcast-columns.js'
+import { measureCountedSeconds } from './counted-seconds.js'
 import { createEndingMatcher, getEndingRange, type EndingFilter } from './ending-filter.js'
+import { createOnAirTest, createOwnerTest } from './owner-filter.js'
 import type { TotalsOrder } from './totals/totals-order.js'
 import type { GapOptions, TimeBucket, TotalsFilter, TotalsGrouping } from './totals/totals-query.js'
 import { createTotalsCalculator, type TotalsCalculation } from './totals/broadcast-totals.js'
@@ -11,7 +13,11 @@ import { broadcastViewColumns, parseBroadcast } from '../on-air/settled-periods.
 import { createTopKSelector } from '../common/top-k.js'
 import { encodePageCursor, decodePageCursor, type AnyOf, type PageResult, type PageRequest } from '../common/paging.js'
 
-export type BroadcastSort = 'startedAt' | 'seconds' | 'viewers' | 'coins' | '-startedAt' | '-seconds' | '-viewers' | '-coins'
+/** The column that each sort order uses. */
+const sortColumns = { startedAt: 'from', endedAt: 'latest', seconds: 'seconds', viewers: 'viewers', coins: 'giftCoins' } as const
+
+type SortField = keyof typeof sortColumns | 'countedSeconds'
+export type BroadcastSort = SortField | `-${SortField}`
 
 /** The filters and sort order of the broadcast list. Times are RFC 3339, in UTC, with milliseconds. */
 export interface BroadcastFilter extends EndingFilter {
@@ -21,7 +27,10 @@ export interface BroadcastFilter extends EndingFilter {
   readonly to?: string | undefined
   /** Matches broadcasts that this account owned at any point, even if its time as owner is unknown. */
   readonly owner?: AnyOf | undefined
+  /** With `owner`, also matches other people's broadcasts in which that account was on air within the range. */
+  readonly coHosted?: boolean | undefined
   readonly roomId?: AnyOf | undefined
+  readonly life?: number | undefined
   readonly cause?: string | undefined
   /** Matches broadcasts that are known to have lasted at least this many seconds (`secondsAtLeast`). */
   readonly minSeconds?: number | undefined
@@ -30,9 +39,6 @@ export interface BroadcastFilter extends EndingFilter {
   /** Default: `-startedAt`. */
   readonly sort?: BroadcastSort | undefined
 }
-
-/** The column that each sort order uses. */
-const sortColumns = { startedAt: 'from', seconds: 'seconds', viewers: 'viewers', coins: 'giftCoins' } as const
 
 /** Creates the queries that list broadcasts and compute their totals. */
 export const createBroadcastReader = (db: DatabaseSync) => {
@@ -53,12 +59,19 @@ export const createBroadcastReader = (db: DatabaseSync) => {
   const listBroadcasts = (request: BroadcastFilter & GapOptions & PageRequest, now = Date.now()): PageResult<Broadcast> => {
     const { limit, cursor, count, sort = '-startedAt', gaps = [], ...filter } = request
     const listName = `broadcasts:${sort}`
-    const after = cursor === undefined ? undefined : decodePageCursor(cursor, listName, 3)
+    const sortField = sort.replace('-', '') as SortField
+    const isComputed = sortField === 'countedSeconds'
+    const after = cursor === undefined ? undefined : decodePageCursor(cursor, listName, isComputed ? 4 : 3)
     if (cursor !== undefined && !after) {
       return { refused: 'bad-cursor' }
     }
     loadChanges()
-    const { room, life, [sortColumns[sort.replace('-', '') as keyof typeof sortColumns]]: column } = figures.columns
+    const { room, life } = figures.columns
+    const owners = filter.owner === undefined ? undefined : [filter.owner].flat()
+    const range = toRange(filter)
+    // The cursor keeps the first page's time. Otherwise, a live broadcast could grow past the cursor, and be skipped.
+    const sortedAt = Number(after?.[3] ?? now)
+    const column = isComputed ? measureCountedSeconds(figures, owners, sortedAt, range) : figures.columns[sortColumns[sortField]]
     const isDescending = sort.startsWith('-')
     // Unknown values sort as -1, so they come last in descending order.
     const valueOf = (broadcast: number): number => (Number.isNaN(column[broadcast]) ? -1 : column[broadcast]!)
@@ -71,10 +84,11 @@ export const createBroadcastReader = (db: DatabaseSync) => {
         valueOf(broadcast) - Number(value) || compareStrings(roomIdOf(broadcast), roomId!) || life[broadcast]! - Number(lifeNumber),
       ) > 0
 
-    const owners = filter.owner === undefined ? undefined : [filter.owner].flat()
     const untimedBroadcasts = new Set(owners?.flatMap((owner) => selectByUntimedOwner.all(owner).map(({ id }) => Number(id))))
-    const matches = createMatcher(figures, filter, untimedBroadcasts, now)
-    const range = toRange(filter)
+    const isOwned = createOwnerTest(figures, owners, untimedBroadcasts)
+    const isOnAir = filter.coHosted && owners ? createOnAirTest(figures, owners, now, range) : undefined
+    const matchesOtherFilters = createMatcher(figures, filter, now)
+    const matches = (broadcast: number): boolean => matchesOtherFilters(broadcast) && (isOwned(broadcast) || isOnAir?.(broadcast) === true)
     const scannedRange = getEndingRange(filter) ?? range
     const candidates = scannedRange && figures.findCandidates(scannedRange.from, scannedRange.to)
     const size = candidates?.length ?? figures.size()
@@ -106,15 +120,28 @@ export const createBroadcastReader = (db: DatabaseSync) => {
     const results = topItems.finish()
     const page = results.slice(0, limit)
     const end = page.at(-1)
+    const toCursor = (last: number): string =>
+      encodePageCursor(listName, [valueOf(last), roomIdOf(last), life[last], ...(isComputed ? [sortedAt] : [])])
     const mergedGaps = mergeIntervals(gaps)
+    const toItem = (broadcast: number): Broadcast => {
+      const view = toBroadcastView(parseBroadcast(selectView.get(broadcast)!), now, range, mergedGaps, owners)
+      return isOnAir ? { ...view, isCoHosted: !isOwned(broadcast) } : view
+    }
     return {
-      items: page.map((broadcast) => toBroadcastView(parseBroadcast(selectView.get(broadcast)!), now, range, mergedGaps, owners)),
-      nextCursor: end !== undefined && results.length > limit ? encodePageCursor(listName, [valueOf(end), roomIdOf(end), life[end]]) : null,
+      items: page.map(toItem),
+      nextCursor: end !== undefined && results.length > limit ? toCursor(end) : null,
       ...(count && { total }),
     }
   }
   return {
     listBroadcasts,
+    /** Returns the distinct causes for which broadcasts have ended. */
+    listCauses: (): readonly string[] => {
+      loadChanges()
+      const { cause, life } = figures.columns
+      const ids = new Set(cause.subarray(0, figures.size()).filter((_, broadcast) => life[broadcast] !== 0))
+      return [...ids].flatMap((id) => figures.strings[id] ?? [])
+    },
     countRenumberings: figures.countRenumberings,
     /** Loads one batch of changes into memory. Lists and totals also do this on demand. Returns true if there may be more. */
     loadBroadcasts: figures.loadNextBatch,
@@ -165,31 +192,22 @@ const toRange = ({ from, to }: BroadcastFilter): Interval | undefined => {
   return { from: from === undefined ? -Infinity : Date.parse(from), to: to === undefined ? Infinity : Date.parse(to) }
 }
 
-/**
- * Creates a predicate that tests a broadcast against the filter.
- * @param untimedBroadcasts The broadcasts that one of the filter's owners has owned without any known time.
- */
-const createMatcher = (
-  figures: BroadcastColumns,
-  filter: BroadcastFilter,
-  untimedBroadcasts: ReadonlySet<number>,
-  now: number,
-): ((broadcast: number) => boolean) => {
-  const { columns, findStringIds, ownersOf } = figures
+/** Creates a predicate that tests a broadcast against every filter but the owner. */
+const createMatcher = (figures: BroadcastColumns, filter: BroadcastFilter, now: number): ((broadcast: number) => boolean) => {
+  const { columns, findStringIds } = figures
   const matchesEnding = createEndingMatcher(figures, filter)
-  const { life, room, earliest, latest, leader, isShared, cause, recorded } = columns
+  const { life, room, earliest, latest, cause, recorded } = columns
   const secondsAtLeast = (broadcast: number): number => {
     const end = Number.isNaN(columns.to[broadcast]) ? now : columns.to[broadcast]!
     return Math.max(0, end - columns.from[broadcast]!) / 1000
   }
   const { minSeconds } = filter
-  // This spares most scans a lookup for each broadcast.
-  const hasUntimedBroadcasts = untimedBroadcasts.size > 0
   // A time that the filter omits becomes NaN. Every comparison with NaN is false, so the negated comparisons below match every broadcast.
   const [from, to, since] = [filter.from, filter.to, filter.recordedSince].map((time) => (time === undefined ? NaN : Date.parse(time)))
-  const [roomIds, owners, causes] = [filter.roomId, filter.owner, filter.cause].map(findStringIds)
+  const [roomIds, causes] = [filter.roomId, filter.cause].map(findStringIds)
   return (broadcast) =>
     life[broadcast] !== 0 &&
+    (filter.life === undefined || life[broadcast] === filter.life) &&
     !(latest[broadcast]! <= from! && !(earliest[broadcast]! >= from!)) &&
     // Include a zero-length broadcast that occurs exactly at `to`, because the summary counts its statistics in this range.
     !(earliest[broadcast]! >= to! && latest[broadcast] !== to) &&
@@ -197,9 +215,5 @@ const createMatcher = (
     (minSeconds === undefined || secondsAtLeast(broadcast) >= minSeconds) &&
     (matchesEnding === undefined || matchesEnding(broadcast)) &&
     (roomIds === undefined || roomIds.has(room[broadcast]!)) &&
-    (causes === undefined || causes.has(cause[broadcast]!)) &&
-    (owners === undefined ||
-      owners.has(leader[broadcast]!) ||
-      (hasUntimedBroadcasts && untimedBroadcasts.has(broadcast)) ||
-      (isShared[broadcast] === 1 && ownersOf(broadcast)!.some(({ account }) => owners.has(account))))
+    (causes === undefined || causes.has(cause[broadcast]!))
 }

@@ -46,15 +46,12 @@ const roomConditions = (filter: RoomFilter): readonly SqlCondition[] => {
   ]
 }
 
-/** Matches rooms whose ID, name, or owner contains the text. It uses `instr` instead of `LIKE`, so `%` and `_` are literal. */
+/** Matches rooms that have each word of the text in their ID, name, or owner. It uses `instr` instead of `LIKE`, so `%` and `_` are literal. */
 export const textSearchCondition = (text: string): SqlCondition => {
-  const normalized = foldText(text)
+  const words = text.match(/\S+/g) ?? [text]
   return [
-    '(instr(folded_id, ?) OR instr(folded_name, ?) OR instr(owner, ?) OR instr(upper(owner), ?))',
-    normalized,
-    normalized,
-    text,
-    normalized,
+    words.map(() => '(instr(folded_id, ?) OR instr(folded_name, ?) OR instr(owner, ?) OR instr(upper(owner), ?))').join(' AND '),
+    ...words.flatMap((word) => [foldText(word), foldText(word), word, foldText(word)]),
   ]
 }
 

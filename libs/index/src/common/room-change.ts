@@ -1,10 +1,10 @@
-import type { RoomState } from '#room'
+import type { CachedRoom } from '#room'
 
 export interface RoomChange {
   readonly roomId: string
-  readonly state: RoomState
+  readonly state: CachedRoom
   /** The state that the existing rows reflect, or undefined if the room has no rows yet. */
-  readonly previous: RoomState | undefined
+  readonly previous: CachedRoom | undefined
   /** When the room's latest event was recorded. */
   readonly recordedAt: string
 }

@@ -285,7 +285,7 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
   return {
     remove: removeStreams,
     reportForeignEvents: watcher.reportForeignEvents,
-    ...(store.inspectStream && { watch: (streams) => streams.forEach(watcher.watch) }),
+    ...(store.canHideEvents && { watch: (streams) => streams.forEach(watcher.watch) }),
     isRefreshDue: () => !isBuilding() && watcher.isCheckDue(),
     refresh: watcher.refresh,
     /** Removes the rooms whose events were rewritten, and then reindexes the ones that still exist. */
@@ -312,7 +312,7 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
       watchedRooms.filter((stream) => !movedAway.has(parseRoomStreamName(stream))).forEach(watcher.watch)
       // An ACL denies reading a stream even if it is empty, so the reads above cannot tell that its events have moved.
       for (const stream of streams.filter(watcher.isWatched)) {
-        if (await store.isVacated?.(stream)) {
+        if (await store.isVacated(stream)) {
           watcher.unwatch(stream)
         }
       }

@@ -1,10 +1,10 @@
 import { hash } from 'node:crypto'
 import type { DatabaseSync } from 'node:sqlite'
 import type { EventLog, VersionedState } from '#store'
-import type { RoomState } from '#room'
+import type { CachedRoom } from '#room'
 
 /** On EventStoreDB, every room gets a snapshot, even if its history is short, because reading a stream from the server is expensive. */
-export const shouldSnapshotEveryRoom = ({ engine }: Pick<EventLog, 'engine'>): boolean => engine === 'eventstoredb'
+export const shouldSnapshotEveryRoom = ({ isShared }: Pick<EventLog, 'isShared'>): boolean => isShared
 
 /**
  * Stores the compacted state of rooms, so that loading a room does not have to replay its whole stream. A snapshot is only a cache. If its
@@ -16,7 +16,7 @@ export const createRoomSnapshotStore = (db: DatabaseSync) => {
   )
   const selectSnapshot = db.prepare('SELECT revision, position, state, sha256 FROM room_states WHERE room_id = ?')
   return {
-    write: (roomId: string, { state, revision, position }: VersionedState<RoomState>): void => {
+    write: (roomId: string, { state, revision, position }: VersionedState<CachedRoom>): void => {
       const json = JSON.stringify(state)
       upsertSnapshot.run(roomId, revision, position, json, checksumOf(roomId, revision, json))
     },
@@ -24,7 +24,7 @@ export const createRoomSnapshotStore = (db: DatabaseSync) => {
      * Returns the room's snapshot, or undefined if it is missing or corrupt.
      * @param onDamaged Called if the snapshot's checksum does not match.
      */
-    read: (roomId: string, onDamaged?: () => void): VersionedState<RoomState> | undefined => {
+    read: (roomId: string, onDamaged?: () => void): VersionedState<CachedRoom> | undefined => {
       const row = selectSnapshot.get(roomId)
       if (!row) {
         return undefined
@@ -33,7 +33,7 @@ export const createRoomSnapshotStore = (db: DatabaseSync) => {
       if (checksumOf(roomId, revision, json) !== row['sha256']) {
         return void onDamaged?.()
       }
-      return { state: JSON.parse(json) as RoomState, revision, position: BigInt(Number(row['position'])) }
+      return { state: JSON.parse(json) as CachedRoom, revision, position: BigInt(Number(row['position'])) }
     },
   }
 }

@@ -3,7 +3,7 @@ import type { RawEventLog, VersionedState, RecordedEvent } from '#store'
 import {
   currentSchemaVersion,
   estimateRoomBytes,
-  evolveRoom,
+  evolveCachedRoom,
   initialRoomState,
   maxTimestamp,
   FullHistoryRequiredError,
@@ -11,12 +11,12 @@ import {
   compactRoom,
   parseRoomStreamName,
   type CompactionLimits,
-  type RoomState,
+  type CachedRoom,
   type VendorAnswer,
 } from '#room'
 import { RoomIndexingError, type RoomChange } from '../common/room-change.js'
 
-export interface VersionedRoomChange extends RoomChange, VersionedState<RoomState> {
+export interface VersionedRoomChange extends RoomChange, VersionedState<CachedRoom> {
   readonly stream: string
 }
 
@@ -46,7 +46,7 @@ const foldChunkSize = 2_000
 export const createRoomStateBuilder = (
   store: RawEventLog,
   { cacheSize = 80_000_000, isRoomNotFound = () => false, compactionLimits }: RoomStateBuilderOptions,
-  loadSnapshot: (roomId: string) => VersionedState<RoomState> | undefined,
+  loadSnapshot: (roomId: string) => VersionedState<CachedRoom> | undefined,
 ) => {
   const cachedRooms = new LRUCache<string, Pick<VersionedRoomChange, 'state' | 'revision'>>({
     maxSize: cacheSize,
@@ -54,9 +54,9 @@ export const createRoomStateBuilder = (
     sizeCalculation: ({ state }) => Math.min(estimateRoomBytes(state), Math.ceil(cacheSize / 2)),
   })
 
-  const evolve = (state: RoomState, events: readonly RecordedEvent[]): RoomState => {
+  const evolve = (state: CachedRoom, events: readonly RecordedEvent[]): CachedRoom => {
     try {
-      return evolveRoom(state, readRoomEvents(events, isRoomNotFound))
+      return evolveCachedRoom(state, readRoomEvents(events, isRoomNotFound))
     } catch (error) {
       if (error instanceof FullHistoryRequiredError) {
         throw error
@@ -65,7 +65,7 @@ export const createRoomStateBuilder = (
       throw new RoomIndexingError(newerEvent ?? events.at(-1)!, error)
     }
   }
-  const applyEvents = (stream: string, events: readonly RecordedEvent[], previous?: RoomState): VersionedRoomChange => {
+  const applyEvents = (stream: string, events: readonly RecordedEvent[], previous?: CachedRoom): VersionedRoomChange => {
     const state = evolve(previous ?? initialRoomState, events)
     const recordedAt = events.map(getEventRecordedAt).reduce(maxTimestamp)
     const { revision, position } = events.at(-1)!
@@ -79,7 +79,7 @@ export const createRoomStateBuilder = (
     return events.filter((event) => event.revision <= revision)
   }
   /** Returns the state just before `revision`. Later events are ignored, because the index must not get ahead of its checkpoint. */
-  const loadStateBefore = async (stream: string, revision: number): Promise<RoomState | undefined> => {
+  const loadStateBefore = async (stream: string, revision: number): Promise<CachedRoom | undefined> => {
     if (revision === 0) {
       return undefined
     }
@@ -116,7 +116,7 @@ export const createRoomStateBuilder = (
     }
     return folded
   }
-  const loadFullStateBefore = async (stream: string, end: number): Promise<RoomState | undefined> =>
+  const loadFullStateBefore = async (stream: string, end: number): Promise<CachedRoom | undefined> =>
     (await foldWhile(stream, ({ revision }) => revision < end))?.state
   const foldStream = async (stream: string, events: readonly RecordedEvent[]): Promise<VersionedRoomChange> => {
     const { revision } = events[0]!
@@ -137,7 +137,7 @@ export const createRoomStateBuilder = (
     foldUpTo: (stream: string, end: bigint): Promise<VersionedRoomChange | undefined> =>
       foldWhile(stream, ({ position }) => position <= end),
     evict: (stream: string): void => void cachedRooms.delete(stream),
-    compact: (state: RoomState): RoomState => compactRoom(state, compactionLimits),
+    compact: (state: CachedRoom): CachedRoom => compactRoom(state, compactionLimits),
     /** Caches the states of rooms. Call this after their rows are written. If those are rolled back, `fold` loads the rooms again. */
     cache: (folded: readonly Pick<VersionedRoomChange, 'stream' | 'state' | 'revision'>[]): void => {
       for (const { stream, state, revision } of folded) {

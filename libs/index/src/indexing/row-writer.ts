@@ -1,7 +1,15 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { foldText } from '#formats'
 import { packTime } from '#index/projectors'
-import { computeRoomFlags, isOperationOpen, needsReconciliation, maxTimestamp, findUnreportedChanges, toRoomView } from '#room'
+import {
+  computeCachedRoomFlags,
+  isOperationOpen,
+  needsReconciliation,
+  maxTimestamp,
+  findUnreportedChanges,
+  toRoomView,
+  type UnreportedChange,
+} from '#room'
 import { createActivityWriter } from '../activity/activity-writer.js'
 import { createAnomaliesWriter } from '../anomalies/anomalies-writer.js'
 import type { BroadcastsWriter } from '../broadcasts/broadcasts-writer.js'
@@ -93,7 +101,7 @@ const createRoomsWriter = (db: DatabaseSync): TableWriter => {
     if (!room) {
       return
     }
-    upsertView.run(roomId, recordedAt, JSON.stringify({ ...room, flags: computeRoomFlags(state) }))
+    upsertView.run(roomId, recordedAt, JSON.stringify({ ...room, flags: computeCachedRoomFlags(state) }))
     if (previous?.life === state.life) {
       return
     }
@@ -154,11 +162,21 @@ const createReconciliationWriter = (db: DatabaseSync): TableWriter => {
     } else if (previous && needsReconciliation(previous)) {
       unmarkForReconciliation.run(roomId)
     }
-    for (const { eventId } of previous ? findUnreportedChanges(previous) : []) {
+    // Only the difference is written. In a compacted room, an old finding can seem unreported because its callback has been removed.
+    const before = previous ? findUnreportedChanges(previous) : []
+    const after = findUnreportedChanges(state)
+    for (const { eventId } of subtractChanges(before, after)) {
       deleteRows.run(roomId, eventId)
     }
-    for (const { eventId, recordedAt, isUnexplainedOwner } of findUnreportedChanges(state)) {
+    for (const { eventId, recordedAt, isUnexplainedOwner } of subtractChanges(after, before)) {
       insertRow.run(roomId, eventId, recordedAt, Number(isUnexplainedOwner))
     }
   }
+}
+
+const toChangeKey = ({ eventId, isUnexplainedOwner }: UnreportedChange): string => `${eventId} ${isUnexplainedOwner}`
+
+const subtractChanges = (changes: readonly UnreportedChange[], others: readonly UnreportedChange[]): readonly UnreportedChange[] => {
+  const otherKeys = new Set(others.map(toChangeKey))
+  return changes.filter((change) => !otherKeys.has(toChangeKey(change)))
 }

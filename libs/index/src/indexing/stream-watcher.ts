@@ -1,6 +1,6 @@
 import type { DatabaseSync } from 'node:sqlite'
 import type { Logger } from 'pino'
-import { isForeignEvent, StreamAccessDeniedError, type RawEventLog, type RecordedEvent, type StreamInspection } from '#store'
+import { isForeignEvent, StreamAccessDeniedError, type RawEventLog, type RecordedEvent } from '#store'
 import { RoomIndexingError } from '../common/room-change.js'
 import { describeStreamProblem, type StreamProblemKind } from './stream-problems.js'
 
@@ -106,7 +106,7 @@ export const createStreamWatcher = (db: DatabaseSync, { store, logger, reindex, 
 
   /** Inspects a stream, and reindexes its room if anything has changed. Returns true if cached copies of the room are outdated. */
   const check = async (stream: string, previous: StreamCondition, hasChanged: boolean): Promise<boolean> => {
-    const inspection: StreamInspection = (await store.inspectStream?.(stream)) ?? { restriction: undefined, firstRevision: 0 }
+    const inspection = await store.inspectStream(stream)
     const inspected = { problem: inspection.restriction ?? null, firstRevision: inspection.firstRevision }
     const isUnchanged = !hasChanged && inspected.problem === previous.problem && inspected.firstRevision === previous.firstRevision
     const {

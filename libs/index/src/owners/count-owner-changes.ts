@@ -2,7 +2,7 @@ import type { DatabaseSync } from 'node:sqlite'
 import { packTime, unpackColumn } from '#index/projectors'
 import type { Interval } from '#room'
 import { buildSelects, type AnyOf } from '../common/paging.js'
-import { buildOwnerChangesQuery } from './owner-changes.js'
+import { buildOwnerChangesQuery, involvesAnyAccount } from './owner-changes.js'
 
 interface CountFilter {
   readonly owner?: AnyOf | undefined
@@ -29,8 +29,11 @@ export function* countOwnerChanges(
   // A change between two of the owners matches twice.
   const timesByKey = new Map<string, number>()
   const range = { from: toTimestamp(periods[0]!.from), to: toTimestamp(periods.at(-1)!.to) }
-  for (const filter of [owner].flat().flatMap((account) => [roomId].flat().map((room) => ({ account, roomId: room })))) {
-    const { sql, values } = buildSelects(buildOwnerChangesQuery({ ...range, ...filter }), ['room_id', 'at', 'sequence'], [])
+  // There is one statement for each room, or else for each owner.
+  const filters = roomId === undefined ? [owner].flat().map((account) => ({ account })) : [roomId].flat().map((room) => ({ roomId: room }))
+  const ownerConditions = roomId === undefined ? [] : involvesAnyAccount(owner)
+  for (const filter of filters) {
+    const { sql, values } = buildSelects(buildOwnerChangesQuery({ ...range, ...filter }), ['room_id', 'at', 'sequence'], ownerConditions)
     for (const row of db.prepare(sql).iterate(...values)) {
       timesByKey.set(Object.values(row).join(), Date.parse(unpackColumn(row['at'])))
     }

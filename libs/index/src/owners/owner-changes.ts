@@ -1,11 +1,12 @@
 import { packTime } from '#index/projectors'
-import { getFactAttribution, type OwnerChange, type StatedReason } from '#room'
+import { getFactAttribution, type Initiator, type OwnerChange, type StatedReason } from '#room'
 import { requesterColumns } from '../common/filters.js'
 import {
   matchAnyColumn,
   optionalCondition,
   parseViewColumn,
   periodConditions,
+  type AnyOf,
   type PagedQuery,
   type PageRequest,
   type Row,
@@ -21,6 +22,8 @@ export interface OwnerChangeFilter {
   readonly account?: string | undefined
   /** Matches the actor of a reported change, the requester's ID or name, or the person that the requester acted for. */
   readonly by?: string | undefined
+  /** Matches any of these initiators. */
+  readonly initiator?: readonly Initiator[] | undefined
   /** Default: `desc`. */
   readonly order?: 'asc' | 'desc' | undefined
 }
@@ -56,9 +59,20 @@ export const toOwnerChange = (row: Row): IndexedOwnerChange => {
   )
 }
 
+/** Matches the changes whose previous, last known, or new owner is one of the accounts. It uses no index. */
+export const involvesAnyAccount = (anyOf: AnyOf | undefined): readonly SqlCondition[] => {
+  if (anyOf === undefined) {
+    return []
+  }
+  const accounts = [anyOf].flat()
+  const list = accounts.map(() => '?').join()
+  return [[`(coalesce(from_account, ${lastKnownOwner}) IN (${list}) OR +to_account IN (${list}))`, ...accounts, ...accounts]]
+}
+
 /** Builds the query for a page of owner changes. Each filter has an index in the order of the list. */
 export const buildOwnerChangesQuery = (filter: OwnerChangeFilter & Pick<PageRequest, 'cursor'>): PagedQuery => {
   const { roomId, account, by, order } = filter
+  const initiators = filter.initiator && [...new Set(filter.initiator)]
   const query = {
     table: 'owner_changes',
     order: ['at', 'room_id', 'sequence'],
@@ -66,24 +80,24 @@ export const buildOwnerChangesQuery = (filter: OwnerChangeFilter & Pick<PageRequ
     descending: order !== 'asc',
     view: ownerChangeView,
   }
-  const inRange = periodConditions(filter, query.descending)
-  const hasAccount = optionalCondition(account, `? IN (coalesce(from_account, ${lastKnownOwner}), to_account)`)
+  const period = periodConditions(filter, query.descending)
+  const selection = initiators ? [...period, [`+initiator IN (${initiators.map(() => '?').join()})`, ...initiators] as const] : period
   // The actor of an unreported change only discovered it.
   const isMadeBy = optionalCondition(by, `? IN (iif(from_account IS NULL, NULL, actor), ${requesterColumns.join()}, on_behalf_of)`)
   if (roomId !== undefined) {
-    return { ...query, where: [['room_id = ?', roomId], ...inRange, ...hasAccount, ...isMadeBy] }
+    return { ...query, where: [['room_id = ?', roomId], ...selection, ...involvesAnyAccount(account), ...isMadeBy] }
   }
   if (account !== undefined) {
     return {
       ...query,
       oneOf: [...matchAnyColumn(['from_account', 'to_account'], account), matchLastKnownOwner(account)],
-      where: [...inRange, ...isMadeBy],
+      where: [...selection, ...isMadeBy],
     }
   }
   if (by !== undefined) {
-    return { ...query, oneOf: matchAnyColumn(['actor', ...requesterColumns, 'on_behalf_of'], by), where: [...inRange, ...isMadeBy] }
+    return { ...query, oneOf: matchAnyColumn(['actor', ...requesterColumns, 'on_behalf_of'], by), where: [...selection, ...isMadeBy] }
   }
-  return { ...query, where: inRange }
+  return { ...query, ...(initiators && { oneOf: initiators.map((initiator) => ['initiator = ?', initiator] as const) }), where: period }
 }
 
 /** Matches unreported changes. The test of the room is redundant, but saves computing the last known owner in most rooms. */

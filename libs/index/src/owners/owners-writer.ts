@@ -1,6 +1,14 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { packId, packJson, packTime } from '#index/projectors'
-import { getOwnerTrailItems, getReportedOwners, toAccountOwnership, ownerFactTypes, type OwnerTrailItem, type RoomState } from '#room'
+import {
+  getOwnerTrailItems,
+  getReportedOwners,
+  hasDisownedCallback,
+  toAccountOwnership,
+  ownerFactTypes,
+  type OwnerTrailItem,
+  type RoomState,
+} from '#room'
 import { createOwnerChangesWriter, isSameOwnership } from './owner-changes-writer.js'
 import type { TableWriter } from '../common/room-change.js'
 
@@ -52,7 +60,7 @@ export const createOwnersWriter = (db: DatabaseSync): TableWriter => {
   }
   return (change) => {
     const { roomId, state, previous } = change
-    if (previous && !mayChangeOwnerships(previous, state)) {
+    if (previous && !mayChangeOwnerships(previous, state) && !hasDisownedCallback(previous.operations, state.operations)) {
       return
     }
     const trail = { before: previous ? getOwnerTrailItems(previous) : [], after: getOwnerTrailItems(state) }

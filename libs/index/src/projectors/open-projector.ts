@@ -13,6 +13,7 @@ import {
   type RewriteSummary,
 } from '#store'
 import { assertFreeSpace, isSqliteCorruptionError, measureUsedBytes, syncDatabaseDuring } from '#store/sqlite-file'
+import { BatchCoalescer, isPlainCallback } from './batch-coalescer.js'
 import { openReadModelFile, type ReadModelFileOptions, type ReadModelSchema } from './derived-file.js'
 import type { ProjectorStatus, Projector } from './projector.js'
 import { forgetCheckpointStream, readLogCheckpoint } from './log-checkpoint.js'
@@ -106,7 +107,12 @@ export const openProjector = async (
     fileId: randomUUID(),
     failures: 0,
   }
-  const tracker = createPositionTracker(status.position, store.wakeFollowers)
+  const coalescer = new BatchCoalescer((event) => (isForWriter(event) ? isPlainCallback(event) : !isForeignEvent(event)))
+  const hurry = (): void => {
+    coalescer.noteDemand()
+    store.wakeFollowers()
+  }
+  const tracker = createPositionTracker(status.position, hurry)
   let isClosed = false
   /** True if the file must be replaced before more events are applied. It stays true if the replacement fails, which causes a retry. */
   let needsReplacement = false
@@ -198,7 +204,7 @@ export const openProjector = async (
       }
     }
     const subscription = store.follow({ after: status.position, prefixes: [...prefixes, ...monitoredPrefixes], canWait: true, signal })
-    for await (const batch of subscription) {
+    for await (const batch of coalescer.coalesce(subscription)) {
       if (buildAfter) {
         // Both projectors receive a batch together, and a query may be waiting for the more urgent one.
         await yieldToEventLoop()
@@ -314,8 +320,10 @@ export const openProjector = async (
     },
     status: () => status,
     waitFor: (position, timeoutMs) => tracker.waitFor(position, isClosed ? 0 : timeoutMs),
+    hurry,
     readToEnd: async (timeoutMs) => {
-      const followedEnd = await store.readFollowedEnd!()
+      coalescer.noteDemand()
+      const followedEnd = await store.readFollowedEnd()
       return tracker.waitFor(followedEnd, isClosed ? 0 : timeoutMs, { isReading: true })
     },
     rebuild: () =>

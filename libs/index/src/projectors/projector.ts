@@ -20,6 +20,8 @@ export interface Projector {
   status(): ProjectorStatus
   /** Waits until the log is processed up to `position`. Returns false on timeout, or immediately if the projector is stopped. */
   waitFor(position: bigint, timeoutMs?: number): Promise<boolean>
+  /** Applies new events now, instead of collecting them for a larger transaction. `waitFor` and `readToEnd` do that themselves. */
+  hurry(): void
   /**
    * Processes the events that any instance has recorded so far. Returns false if that takes `timeoutMs` after the store has responded.
    * Only a store that instances share supports it.

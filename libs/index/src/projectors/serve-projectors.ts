@@ -30,7 +30,7 @@ export type ProjectorHostFactory = (logDestination: DestinationStream, onStatusC
 interface ProjectorHost {
   readonly projectors: Readonly<Record<string, Projector>>
   /** The store that the projectors read from. */
-  readonly store: Pick<EventLog, 'invalidation' | 'wakeFollowers' | 'close'>
+  readonly store: Pick<EventLog, 'invalidation' | 'close'>
   /** Runs other work that reads the store, and that would be too slow for the main thread. */
   readonly runTask?: (task: string, input: unknown) => Promise<unknown>
 }
@@ -61,7 +61,7 @@ export const serveProjectors = (port: MessagePort, open: ProjectorHostFactory): 
       return host.runTask!(request.task, request.input)
     }
     if (request.method === 'hurry') {
-      return host.store.wakeFollowers?.()
+      return Object.values(host.projectors).forEach((projector) => projector.hurry())
     }
     await Promise.all(Object.values(host.projectors).map((projector) => projector.stop()))
     return host.store.close()

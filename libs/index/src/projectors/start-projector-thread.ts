@@ -159,6 +159,7 @@ export const startProjectorThread = async (spawn: () => ProjectorThread, logger:
         },
         status: () => projectors.get(name)!.status,
         waitFor: (position, timeoutMs) => progress.waitFor(position, started.has(name) ? timeoutMs : 0),
+        hurry: wakeProjectors,
         readToEnd: (timeoutMs) => sendRequest<boolean>({ name, method: 'readToEnd', timeoutMs }),
         rebuild: () => sendRequest({ name, method: 'rebuild' }),
         rewrite: (change) => sendRequest({ name, method: 'rewrite', change }),

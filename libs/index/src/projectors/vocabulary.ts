@@ -14,6 +14,7 @@ export const vocabulary: readonly string[] = `
   SeatsChanged PresenceChanged Enter Leave HeartbeatInterrupt HeartbeatRecover
   RoomCreated RoomUpdated RoomDestroyed RoomObserved OwnerChanged RoomMetadataSet RoomMetadataDeleted
   routine namedBefore reviews operator-new-to-room owner-gap late-callback
+  initiator owner other unknown isTakedown outside-action
 `
   .trim()
   .split(/\s+/)

@@ -59,10 +59,11 @@ const tables = `
 
   CREATE TABLE owner_changes (
     room_id TEXT NOT NULL, at ANY NOT NULL, sequence INTEGER NOT NULL, life INTEGER NOT NULL, revision INTEGER NOT NULL, from_account TEXT,
-    to_account TEXT NOT NULL, actor TEXT NOT NULL, requested_by TEXT, on_behalf_of TEXT, requester_name TEXT, view BLOB NOT NULL,
-    PRIMARY KEY (room_id, at, sequence)
+    to_account TEXT NOT NULL, actor TEXT NOT NULL, requested_by TEXT, on_behalf_of TEXT, requester_name TEXT,
+    initiator TEXT NOT NULL, view BLOB NOT NULL, PRIMARY KEY (room_id, at, sequence)
   ) STRICT, WITHOUT ROWID;
   CREATE INDEX owner_changes_by_time ON owner_changes (at, room_id, sequence);
+  CREATE INDEX owner_changes_of_initiator ON owner_changes (initiator, at, room_id, sequence);
   CREATE INDEX owner_changes_from ON owner_changes (from_account, at, room_id, sequence);
   CREATE INDEX owner_changes_to ON owner_changes (to_account, at, room_id, sequence);
   CREATE INDEX owner_changes_of_actor ON owner_changes (actor, at, room_id, sequence);
@@ -89,7 +90,8 @@ const tables = `
     change INTEGER PRIMARY KEY, broadcast INTEGER UNIQUE, owners BLOB, on_air BLOB, room_id TEXT, life INTEGER,
     from_ms INTEGER, to_ms INTEGER, earliest_ms INTEGER, latest_ms INTEGER, seconds NUMERIC, cause TEXT, leader TEXT,
     viewers NUMERIC, gifts_sent NUMERIC, gift_coins NUMERIC, gift_senders NUMERIC, likes NUMERIC,
-    has_totals INTEGER, is_uncertain INTEGER, recorded_ms INTEGER, has_on_air_warnings INTEGER, ending TEXT, categories TEXT
+    has_totals INTEGER, is_uncertain INTEGER, recorded_ms INTEGER, has_on_air_warnings INTEGER, ending TEXT, categories TEXT,
+    taken_down_by TEXT, has_several_owners INTEGER
   );
   CREATE INDEX deleted_broadcasts ON broadcast_figures (broadcast) WHERE life = 0;
   CREATE TABLE untimed_owners (room_id TEXT, life INTEGER, account TEXT, PRIMARY KEY (room_id, life, account)) STRICT, WITHOUT ROWID;
@@ -106,21 +108,25 @@ const tables = `
 
   CREATE TABLE anomalies (
     room_id TEXT NOT NULL, event_id ANY NOT NULL, kind TEXT NOT NULL, known_at ANY NOT NULL, occurred_at ANY NOT NULL,
-    is_reviewed INTEGER NOT NULL, is_routine INTEGER NOT NULL, view BLOB NOT NULL, PRIMARY KEY (room_id, event_id, kind)
+    is_reviewed INTEGER NOT NULL, is_routine INTEGER NOT NULL, outsider TEXT NOT NULL, view BLOB NOT NULL,
+    PRIMARY KEY (room_id, event_id, kind)
   ) STRICT;
   CREATE INDEX anomalies_by_time ON anomalies (known_at, occurred_at, room_id, event_id, kind, is_reviewed, is_routine);
   CREATE INDEX anomalies_of_kind ON anomalies (kind, known_at, occurred_at, room_id, event_id, is_reviewed, is_routine);
   CREATE INDEX anomalies_of_room ON anomalies (room_id, known_at, occurred_at, event_id, kind, is_reviewed, is_routine);
   CREATE INDEX reviewed_anomalies ON anomalies (known_at, occurred_at, room_id, event_id, kind, is_routine) WHERE is_reviewed = 1;
   CREATE TABLE anomaly_counts (
-    kind TEXT NOT NULL, is_reviewed INTEGER NOT NULL, is_routine INTEGER NOT NULL, count INTEGER NOT NULL,
-    PRIMARY KEY (kind, is_reviewed, is_routine)
+    kind TEXT NOT NULL, is_reviewed INTEGER NOT NULL, is_routine INTEGER NOT NULL, outsider TEXT NOT NULL, count INTEGER NOT NULL,
+    PRIMARY KEY (kind, is_reviewed, is_routine, outsider)
   ) STRICT, WITHOUT ROWID;
   CREATE TRIGGER count_new_anomaly AFTER INSERT ON anomalies BEGIN
-    INSERT INTO anomaly_counts VALUES (new.kind, new.is_reviewed, new.is_routine, 1) ON CONFLICT DO UPDATE SET count = count + 1;
+    INSERT INTO anomaly_counts VALUES (new.kind, new.is_reviewed, new.is_routine, new.outsider, 1) ON CONFLICT DO UPDATE SET count = count + 1;
   END;
   CREATE TRIGGER count_lost_anomaly AFTER DELETE ON anomalies BEGIN
-    UPDATE anomaly_counts SET count = count - 1 WHERE kind = old.kind AND is_reviewed = old.is_reviewed AND is_routine = old.is_routine;
+    UPDATE anomaly_counts SET count = count - 1
+    WHERE (kind, is_reviewed, is_routine, outsider) = (old.kind, old.is_reviewed, old.is_routine, old.outsider);
+    DELETE FROM anomaly_counts
+    WHERE (kind, is_reviewed, is_routine, outsider, count) = (old.kind, old.is_reviewed, old.is_routine, old.outsider, 0);
   END;
 
   CREATE TABLE watched_streams (
@@ -153,7 +159,7 @@ export const perRoomTables = [
 ]
 
 /** Increment `formatVersion` whenever the tables above or their contents change. The next start then rebuilds the index. */
-export const roomIndexSchema: ReadModelSchema = { formatVersion: 34, tables }
+export const roomIndexSchema: ReadModelSchema = { formatVersion: 38, tables }
 
 /** Selects the newest `recorded_at`. This value never decreases, because the indexer corrects for clock skew. */
 export const newestRecordedAtSql = 'SELECT max(recorded_at) AS recorded_at FROM room_views'

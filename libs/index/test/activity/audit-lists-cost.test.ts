@@ -12,7 +12,9 @@ const createIndex = (rowCount: number): DatabaseSync => {
   const view = `x'${packJson({}).toString('hex')}'`
   const rows = `WITH RECURSIVE numbers (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < ${rowCount})
     SELECT n, printf('t%06d', n) AS at, iif(n % ${rowCount / 30} = 0, 'rare', 'common') AS name FROM numbers`
-  db.exec(`INSERT INTO owner_changes SELECT name, at, 0, 1, n, name, 'next', name, 'dashboard', 'staff', 'maya', ${view} FROM (${rows})`)
+  db.exec(
+    `INSERT INTO owner_changes SELECT name, at, 0, 1, n, name, 'next', name, 'dashboard', 'staff', 'maya', 'command', ${view} FROM (${rows})`,
+  )
   db.exec(`INSERT INTO actions SELECT name, n, name, at, NULL, ${view} FROM (${rows})`)
   return db
 }

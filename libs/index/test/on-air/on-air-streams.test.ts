@@ -53,6 +53,7 @@ describe('indexing on-air streams', () => {
     const memoryStore = createMemoryStore()
     const store: EventStore = {
       ...memoryStore,
+      canHideEvents: true,
       inspectStream: async () => ({ restriction: 'limited', firstRevision: 0 }),
       async *follow(options) {
         for await (const batch of memoryStore.follow(options)) {

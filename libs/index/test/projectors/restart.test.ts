@@ -78,6 +78,7 @@ describe('a reopened index', () => {
         ...store,
         readAll,
         readStream: (stream, options) => store.readStream(stream === 'room-r3' ? 'room-none' : stream, options),
+        canHideEvents: true,
         inspectStream: async () => ({ restriction, firstRevision: -1 }),
       }
 

@@ -11,7 +11,10 @@ it("passes the level, fields, and error stack of the thread's log lines to the m
   const { port1, port2 } = new MessageChannel()
   serveProjectors(port2, async (logDestination) => {
     createLogger('trace', logDestination).warn({ file: 'index.db', err }, 'Failed')
-    return { projectors: {}, store: { invalidation: new CacheInvalidation(), close: async () => undefined } }
+    return {
+      projectors: {},
+      store: { invalidation: new CacheInvalidation(), close: async () => undefined },
+    }
   })
   const thread = { port: port1, ended: new Promise<undefined>(() => undefined), end: async () => port1.close() }
   const logger = createTestLogger((entry) => entries.push(entry)).child({ context: 'read-side' })

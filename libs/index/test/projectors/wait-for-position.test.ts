@@ -1,6 +1,7 @@
 import { join } from 'node:path'
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import { MessageChannel } from 'node:worker_threads'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { serveProjectors, startProjectorThread } from '#index/projectors'
 import { createLogGrowthSignal, followLog, type EventLog } from '#store'
 import { openIndexWriter } from '../../src/index.js'
@@ -44,4 +45,36 @@ it.each([
     await record(store, roomId, roomEvent(created(roomId, 'anna'), 0))
     expect(await projector.waitFor(await store.head(), 120_000)).toBe(true)
   }
+})
+
+it.each([
+  ['in this thread', openInThisThread],
+  ['in another thread', openOverMessagePort],
+])('applies the collected callbacks as soon as waitFor is called if the projector runs %s', async (_, open) => {
+  const store = await openTempStore()
+  const projector = await open(store)
+  onTestFinished(() => projector.stop())
+  await projector.start()
+  await expect.poll(() => projector.status().caughtUp).toBe(true)
+  const recordRooms = (from: number, length: number) =>
+    Promise.all(Array.from({ length }, (_, index) => record(store, `r${from + index}`, roomEvent(created(`r${from + index}`, 'anna'), 0))))
+  await recordRooms(0, 101)
+  const head = await store.head()
+  await expect.poll(() => projector.status().position).toBe(head)
+  const busyUntil = performance.now()
+  // From here on, no timer can release the events.
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
+  const clock = vi.spyOn(performance, 'now').mockReturnValue(busyUntil + 4_000)
+  onTestFinished(() => {
+    vi.useRealTimers()
+    clock.mockRestore()
+  })
+  const timerCount = vi.getTimerCount()
+  await recordRooms(101, 1)
+  while (vi.getTimerCount() === timerCount) {
+    await yieldToEventLoop()
+  }
+  expect(projector.status().position).toBe(head)
+
+  expect(await projector.waitFor(await store.head())).toBe(true)
 })

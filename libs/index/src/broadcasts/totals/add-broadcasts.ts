@@ -29,7 +29,7 @@ const addSimpleBroadcasts = (
 ): readonly number[] => {
   const { by, owners, idleCause, starts, ends, mergedGaps } = query
   const { [query.groupColumn]: group, leader, isShared, from, to, earliest, latest, cause, isUncertain, hasTotals, hasOnAir } = columns
-  const { viewers, giftsSent, giftCoins, giftSenders, likes, hasOnAirWarnings } = columns
+  const { viewers, giftsSent, giftCoins, giftSenders, likes, hasOnAirWarnings, hasSeveralOwners } = columns
   const [rangeStart, rangeEnd] = [starts[0]!, ends.at(-1)!]
   const isByOwner = isGroupedByOwner(by) || owners !== undefined
   const remaining: number[] = []
@@ -66,6 +66,7 @@ const addSimpleBroadcasts = (
     totals[rowStart + totalsFieldOffsets.ms]! += to[broadcast]! - from[broadcast]!
     totals[rowStart + totalsFieldOffsets.broadcasts]! += 1
     totals[rowStart + totalsFieldOffsets.withIdleTime]! += Number(cause[broadcast] === idleCause)
+    totals[rowStart + totalsFieldOffsets.withSeveralOwners]! += hasSeveralOwners[broadcast]!
     totals[rowStart + totalsFieldOffsets.withoutOnAir]! += 1 - hasOnAir[broadcast]!
     totals[rowStart + totalsFieldOffsets.withoutStatistics]! += 1 - hasTotals[broadcast]!
     totals[rowStart + totalsFieldOffsets.viewers]! += viewers[broadcast]! || 0
@@ -80,7 +81,7 @@ const addSimpleBroadcasts = (
 /** The slow path: adds one broadcast that may be live, span several buckets, or have several owners or warnings. */
 const addSplitBroadcast = (broadcasts: BroadcastColumns, query: TotalsQuery, table: TotalsTable, broadcast: number): void => {
   const { idleCause } = query
-  const { [query.groupColumn]: group, to, cause, hasOnAir } = broadcasts.columns
+  const { [query.groupColumn]: group, to, cause, hasOnAir, hasSeveralOwners } = broadcasts.columns
   for (const period of getOpenPeriods(broadcasts, query, broadcast)) {
     if (!matchesOwnerFilter(query, period.account)) {
       continue
@@ -95,6 +96,7 @@ const addSplitBroadcast = (broadcasts: BroadcastColumns, query: TotalsQuery, tab
       table.set(row, totalsFieldOffsets.last, broadcast + 1)
       table.add(row, totalsFieldOffsets.broadcasts, 1)
       table.add(row, totalsFieldOffsets.withIdleTime, Number(cause[broadcast] === idleCause))
+      table.add(row, totalsFieldOffsets.withSeveralOwners, hasSeveralOwners[broadcast]!)
       table.add(row, totalsFieldOffsets.withoutOnAir, 1 - hasOnAir[broadcast]!)
       table.add(row, totalsFieldOffsets.stillOpen, Number(Number.isNaN(to[broadcast])))
     })

@@ -65,6 +65,8 @@ export interface BroadcastTotals {
   readonly withOnAirWarnings: number
   /** The number of broadcasts with `overlapsGap`. When grouping by owner, it includes those in which the account was only a co-host. */
   readonly withGaps: number
+  /** The number of `broadcasts` that changed hands. All statistics of such a broadcast go to the account that owned it longest. */
+  readonly withSeveralOwners: number
 }
 
 /**
@@ -175,5 +177,6 @@ const readTotals = (table: TotalsTable, row: number, by: TotalsGrouping): Omit<B
   stillOpen: table.get(row, totalsFieldOffsets.stillOpen),
   withOnAirWarnings: table.get(row, totalsFieldOffsets.withOnAirWarnings),
   withGaps: table.get(row, totalsFieldOffsets.withGaps),
+  withSeveralOwners: table.get(row, totalsFieldOffsets.withSeveralOwners),
   ...(isGroupedByOwner(by) && { distinctSeconds: table.get(row, totalsFieldOffsets.distinctMs) / 1000 }),
 })

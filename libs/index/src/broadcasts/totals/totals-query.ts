@@ -58,7 +58,7 @@ export const buildTotalsQuery = (
   by,
   owners: broadcasts.findStringIds(owner),
   roomIds: broadcasts.findStringIds(roomId),
-  matchesEnding: createEndingMatcher(broadcasts, endingFilter),
+  matchesEnding: createEndingMatcher(broadcasts, { ...endingFilter, owner }),
   scannedRange: getEndingRange(endingFilter) ?? { from: buckets[0]!.from, to: buckets.at(-1)!.to },
   groupColumn: groupColumns[by] ?? 'room',
   idleCause: broadcasts.findStringId(idleTimeoutCause) ?? -1,

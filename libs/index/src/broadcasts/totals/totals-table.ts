@@ -20,8 +20,9 @@ export const totalsFieldOffsets = {
   withOnAirWarnings: 14,
   distinctMs: 15,
   withGaps: 16,
+  withSeveralOwners: 17,
 } as const
-export const totalsRowWidth = 17
+export const totalsRowWidth = 18
 
 /**
  * The running totals of a summary, with one row per group. All rows are stored in one typed array, because a summary can have hundreds of
