@@ -1,10 +1,13 @@
 import type { RecordedEvent } from '#store'
 import {
   withPlausibleTime,
+  getFactInitiator,
   getRoomIdOfStream,
+  isFact,
   isImported,
   toRoomEvent,
   type Actor,
+  type Initiator,
   type OnAirReport,
   type RoomEvent,
   type RoomEventMetadata,
@@ -110,6 +113,11 @@ export interface CloudEvent {
   readonly operationid?: string
   /** Set on room events that are linked to an operation. It is `ambiguous` if that operation is only the probable cause. */
   readonly attribution?: 'unique' | 'ambiguous'
+  /**
+   * Who caused an `OwnerChanged` or a `RoomDestroyed`, as known when it was recorded: the `owner` until then, a `command` through this
+   * service, an `other` account, the vendor's `system`, or an `unknown` actor. A trusted account is `other` too.
+   */
+  readonly initiator?: Initiator
   /** The ID of the most recent erasure that removed an account from this event. Omitted if the event was never erased. */
   readonly erasureid?: string
   readonly data: RoomEvent['data'] | OnAirReport['data']
@@ -127,6 +135,7 @@ export const toCloudEvent = (recorded: RecordedEvent, cursor: string, baseUrl: s
   const event = toRoomEvent(recorded)
   const metadata: RoomEventMetadata = withPlausibleTime(event.metadata)
   const operationId = 'operationId' in event.data ? event.data.operationId : metadata.operationId
+  const initiator = isFact(event) ? getFactInitiator(event) : undefined
   const subject = getRoomIdOfStream(recorded.stream)!
   return {
     specversion: '1.0',
@@ -152,6 +161,7 @@ export const toCloudEvent = (recorded: RecordedEvent, cursor: string, baseUrl: s
     ...(metadata.$causationId !== undefined && { causationid: metadata.$causationId }),
     ...(operationId !== undefined && { operationid: operationId }),
     ...(metadata.attribution !== undefined && { attribution: metadata.attribution }),
+    ...(initiator && { initiator }),
     ...(metadata.erasure && { erasureid: metadata.erasure.id }),
     data: event.data,
   }

@@ -2,14 +2,13 @@ import {
   bisectStream,
   decryptCursor,
   isEncryptedStreamCursor,
-  isSharedStore,
   getSaltPrefix,
   loadCursorCipher,
   maxInstanceSkewMs,
   readEventAt,
   readFirstOwnEvent,
   StoreUnavailableError,
-  type EventStore,
+  type EventLog,
   type RecordedEvent,
   type CursorCipher,
 } from '#store'
@@ -116,7 +115,7 @@ const emptiedPrefix = 'emptied-'
  * @param timeIndexStream A stream that is written to regularly. The store cannot look up events by time, so this stream's events serve
  *   as time markers. Without it, every search by time reads the log from the beginning.
  */
-export const createCursorResolver = (store: EventStore, timeIndexStream: string | undefined) => {
+export const createCursorResolver = (store: EventLog, timeIndexStream: string | undefined) => {
   const readEvent = async (stream: string, from: number) => (await Array.fromAsync(store.readStream(stream, { from, limit: 1 })))[0]
   /**
    * Returns the revision of the last event in the time index stream that precedes the given time, allowing for clock skew. Returns -1 if
@@ -211,7 +210,7 @@ export const createCursorResolver = (store: EventStore, timeIndexStream: string 
    * instead of `recheckOnLeader`, which would write an event for each poll with a lost cursor.
    */
   const mayBeAheadOfNode = ({ recordedAt = 0 }: Cursor): boolean =>
-    isSharedStore(store) && Math.abs(Date.now() - recordedAt) < recentCursorMs && recordedAt > (store.logReplacements.lastDetectedAt ?? 0)
+    store.isShared && Math.abs(Date.now() - recordedAt) < recentCursorMs && recordedAt > (store.logReplacements.lastDetectedAt ?? 0)
 
   const locateEvent = async (cursor: Cursor): Promise<FeedLocation | undefined> => {
     const { stream, revision, recordedAt = 0 } = cursor

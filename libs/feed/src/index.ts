@@ -2,7 +2,7 @@
 // whose progress the ledger stores.
 // Start reading at `feed.ts`. `deliveries/` pushes events to webhooks, and `../generate/` builds the published schemas.
 export type { CloudEvent } from './cloud-event.js'
-export { feedStart, decodeFeedCursor, nowCursor, type LocateCursorResult, type FeedLocation } from './cursor.js'
+export { createCursorResolver, feedStart, decodeFeedCursor, nowCursor, type LocateCursorResult, type FeedLocation } from './cursor.js'
 export { findEventSchema, eventSchemas } from './event-schemas.js'
 export { createFeed, type Feed } from './feed.js'
 export { feedEventTypes, type FeedFilter } from './filter.js'
@@ -23,7 +23,7 @@ export {
   type ConsumerRegistry,
   type ConsumerRegistration,
   type ConsumerRegistrationRequest,
-  getChoosingKeyId,
+  getChooserId,
   getTargetChoices,
   type Takeover,
 } from './consumers/registry.js'

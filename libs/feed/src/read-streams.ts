@@ -1,4 +1,4 @@
-import { bisectStream, readStreamFromLog, StreamAccessDeniedError, type EventStore, type RecordedEvent } from '#store'
+import { bisectStream, readStreamFromLog, StreamAccessDeniedError, type EventLog, type RecordedEvent } from '#store'
 
 export interface StreamReadStart {
   readonly position: bigint
@@ -11,7 +11,7 @@ export interface StreamReadStart {
  * @param limit The maximum number of events from all streams together.
  */
 export async function* readStreamsAfter(
-  store: EventStore,
+  store: EventLog,
   streams: readonly string[],
   start: StreamReadStart,
   limit?: number,
@@ -41,11 +41,11 @@ export async function* readStreamsAfter(
 }
 
 /**
- * Reads one stream after a log position. If an access control list denies access to the stream, its events are read from the global log
- * instead.
+ * Reads one stream after a log position. If an access control list denies access to the stream, or the stream was permanently deleted, its
+ * events are read from the global log instead, where a reader of all rooms finds them too.
  */
 async function* readStreamAfter(
-  store: EventStore,
+  store: EventLog,
   stream: string,
   { position, event: previous }: StreamReadStart,
   limit: number | undefined,
@@ -58,10 +58,13 @@ async function* readStreamAfter(
       lastPosition = event.position
       yield event
     }
+    if (!store.isDeleted(stream)) {
+      return
+    }
   } catch (error) {
     if (!(error instanceof StreamAccessDeniedError)) {
       throw error
     }
-    yield* readStreamFromLog(store, stream, lastPosition, limit)
   }
+  yield* readStreamFromLog(store, stream, lastPosition, limit)
 }

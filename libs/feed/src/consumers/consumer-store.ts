@@ -85,6 +85,7 @@ const maxAttempts = 20
 export const createConsumerStore = ({ store, locate, now, streams = feedStreams }: ConsumerStoreOptions) => {
   const registry = new AggregateStore<ConsumerRegistry>({ store, initialState: () => new Map(), evolve: evolveConsumerRegistry })
   const mutex = new KeyedMutex()
+  const flushes = new Set<{ readonly name: string; readonly flush: () => Promise<void> }>()
   /** Creates an event for internal bookkeeping. These events are not part of the audit log's Merkle tree. */
   const createEvent = (type: string, data: JsonObject) => createNonRoomEvent(type, data, now())
   const readNewestEvents = (name: string, limit: number) =>
@@ -182,6 +183,16 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
   return {
     find,
     saveProgress,
+    /** Lets a writer that defers a consumer's progress save it on request, until the result is disposed. */
+    registerFlush: (name: string, flush: () => Promise<void>): Disposable => {
+      const entry = { name, flush }
+      flushes.add(entry)
+      return { [Symbol.dispose]: () => void flushes.delete(entry) }
+    },
+    /** Saves the progress that this process has deferred. A change to older progress would repeat the deliveries in between. */
+    flushProgress: async (name: string): Promise<void> => {
+      await Promise.all([...flushes].filter((entry) => entry.name === name).map(({ flush }) => flush()))
+    },
     /**
      * Registers a consumer. An existing consumer with the same name is left unchanged.
      * @param request `request.types` may be in any order. `request.cursor` must be the cursor that `request.from` currently resolves to.
@@ -234,11 +245,28 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
     updatePushSettingsIf: (name: string, push: JsonObject, condition: (existing: ConsumerRegistration) => boolean) =>
       appendToRegistry(name, 'ConsumerChanged', (existing) => (condition(existing) ? { name, push, by: null } : undefined)),
     /**
+     * Records that an OIDC user on whom the consumer depends still has access, if the consumer meets the condition. The event is a change
+     * without settings, which every release can read.
+     * @throws StoreUnavailableError
+     */
+    renewIf: (name: string, userId: string, condition: (existing: ConsumerRegistration) => boolean) =>
+      appendToRegistry(name, 'ConsumerChanged', (existing) =>
+        condition(existing) ? { name, push: {}, by: { kind: 'oidc', id: userId }, renewedAt: new Date().toISOString() } : undefined,
+      ),
+    /**
      * Lists all consumers, sorted by name.
      * @throws StoreUnavailableError
      */
     list: async (): Promise<readonly ConsumerRegistration[]> =>
       [...(await registry.load(streams.registry)).state.values()].toSorted((a, b) => (a.name < b.name ? -1 : 1)),
+    /**
+     * Lists the names of the deleted consumers, which stay in the store.
+     * @throws StoreUnavailableError
+     */
+    listDeletedNames: async (): Promise<readonly string[]> =>
+      (await Array.fromAsync(store.readStream(streams.registry))).flatMap(({ type, data }) =>
+        type === 'ConsumerRemoved' ? [String(data['name'])] : [],
+      ),
     /**
      * Returns a consumer's saved progress records, newest first.
      * @throws StoreUnavailableError

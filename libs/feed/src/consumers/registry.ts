@@ -13,10 +13,12 @@ export interface TargetChoice {
   readonly position: bigint
   /** The scope that the choice depends on. Defaults to `events:read`. */
   readonly scope?: string
+  /** When the OIDC user who made the choice was last known to have that scope. Undefined until the first renewal. */
+  readonly renewedAt?: string
 }
 
-/** Stored as `push.takeover` in a change whose requester takes the place of API keys that have lost their access. */
-export type Takeover = { readonly keyIds: readonly string[]; readonly scope: string }
+/** Stored as `push.takeover` in a change whose requester takes the place of credentials that have lost their access. */
+export type Takeover = { readonly keyIds: readonly string[]; readonly userIds?: readonly string[]; readonly scope: string }
 
 /** The choices that deliveries depend on: the registration, the last move, and the last replacement of the headers. */
 type TargetChoices = Readonly<Partial<Record<'registration' | 'url' | 'headers', TargetChoice>>>
@@ -61,22 +63,29 @@ export type ConsumerRegistrationRequest = Omit<
 export const getTargetChoices = ({ choices, createdBy, createdAtPosition }: ConsumerRegistration): TargetChoices =>
   choices ?? { registration: { by: createdBy, position: createdAtPosition } }
 
-/** Returns the ID of the API key that made a choice, or undefined if no API key made it. */
-export const getChoosingKeyId = ({ by }: TargetChoice): string | undefined => {
+/** Returns the ID of the credential that made a choice, or undefined if it is of another kind. */
+export const getChooserId = ({ by }: Pick<TargetChoice, 'by'>, expectedKind: 'apiKey' | 'oidc'): string | undefined => {
   const { kind, id } = (by ?? {}) as { readonly kind?: string; readonly id?: string }
-  return kind === 'apiKey' ? id : undefined
+  return kind === expectedKind ? id : undefined
 }
+
+const mapChoices = (choices: TargetChoices, update: (choice: TargetChoice) => TargetChoice): TargetChoices =>
+  Object.fromEntries(Object.entries(choices).map(([subject, choice]) => [subject, update(choice)]))
+
+const isTakenOver = (choice: TargetChoice, { keyIds, userIds = [] }: Takeover): boolean =>
+  keyIds.some((id) => id === getChooserId(choice, 'apiKey')) || userIds.some((id) => id === getChooserId(choice, 'oidc'))
 
 const evolveChoices = (choices: TargetChoices, push: JsonObject, choice: TargetChoice): TargetChoices => {
   const takeover = push['takeover'] as Takeover | undefined
-  const replaceIfTakenOver = (earlier: TargetChoice): TargetChoice =>
-    takeover?.keyIds.some((id) => id === getChoosingKeyId(earlier)) ? { ...choice, scope: takeover.scope } : earlier
   return {
-    ...Object.fromEntries(Object.entries(choices).map(([subject, earlier]) => [subject, replaceIfTakenOver(earlier)])),
+    ...mapChoices(choices, (earlier) => (takeover && isTakenOver(earlier, takeover) ? { ...choice, scope: takeover.scope } : earlier)),
     ...('url' in push && { url: choice }),
     ...('headers' in push && { headers: choice }),
   }
 }
+
+const renewChoices = (choices: TargetChoices, by: Json, renewedAt: string): TargetChoices =>
+  mapChoices(choices, (choice) => (getChooserId(choice, 'oidc') === getChooserId({ by }, 'oidc') ? { ...choice, renewedAt } : choice))
 
 export const evolveConsumerRegistry = (registry: ConsumerRegistry, events: readonly RecordedEvent[]): ConsumerRegistry => {
   const next = new Map(registry)
@@ -103,7 +112,9 @@ export const evolveConsumerRegistry = (registry: ConsumerRegistry, events: reado
     if (type === 'ConsumerChanged' && existing) {
       const choice = { by, position: changedAtPosition }
       const lastMove = push?.['url'] === undefined ? existing.lastMove : choice
-      const choices = evolveChoices(getTargetChoices(existing), push ?? {}, choice)
+      const choices = data['renewedAt']
+        ? renewChoices(getTargetChoices(existing), by, String(data['renewedAt']))
+        : evolveChoices(getTargetChoices(existing), push ?? {}, choice)
       next.set(name, { ...existing, push: { ...existing.push, ...push }, lastMove, choices, changedAtPosition })
     }
     if (type === 'ConsumerRemoved') {

@@ -10,7 +10,7 @@ export {
   maxForwardDelaySeconds,
   type CallbackForwarder,
 } from './forwarding/callback-forwarder.js'
-export type { StartHistory } from './forwarding/register-targets.js'
+export { isStranded, type StartHistory } from './forwarding/register-targets.js'
 export { createDeliveryClient } from './engine/delivery-client.js'
 export { InboxForwarder } from './forwarding/inbox-forwarder.js'
 export { listManualErasureSteps } from './webhooks/unerased-copies.js'
@@ -23,9 +23,16 @@ export {
   validateCustomHeaders,
   type CustomHeaders,
 } from './webhooks/custom-headers.js'
+export { findAbsentUsers, maxAbsenceDays, renewWebhooksOfUser } from './webhooks/absent-users.js'
 export { findRemovedKeys, type KeyStatus } from './webhooks/removed-keys.js'
 export { generateWebhookSecret, validateWebhookSecret } from './webhooks/signature.js'
 export { maxPendingStreamsWhenSkipping, skipDelivery, type SkipFailureReason } from './engine/skip.js'
 export { listFailingStreams, resetRetries } from './engine/delivery-state.js'
-export { createWebhookDispatcher, getWebhookSettings, getActiveSecrets, webhookStreamNames } from './webhooks/webhook-dispatcher.js'
+export {
+  createWebhookDispatcher,
+  getWebhookSettings,
+  getDeactivationCode,
+  getActiveSecrets,
+  webhookStreamNames,
+} from './webhooks/webhook-dispatcher.js'
 export { getForwardingTargetName } from './forwarding/forward-target.js'

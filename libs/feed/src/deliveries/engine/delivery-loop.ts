@@ -36,7 +36,7 @@ export const toDeliveryAttempt = (result: HttpPostResult, startedAt: number, eve
   ms: Date.now() - startedAt,
 })
 
-interface DeliveryOptions<Payload> extends Omit<PusherOptions<Payload>, 'saveState' | 'send'> {
+interface DeliveryOptions<Payload> extends Omit<PusherOptions<Payload>, 'saveState' | 'registerFlush' | 'send'> {
   readonly consumers: ConsumerStore
   /** Without an `id`, the loop also serves a later registration of the same name. */
   readonly registration: { readonly name: string; readonly id?: string }
@@ -114,6 +114,7 @@ export const updateDeliveryState = async <Reason extends string = never>(
   update: (state: DeliveryState) => DeliveryState | Reason | Promise<DeliveryState | Reason>,
 ): Promise<Reason | undefined> => {
   for (let attempt = 0; attempt < maxUpdateAttempts; attempt += 1) {
+    await consumers.flushProgress(name)
     const consumer = await consumers.find(name)
     if (!consumer) {
       return undefined
@@ -229,7 +230,10 @@ export const runDeliveryLoop = async <Payload>(signal: AbortSignal, options: Del
     const takeoverWatch = new PeriodicTask({ intervalMs: pollIntervalMs, run: checkForOtherWriters, onError: () => undefined })
     takeoverWatch.start()
     const pusherSignal = AbortSignal.any([signal, superseded.signal])
-    const finalState = await runPusher(ownedState, { ...options, send, saveState }, pusherSignal).finally(() => void takeoverWatch.stop())
+    const registerFlush = (flush: () => Promise<void>): Disposable => consumers.registerFlush(registration.name, flush)
+    const finalState = await runPusher(ownedState, { ...options, send, saveState, registerFlush }, pusherSignal).finally(
+      () => void takeoverWatch.stop(),
+    )
     backoff.reset()
     // Release ownership so that another instance can take over immediately. This also stores the last attempts.
     if (signal.aborted) {

@@ -9,6 +9,7 @@ import {
 } from './delivery-state.js'
 import { createDeliveryTracker } from './delivery-tracker.js'
 import { isInBacklog } from './lanes.js'
+import { createStateWriter, maxSaveIntervalMs } from './state-writer.js'
 
 export interface PusherOptions<Payload> {
   /**
@@ -17,6 +18,8 @@ export interface PusherOptions<Payload> {
    * @throws StoreUnavailableError
    */
   readonly saveState: (state: DeliveryState) => Promise<boolean>
+  /** Receives a function that saves the deferred progress at once. It must not be called after the result is disposed. */
+  readonly registerFlush?: (flush: () => Promise<void>) => Disposable
   readonly source: DeliverySource<Payload>
   /** Sends one delivery. The items may come from several streams if `batch` is greater than 1. It must not throw. */
   readonly send: (items: readonly DeliveryItem<Payload>[]) => Promise<DeliveryOutcome>
@@ -49,10 +52,6 @@ const maxWaitingLanes = 100
 export const hasTooManyDelayedStreams = ({ lanes }: DeliveryState): boolean => Object.keys(lanes).length >= maxWaitingLanes
 /** How often to check whether a retry is due. */
 const tickIntervalMs = 250
-/**
- * The maximum interval between saves of the delivery state while deliveries are in flight. If the saves stop, another instance takes over.
- */
-const maxSaveIntervalMs = 2_000
 
 /**
  * Delivers items from a source to one target, at least once and in order within each lane (a per-stream queue). It runs until the signal
@@ -75,7 +74,8 @@ export const runPusher = async <Payload>(
       controller.abort()
     }
   }
-  const stateWriter = createStateWriter(saveOrStop, fatalError.reject, signal)
+  const stateWriter = createStateWriter(initialState, saveOrStop, fatalError.reject, signal)
+  using _flushRegistration = options.registerFlush?.(stateWriter.flush)
   const tracker = createDeliveryTracker<Payload>(initialState, stateWriter.save)
   const busyLanes = new Map<string, Promise<void>>()
   /** Streams that were part of a failed delivery. Their items are sent separately from other streams' items until a delivery succeeds. */
@@ -206,7 +206,7 @@ export const runPusher = async <Payload>(
         busyLanes.delete(lane)
       }
       dispatch()
-      // Nothing else is in flight, so save the progress without delay.
+      // Nothing else is in flight, so there is no further change to wait for.
       if (busyLanes.size === 0) {
         stateWriter.skipDelay()
       }
@@ -291,36 +291,3 @@ export const runPusher = async <Payload>(
 }
 
 const currentTime = (): string => new Date().toISOString()
-
-/** Saves the state whenever it changes, until the signal aborts. Writes are throttled, and rapid changes are combined into one write. */
-const createStateWriter = (
-  saveState: (state: DeliveryState) => Promise<unknown>,
-  onError: (error: unknown) => void,
-  signal: AbortSignal,
-) => {
-  let unsavedState: DeliveryState | undefined
-  let writeLoop: Promise<void> | undefined
-  let delayController = new AbortController()
-  const runWriteLoop = async (): Promise<void> => {
-    while (unsavedState && !signal.aborted) {
-      const state = unsavedState
-      unsavedState = undefined
-      delayController = new AbortController()
-      await saveState(state)
-      // The state grows with the number of delayed streams, so write less often when there are many.
-      const delayMs = Math.min(maxSaveIntervalMs, 100 + 20 * Object.keys(state.lanes).length)
-      await pauseFor(delayMs, AbortSignal.any([signal, delayController.signal]))
-    }
-    writeLoop = undefined
-  }
-  return {
-    save: (state: DeliveryState): void => {
-      unsavedState = state
-      writeLoop ??= runWriteLoop().catch(onError)
-    },
-    /** Ends the current delay between writes, if there is one. */
-    skipDelay: (): void => delayController.abort(),
-    /** Waits for the last write to finish. */
-    drain: async (): Promise<void> => writeLoop,
-  }
-}

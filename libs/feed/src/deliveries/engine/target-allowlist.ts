@@ -41,30 +41,37 @@ const isLocalName = (host: string): boolean => localNames.test(host) || !host.in
 /** Removes IPv6 brackets and trailing dots, to match the format of the allowlist. */
 const normalizeHost = (hostname: string): string => hostname.replace(/^\[|\]$/g, '').replace(/\.+$/, '')
 
+interface TargetUrlProblem {
+  readonly code: 'isUrl' | 'noCredentials' | 'isHttps' | 'isPublicHost'
+  readonly message: string
+}
+
 /**
  * Validates a target URL without a DNS lookup. The URL parser normalizes IPv4 addresses written in octal, in hexadecimal, or as a
  * single number.
  * @returns A validation message, or undefined if the URL is allowed.
  */
-export const validateTargetUrl = (targetUrl: string, allowlist: DeliveryAllowlist): string | undefined => {
+export const validateTargetUrl = (targetUrl: string, allowlist: DeliveryAllowlist): TargetUrlProblem | undefined => {
   const url = URL.parse(targetUrl)
   if (!url) {
-    return 'must be a URL such as https://example.com/events'
+    return { code: 'isUrl', message: 'must be a URL such as https://example.com/events' }
   }
   if (url.username !== '' || url.password !== '') {
-    return 'must not contain a user name or password; send credentials in headers instead'
+    return { code: 'noCredentials', message: 'must not contain a user name or password; send credentials in headers instead' }
   }
   const host = normalizeHost(url.hostname)
   const isIpAddress = isIP(host) > 0
   const isAllowed = allowlist.hosts.has(host) || (isIpAddress && isInAllowedNetwork(allowlist, host))
   if (url.protocol !== 'https:' && !(url.protocol === 'http:' && isAllowed)) {
-    return url.protocol === 'http:' ? 'must begin with https://, unless its host is listed in DELIVERY_ALLOW' : 'must begin with https://'
+    const exception = url.protocol === 'http:' ? ', unless its host is listed in DELIVERY_ALLOW' : ''
+    return { code: 'isHttps', message: `must begin with https://${exception}` }
   }
   if (isAllowed) {
     return undefined
   }
   const isLocal = isIpAddress ? !isPublic(host) : isLocalName(host)
-  return isLocal ? 'must not point to a private, local, or reserved address unless it is listed in DELIVERY_ALLOW' : undefined
+  const message = 'must not point to a private, local, or reserved address unless it is listed in DELIVERY_ALLOW'
+  return isLocal ? { code: 'isPublicHost', message } : undefined
 }
 
 const privateAddressError = new Error('the host resolves to a private address')

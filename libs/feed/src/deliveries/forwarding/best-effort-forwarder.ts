@@ -1,12 +1,13 @@
+import { backoffDelay } from '#async'
 import { pauseFor } from '#store'
 import type { ForwardedCallback } from './callback-source.js'
 import { isSuccessResponse, type HttpPostResult } from '../engine/delivery-client.js'
 
-/** The start time of each attempt, relative to the first. An attempt times out when the next one is due. */
-const attemptOffsetsMs = [0, 3_000, 6_500]
-const totalTimeoutMs = 10_000
+/** A callback is dropped if an attempt that began at least this long after the first one fails too. */
+const retryPeriodMs = 10 * 60_000
+const retryBackoff = { initialMs: 1_000, maxMs: 60_000 }
 /** The memory limit for pending callbacks. It prevents an unavailable target from exhausting memory. */
-const maxPendingBytes = 16 * 1024 * 1024
+const maxPendingBytes = 64 * 1024 * 1024
 /** The estimated memory that a pending callback uses in addition to its body. */
 const overheadBytes = 4 * 1024
 
@@ -14,46 +15,34 @@ const overheadBytes = 4 * 1024
 export type ForwardResult = 'taken' | 'failed' | 'lost'
 
 /**
- * Forwards callbacks to one target on a best-effort basis. It is used for the callbacks that the ledger does not store. A callback is
- * dropped after three attempts or ten seconds.
- * @param shutdownSignal After this signal aborts, callbacks are no longer retried.
+ * Forwards the callbacks that the ledger does not store to one target. They wait in memory, where they take no space from the inbox, and
+ * leave no viewer's name on the disk.
+ * @param shutdownSignal When this signal aborts, each waiting callback gets a last attempt.
  */
 export const createBestEffortForwarder = (
-  send: (callback: ForwardedCallback, timeoutMs: number) => Promise<HttpPostResult>,
+  send: (callback: ForwardedCallback) => Promise<HttpPostResult>,
   onResult: (result: ForwardResult) => void,
   shutdownSignal: AbortSignal,
 ) => {
-  const inFlight = new Set<Promise<void>>()
+  /** Each callback has its own signal, because adding a listener to a signal takes longer with each listener that it has. */
+  const pending = new Map<AbortController, Promise<void>>()
   let pendingBytes = 0
+  shutdownSignal.addEventListener('abort', () => pending.keys().forEach((controller) => controller.abort()))
 
-  const sendWithRetries = async (callback: ForwardedCallback): Promise<void> => {
-    const startedAt = performance.now()
-    const elapsedMs = (): number => performance.now() - startedAt
-    /** The earliest time that `Retry-After` allows for the next attempt, in milliseconds since the first attempt. */
-    let notBeforeMs = 0
-    for (const [index, offsetMs] of attemptOffsetsMs.entries()) {
-      const endMs = attemptOffsetsMs[index + 1] ?? totalTimeoutMs
-      if (notBeforeMs >= endMs) {
-        continue
-      }
-      const startMs = Math.max(offsetMs, notBeforeMs)
-      const waitMs = startMs - elapsedMs()
-      if (waitMs > 0) {
-        await pauseFor(waitMs, shutdownSignal)
-      }
-      if (index > 0 && shutdownSignal.aborted) {
-        break
-      }
-      const result = await send(callback, endMs - startMs)
+  const sendWithRetries = async (callback: ForwardedCallback, signal: AbortSignal): Promise<void> => {
+    const deadline = performance.now() + retryPeriodMs
+    for (let failures = 1; ; failures += 1) {
+      const isLastAttempt = shutdownSignal.aborted || performance.now() >= deadline
+      const result = await send(callback)
       if (isSuccessResponse(result)) {
         return onResult('taken')
       }
       onResult('failed')
-      if (result.retryAfter !== undefined) {
-        notBeforeMs = elapsedMs() + result.retryAfter
+      if (isLastAttempt) {
+        return onResult('lost')
       }
+      await pauseFor(Math.max(backoffDelay(failures, retryBackoff), result.retryAfter ?? 0), signal)
     }
-    onResult('lost')
   }
   return {
     send: (callback: ForwardedCallback): void => {
@@ -62,13 +51,14 @@ export const createBestEffortForwarder = (
         return onResult('lost')
       }
       pendingBytes += size
-      const done = sendWithRetries(callback).finally(() => {
+      const controller = new AbortController()
+      const done = sendWithRetries(callback, controller.signal).finally(() => {
         pendingBytes -= size
-        inFlight.delete(done)
+        pending.delete(controller)
       })
-      inFlight.add(done)
+      pending.set(controller, done)
     },
-    /** Waits for the callbacks that are currently in flight. */
-    drain: async (): Promise<void> => void (await Promise.all(inFlight)),
+    /** Waits until every pending callback has been accepted or dropped. */
+    drain: async (): Promise<void> => void (await Promise.all(pending.values())),
   }
 }

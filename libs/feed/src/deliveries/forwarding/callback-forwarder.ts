@@ -22,7 +22,7 @@ import type { InboxForwarder } from './inbox-forwarder.js'
 import { DeliveryPauseController, type LaneFilter } from '../engine/shared-pause.js'
 import { readStreamsAfter } from '../../read-streams.js'
 import { getStreamsOfLane, toLanePosition } from '../engine/lanes.js'
-import { getTargetSettings, registerTargets, type StartHistory } from './register-targets.js'
+import { getTargetSettings, isStranded, registerTargets, type StartHistory } from './register-targets.js'
 import { skipDelivery, type SkipFailureReason } from '../engine/skip.js'
 
 /** The event streams that store the delivery progress of each URL in LIVE_CALLBACK_FORWARD_URL. */
@@ -76,6 +76,7 @@ export const createCallbackForwarder = ({
     }
     return { url, name, client, send, inboxForwarder }
   })
+  const isConfigured = (name: string): boolean => targets.some((target) => target.name === name)
   const registeredTargets = new Map<string, TargetIdentity>()
 
   let loopController = new AbortController()
@@ -124,12 +125,27 @@ export const createCallbackForwarder = ({
       }
     }
   }
+  /** Yields the removed targets that have left a backlog. Their URLs can contain secrets, so the store does not have them. */
+  async function* readStrandedTargets() {
+    for (const registration of await consumers.list()) {
+      const { name } = registration
+      const record = !isConfigured(name) && { registration, progress: await consumers.readProgress(registration) }
+      if (record && (await isStranded(sourceDeps, record))) {
+        yield { name, url: '', registration, state: getDeliveryState(record) }
+      }
+    }
+  }
+  async function* readAllTargets() {
+    yield* readTargetStates()
+    yield* readStrandedTargets()
+  }
   /** Returns the user-facing cursor of the first callback after `after`. If `lane` is set, only that stream is searched. */
   const findNextCallback = async (after: string, lane?: string): Promise<string | null> => {
     const { items } = await createCallbackSource(sourceDeps).read({ after, lane, limit: 500, waitMs: 0, signal: shutdown.signal })
     return items[0] ? toDisplayCursor(items[0].cursor) : null
   }
   const hasCallbacksToSend = async (): Promise<boolean> => {
+    await Promise.all(targets.map(({ name }) => consumers.flushProgress(name)))
     for await (const { state } of readTargetStates()) {
       if (instanceId !== undefined && state.by !== null && state.by !== instanceId) {
         continue
@@ -197,7 +213,7 @@ export const createCallbackForwarder = ({
       }),
     /** @throws StoreUnavailableError */
     list: () =>
-      Array.fromAsync(readTargetStates(), async ({ name, url, registration, state }) => {
+      Array.fromAsync(readAllTargets(), async ({ name, url, registration, state }) => {
         const waiting = []
         for (const { lane, after, since, failures, retryAt, why } of listFailingStreams(state)) {
           waiting.push({ stream: lane, next: await findNextCallback(after, lane), since, failures, retryAt, answer: why })
@@ -205,8 +221,10 @@ export const createCallbackForwarder = ({
         const attempts = await listDeliveryAttempts(consumers, registration, recentAttemptCount)
         return {
           name,
-          /** The target's URL. The query string is omitted because it may contain a secret. */
+          /** The target's URL. The query string is omitted because it may contain a secret. Empty if `removed` is true. */
           url: url.split('?')[0]!,
+          /** True if the URL is no longer in `LIVE_CALLBACK_FORWARD_URL`. The target is listed until its backlog is delivered or skipped. */
+          removed: !isConfigured(name),
           /** The next callback to forward, or null if there is none. The streams in `waiting` are retried separately. */
           next: await findNextCallback(state.place),
           /**
@@ -224,8 +242,12 @@ export const createCallbackForwarder = ({
      * @throws StoreUnavailableError
      */
     skip: async (name: string, cursor: string): Promise<'target' | 'callback' | SkipFailureReason | undefined> => {
-      if (!targets.some((target) => target.name === name)) {
+      const isRemoved = !isConfigured(name)
+      if (isRemoved && !(await Array.fromAsync(readStrandedTargets())).some((target) => target.name === name)) {
         return 'target'
+      }
+      if (isRemoved && cursor === 'now') {
+        await consumers.updatePushSettings(name, { hadInboxBacklog: false })
       }
       const skipped =
         cursor === 'now'

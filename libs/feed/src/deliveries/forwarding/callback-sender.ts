@@ -6,7 +6,7 @@ import { appendQueryString } from './forward-target.js'
 export type SignatureRenewer = (callback: ForwardedCallback) => Pick<ForwardedCallback, 'query' | 'headers'>
 
 /** Makes one attempt to forward a callback. It never throws. */
-export type CallbackSender = (callback: ForwardedCallback, timeoutMs?: number) => Promise<HttpPostResult>
+export type CallbackSender = (callback: ForwardedCallback) => Promise<HttpPostResult>
 
 /**
  * The vendor tells backends to reject a signature that is over a minute old. Backends reject it in many ways, often with status 200, so a
@@ -14,7 +14,7 @@ export type CallbackSender = (callback: ForwardedCallback, timeoutMs?: number) =
  */
 export const createCallbackSender =
   (client: DeliveryClient, url: string, renewSignature?: SignatureRenewer): CallbackSender =>
-  (callback, timeoutMs) => {
+  (callback) => {
     const { query, headers } = renewSignature?.(callback) ?? callback
-    return client.post(appendQueryString(url, query), headers, callback.body, { timeoutMs })
+    return client.post(appendQueryString(url, query), headers, callback.body)
   }

@@ -1,4 +1,4 @@
-import { maxInstanceSkewMs, readEventAt, type EventStore, type RecordedEvent } from '#store'
+import { maxInstanceSkewMs, readEventAt, type EventLog, type RecordedEvent } from '#store'
 import { getForwardingKey, isBeforeHook, type CallbackEvidence, type CallbackRequest } from '#room'
 import { readStreamsAfter, type StreamReadStart } from '../../read-streams.js'
 import { maxBytesPerPage, type DeliveryItem, type DeliverySource } from '../engine/delivery-source.js'
@@ -51,7 +51,7 @@ const parseCursor = (cursor: string) => {
 export const callbackStartCursor = 'start'
 
 export interface CallbackSourceDeps {
-  readonly store: EventStore
+  readonly store: EventLog
   /** The prefixes of the streams that contain callbacks. */
   readonly prefixes: readonly string[]
   /** Returns a log position to start reading from, so that the read includes every event recorded at or after the given RFC 3339 time. */
@@ -59,7 +59,7 @@ export interface CallbackSourceDeps {
 }
 
 /** Returns the event that a callback cursor identifies, or undefined if it is not in the ledger. */
-export const readEventAtCursor = async (store: EventStore, cursor: string): Promise<RecordedEvent | undefined> => {
+export const readEventAtCursor = async (store: EventLog, cursor: string): Promise<RecordedEvent | undefined> => {
   const parsed = parseCursor(cursor)
   const event = parsed && (await readEventAt(store.raw, parsed.stream, parsed.revision))
   return event === 'scavenged' ? undefined : event

@@ -49,6 +49,8 @@ export class InboxForwarder {
   /** Only the store knows them, so the list is empty until the target has been registered. */
   predecessors: readonly Predecessor[] = []
   private readonly client: DeliveryClient
+  /** Unrecorded callbacks have their own connections, so that their retries cannot delay a recorded one. */
+  private readonly unrecordedClient: DeliveryClient
   private readonly post: CallbackSender
   private readonly bestEffort: ReturnType<typeof createBestEffortForwarder>
   private readonly shutdown = new AbortController()
@@ -68,12 +70,21 @@ export class InboxForwarder {
   /** The last accepted entry of each lane, which saves searching the lane from its start. */
   private readonly laneCursors = new LRUCache<string, number>({ max: 1_000 })
   private lastSeenId = 0
+  private lostCount = 0
 
   constructor(private readonly options: InboxForwarderOptions) {
     this.name = getForwardingTargetName(options.url)
     this.client = createDeliveryClient(undefined, { proxy: options.proxy })
     this.post = createCallbackSender(this.client, options.url, options.renewSignature)
-    this.bestEffort = createBestEffortForwarder(this.post, (result) => options.onAttempt?.(this.name, result), this.shutdown.signal)
+    this.unrecordedClient = createDeliveryClient(undefined, { proxy: options.proxy })
+    this.bestEffort = createBestEffortForwarder(
+      createCallbackSender(this.unrecordedClient, options.url, options.renewSignature),
+      (result) => {
+        this.lostCount += Number(result === 'lost')
+        options.onAttempt?.(this.name, result)
+      },
+      this.shutdown.signal,
+    )
     this.pollTask = new PeriodicTask({
       intervalMs: pollIntervalMs,
       isIdle: () => !options.inbox.hasBacklog && this.drainedLanes.size === 0,
@@ -88,8 +99,20 @@ export class InboxForwarder {
   }
 
   async stop(): Promise<void> {
+    const lostBefore = this.lostCount
     this.shutdown.abort()
-    await this.client.closeAfter(Promise.all([this.pollTask.stop(), ...this.activeLanes.values(), this.bestEffort.drain()]))
+    await Promise.all([
+      this.client.closeAfter(Promise.all([this.pollTask.stop(), ...this.activeLanes.values()])),
+      this.unrecordedClient.closeAfter(this.bestEffort.drain()),
+    ])
+    // Nothing scrapes the metric after this.
+    const count = this.lostCount - lostBefore
+    if (count > 0) {
+      this.options.logger.warn(
+        { target: this.name, count },
+        `Dropped ${count} unrecorded callbacks that ${this.name} had not accepted. To keep a type across restarts, list it in LIVE_CALLBACK_KEEP`,
+      )
+    }
   }
 
   /** Forwards a callback that the ledger does not store. Does not wait for the result. */

@@ -37,8 +37,10 @@ interface RegistrationDeps extends CallbackSourceDeps, Partial<StartHistory> {
   readonly logger: Logger
 }
 
-const getName = ({ registration }: ConsumerRecord): string => registration.name
-const getState = ({ registration }: ConsumerRecord): TargetSettings['state'] => getTargetSettings(registration).state
+type TargetRecord = Pick<ConsumerRecord, 'registration' | 'progress'>
+
+const getName = ({ registration }: TargetRecord): string => registration.name
+const getState = ({ registration }: TargetRecord): TargetSettings['state'] => getTargetSettings(registration).state
 const getLastActivity = ({ savedAt, registration }: ConsumerRecord): number => Date.parse(savedAt ?? registration.createdAt)
 
 /**
@@ -129,8 +131,15 @@ const chooseStartingPoint = async (
 }
 
 /** The removal is a target's latest event in the registry. The callbacks that were recorded after it are not the target's backlog. */
-const leftWithBacklog = async (deps: CallbackSourceDeps, target: ConsumerRecord): Promise<boolean> =>
+const leftWithBacklog = async (deps: CallbackSourceDeps, target: TargetRecord): Promise<boolean> =>
   getTargetSettings(target.registration).hadInboxBacklog || hasStoredBacklog(deps, target, target.registration.changedAtPosition)
+
+/**
+ * Returns true for a target whose URL was removed while callbacks were waiting for it, until they are delivered or skipped.
+ * @throws StoreUnavailableError
+ */
+export const isStranded = async (deps: CallbackSourceDeps, target: TargetRecord): Promise<boolean> =>
+  getState(target) === 'removed' && leftWithBacklog(deps, target)
 
 /** The backlog is handed over, but not the backoff or the `Retry-After` that the old URL caused. */
 const inheritProgress = (target: ConsumerRecord): StartingPoint => {
@@ -175,7 +184,7 @@ const warnOfWaitingCallbacks = async (deps: RegistrationDeps, target: ConsumerRe
 }
 
 /** @param before Counts only the unread callbacks before this log position. */
-const hasStoredBacklog = async (deps: CallbackSourceDeps, target: ConsumerRecord, before?: bigint): Promise<boolean> => {
+const hasStoredBacklog = async (deps: CallbackSourceDeps, target: TargetRecord, before?: bigint): Promise<boolean> => {
   const state = getDeliveryState(target)
   if (Object.keys(getStreamsWithBacklog(state)).length > 0 || (await resolveCallbackCursor(deps, state.place)) === undefined) {
     return true
@@ -187,7 +196,7 @@ const hasStoredBacklog = async (deps: CallbackSourceDeps, target: ConsumerRecord
     if (items[0]) {
       return before === undefined || ((await resolveCallbackCursor(deps, items[0].cursor)) ?? -1n) < before
     }
-    if (cursor === after) {
+    if (cursor === after || (before !== undefined && ((await resolveCallbackCursor(deps, cursor)) ?? -1n) >= before)) {
       return false
     }
     after = cursor

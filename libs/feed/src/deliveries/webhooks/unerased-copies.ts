@@ -4,8 +4,8 @@ import { getWebhookSettings } from './webhook-dispatcher.js'
 const excludesErasures = ({ types }: ConsumerRegistration): boolean => types !== undefined && !types.includes('SubjectErased')
 
 interface UnerasedCopiesDeps {
-  readonly consumers: Pick<ConsumerStore, 'list'>
-  readonly webhooks: Pick<ConsumerStore, 'list'>
+  readonly consumers: Pick<ConsumerStore, 'list' | 'listDeletedNames'>
+  readonly webhooks: Pick<ConsumerStore, 'list' | 'listDeletedNames'>
   /** True on EventStoreDB, where the original events stay on disk until the data is migrated to a new store. False on SQLite. */
   readonly keepsOriginals: boolean
   /** Set if retention has emptied anything. */
@@ -58,6 +58,9 @@ export const listManualErasureSteps = async ({
     instructions.push(
       'The name or URL of a consumer or webhook contains the account. An erasure does not change those, because that would break the subscriber. Delete it, so that the API no longer lists it.',
     )
+  }
+  if (mentionsAccount && [...(await consumers.listDeletedNames()), ...(await webhooks.listDeletedNames())].some(mentionsAccount)) {
+    instructions.push('The name of a deleted consumer or webhook contains the account. That name stays in the store and in its backups.')
   }
   for (const reader of unnotifiedReaders) {
     instructions.push(

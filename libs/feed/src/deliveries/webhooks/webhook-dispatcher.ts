@@ -8,6 +8,7 @@ import { StreamPoller, type LogReader } from '#store'
 import type { HttpPostResult, DeliveryClient } from '../engine/delivery-client.js'
 import { toDeliveryAttempt, runDeliveryLoop, type DeliveryAttempt } from '../engine/delivery-loop.js'
 import type { RetryDelays } from '../engine/delivery-state.js'
+import { findAbsentUsers, maxAbsenceDays, startUserPeriods } from './absent-users.js'
 import { getHeadersFor, type CustomHeaders } from './custom-headers.js'
 import { createFeedSource, type SerializedFeedEvent } from './feed-source.js'
 import { DeliveryPauseController, type LaneFilter } from '../engine/shared-pause.js'
@@ -30,6 +31,29 @@ type WebhookSettings = {
   readonly state: 'active' | 'paused' | 'failed'
   /** The reason why the service deactivated the webhook. It is not set if a client paused the webhook. */
   readonly why?: string | null
+  /** The kind of `why`. Read it with `getDeactivationCode`. */
+  readonly whyCode?: DeactivationCode | null
+}
+
+/** The codes are stored and released, so keep each one's meaning. */
+export type DeactivationCode = 'gone' | 'failed' | 'access-lost' | 'change-lost'
+
+/** Returns why the service deactivated a webhook, or null if it did not. */
+export const getDeactivationCode = ({ state, why, whyCode }: WebhookSettings): DeactivationCode | null => {
+  if (!why) {
+    return null
+  }
+  if (whyCode) {
+    return whyCode
+  }
+  // Releases up to 0.15.0 stored only the text.
+  if (state === 'failed') {
+    return 'failed'
+  }
+  if (why.includes('410 Gone')) {
+    return 'gone'
+  }
+  return why.startsWith('the ledger may have lost') ? 'change-lost' : 'access-lost'
 }
 
 /** Webhooks are stored in the same way as feed consumers, but in their own streams. */
@@ -50,6 +74,8 @@ interface WebhookDispatcherOptions {
   readonly consumers: ConsumerStore
   readonly feed: Feed
   readonly post: DeliveryClient['post']
+  /** Runs before a webhook begins to deliver, and pauses the webhooks if the store has lost events. */
+  readonly continuity: { check(): Promise<unknown> }
   readonly readKeyStatus: () => Promise<KeyStatus>
   readonly sdkAppId: number
   readonly instanceId: string | undefined
@@ -64,9 +90,19 @@ interface WebhookDispatcherOptions {
 const hourMs = 3_600_000
 
 const deactivations = {
-  gone: { state: 'paused', why: 'the target responded with 410 Gone' },
-  failed: { state: 'failed', why: 'deliveries failed for three days' },
+  gone: { state: 'paused', why: 'the target responded with 410 Gone', whyCode: 'gone' },
+  failed: { state: 'failed', why: 'deliveries failed for three days', whyCode: 'failed' },
 } as const
+
+/** Says which credentials of a webhook have lost their access. The result is empty if none has. */
+const describeLostAccess = (webhook: ConsumerRegistration, keyStatus: KeyStatus): string => {
+  const now = Date.now()
+  const expiredUsers = findAbsentUsers(webhook, now).filter(({ expiresAt }) => expiresAt <= now)
+  return [
+    ...findRemovedKeys(webhook, keyStatus).map((id) => `the API key ${id} lost access`),
+    ...expiredUsers.map(({ id }) => `the OIDC user ${id} has not authenticated for ${maxAbsenceDays} days`),
+  ].join(' and ')
+}
 
 /** Runs one delivery loop for each active webhook. */
 export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
@@ -75,6 +111,7 @@ export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
     consumers,
     feed,
     post,
+    continuity,
     readKeyStatus,
     sdkAppId,
     instanceId,
@@ -123,7 +160,7 @@ export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
         consumers,
         registration,
         hasSameTarget,
-        checkForRestore: async () => store.logReplacements?.check(),
+        checkForRestore: async () => store.logReplacements.check(),
         instanceId,
         retryDelays,
         giveUpMs,
@@ -154,7 +191,7 @@ export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
   /** False only if the last sync has found that no webhook is active. */
   let mayHaveActiveWebhooks = true
 
-  /** Lists the active webhooks, after pausing those that depend on a removed key. The pause is stored, so every instance obeys it. */
+  /** Lists the active webhooks, after pausing those whose credentials have lost their access. The pause is stored, so every instance obeys it. */
   const listDeliverable = async (): Promise<readonly ConsumerRegistration[]> => {
     const active = (await consumers.list()).filter((registration) => getWebhookSettings(registration).state === 'active')
     if (active.length === 0) {
@@ -166,14 +203,15 @@ export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
     const deliverable: ConsumerRegistration[] = []
     for (const registration of active) {
       const { id, name, changedAtPosition } = registration
-      const removedKeys = findRemovedKeys(registration, keyStatus)
-      if (removedKeys.length === 0) {
+      const why = describeLostAccess(registration, keyStatus)
+      if (why === '') {
+        await startUserPeriods(consumers, registration)
         deliverable.push(registration)
         continue
       }
       loops.get(id)?.controller.abort()
-      const why = `the API key ${removedKeys.join(' and the API key ')} lost access`
-      if (await consumers.updatePushSettingsIf(name, { state: 'paused', why }, (now) => now.changedAtPosition === changedAtPosition)) {
+      const pause = { state: 'paused', why, whyCode: 'access-lost' }
+      if (await consumers.updatePushSettingsIf(name, pause, (now) => now.changedAtPosition === changedAtPosition)) {
         logger.warn({ webhook: name }, `Paused the webhook ${name}, because ${why}`)
       }
     }
@@ -183,7 +221,6 @@ export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
   let state: 'idle' | 'started' | 'stopped' = 'idle'
   /** Incremented by `stopLoops`, so that a sync that is already running can detect that its list of webhooks is stale. */
   let generation = 0
-  let checkForLoss: (() => Promise<void>) | undefined
 
   /** Starts and stops delivery loops so that they match the registered webhooks. */
   const syncLoops = async (): Promise<void> => {
@@ -194,8 +231,8 @@ export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
     const generationAtStart = generation
     let active = await listDeliverable()
     // A store that has lost events may list a webhook that was deleted. The check then pauses it.
-    if (checkForLoss && active.some(({ id }) => !loops.has(id))) {
-      await checkForLoss()
+    if (active.some(({ id }) => !loops.has(id))) {
+      await continuity.check()
       active = await listDeliverable()
     }
     if (generation !== generationAtStart) {
@@ -252,9 +289,7 @@ export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
   }
   const pause = new DeliveryPauseController({ suspend: stopLoops, resume: sync })
   return {
-    /** @param lossCheck Runs before a webhook begins to deliver. */
-    start: (lossCheck?: () => Promise<void>): void => {
-      checkForLoss = lossCheck
+    start: (): void => {
       activate()
       periodicSync.start()
     },

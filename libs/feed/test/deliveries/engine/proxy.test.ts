@@ -72,6 +72,23 @@ it('relays a vendor approval request (before-hook) through the proxy', async () 
   expect(await relay.send({ query: '', headers: {}, body: '{}' })).toMatchObject({ status: 200 })
 })
 
+it.each([
+  ['HTTP/1.1 403 X\r\n\r\n', 'the proxy did not connect to the host: PROXY_HTTP_403'],
+  ['HTTP/1.1 407 X\r\n\r\n', 'the proxy requires valid credentials: PROXY_HTTP_407'],
+  ['HTTP/1.1 502 X\r\n\r\n', 'the proxy did not connect to the host: PROXY_HTTP_502'],
+  ['', 'the connection to the proxy failed: UND_ERR_PRX_CONN'],
+])('names the cause if the proxy responds with %j', async (response, failure) => {
+  // This proxy only responds. It neither resolves nor connects to the target.
+  const server = createServer((socket) => socket.once('data', () => socket.end(response)))
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => void server.close())
+  const httpProxy = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  const client = createDeliveryClient(undefined, { proxy: { httpProxy, httpsProxy: '', noProxy: '' } })
+  onTestFinished(() => client.closeAfter(Promise.resolve()))
+
+  expect(await client.post('http://backend.test/', {}, '{}')).toEqual({ failure })
+})
+
 it('times out if the proxy accepts the connection but never responds', async () => {
   const server = createServer((socket) => socket.resume())
   await once(server.listen(0, '127.0.0.1'), 'listening')

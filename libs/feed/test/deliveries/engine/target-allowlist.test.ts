@@ -70,7 +70,7 @@ const privateTargets = [
 describe('target URL validation', () => {
   it.each(privateTargets)('rejects %s with any port and path', (host) => {
     for (const url of [`https://${host}`, `https://${host}:8443/events?for=us`, `HTTPS:\\\\${host}\\events`]) {
-      expect(validateTargetUrl(url, emptyAllowlist)).toMatch(/must not point to a private|must be a URL/)
+      expect(validateTargetUrl(url, emptyAllowlist).message).toMatch(/must not point to a private|must be a URL/)
     }
   })
 
@@ -84,7 +84,7 @@ describe('target URL validation', () => {
     ['hooks.example.org/events', /must be a URL/],
     ['https://', /must be a URL/],
   ])('rejects %s and gives the specific reason', (url, problem) => {
-    expect(validateTargetUrl(url, emptyAllowlist)).toMatch(problem)
+    expect(validateTargetUrl(url, emptyAllowlist).message).toMatch(problem)
   })
 
   it.each(['https://hooks.example.org/events', 'https://example.org:8443', 'https://93.184.215.14/', 'https://[2606:4700::6810:84e5]/'])(
@@ -103,7 +103,9 @@ describe('target URL validation', () => {
       expect([url, validateTargetUrl(url, allowlist)]).toEqual([url, undefined])
     }
     for (const host of ['other.internal', 'sub.hooks.internal', '11.1.2.3', '192.168.0.1', '[fe80::1]']) {
-      expect(validateTargetUrl(`http://${host}/`, allowlist)).toBe('must begin with https://, unless its host is listed in DELIVERY_ALLOW')
+      expect(validateTargetUrl(`http://${host}/`, allowlist).message).toBe(
+        'must begin with https://, unless its host is listed in DELIVERY_ALLOW',
+      )
     }
   })
 })

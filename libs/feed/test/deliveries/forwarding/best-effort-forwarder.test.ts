@@ -1,42 +1,72 @@
-import { describe, expect, it } from 'vitest'
+import { syncBuiltinESMExports } from 'node:module'
+import timers from 'node:timers/promises'
+import { beforeEach, describe, expect, it, vi } from 'vitest'
 import { createBestEffortForwarder } from '../../../src/deliveries/forwarding/best-effort-forwarder.js'
 
+/** Fake timers do not cover `node:timers/promises`. */
+const sleepOnFakeTimers = (ms, _value, { signal }) =>
+  new Promise((resolve) => {
+    setTimeout(resolve, signal.aborted ? 0 : ms)
+    signal.addEventListener('abort', resolve)
+  })
+
 const callback = { query: '', headers: {}, body: '{}' }
-const forwardWithResponses = async (statuses: readonly number[], retryAfter?: number) => {
+const minuteMs = 60_000
+
+/** Sends one callback to a target that is down for some time. */
+const forwardDuringOutage = (outageMs: number, retryAfter?: number) => {
   const results: string[] = []
-  const timeoutsMs: number[] = []
+  const attemptTimes: number[] = []
   const startedAt = performance.now()
-  const remainingStatuses = [...statuses]
-  const forwarder = createBestEffortForwarder(
-    async (_, timeoutMs) => {
-      timeoutsMs.push(timeoutMs)
-      return { status: remainingStatuses.shift()!, retryAfter }
-    },
-    (result) => results.push(result),
-    new AbortController().signal,
-  )
+  const shutdown = new AbortController()
+  const send = async () => {
+    attemptTimes.push(performance.now() - startedAt)
+    return attemptTimes.at(-1)! < outageMs ? { status: 503, retryAfter } : { status: 200 }
+  }
+  const forwarder = createBestEffortForwarder(send, (result) => results.push(result), shutdown.signal)
   forwarder.send(callback)
-  await forwarder.drain()
-  return { results, timeoutsMs, ms: performance.now() - startedAt }
+  return { results, attemptTimes, shutdown, forwarder }
 }
 
-describe.concurrent('the best-effort forwarder', () => {
-  it('tries three times within ten seconds, then reports the callback as lost', async () => {
-    const { results, timeoutsMs } = await forwardWithResponses([500, 503, 404, 200])
-    expect(results).toEqual(['failed', 'failed', 'failed', 'lost'])
-    // Each attempt times out when the next one is due.
-    expect(timeoutsMs).toEqual([3_000, 3_500, 3_500])
+describe('the best-effort forwarder', () => {
+  beforeEach(() => {
+    vi.useFakeTimers()
+    const spy = vi.spyOn(timers, 'setTimeout').mockImplementation(sleepOnFakeTimers)
+    syncBuiltinESMExports()
+    return () => {
+      spy.mockRestore()
+      syncBuiltinESMExports()
+      vi.useRealTimers()
+    }
   })
 
-  it('delivers the callback when the second attempt succeeds', async () => {
-    expect((await forwardWithResponses([500, 200])).results).toEqual(['failed', 'taken'])
+  it.each([0, 15_000, 10 * minuteMs])('delivers a callback once after an outage of %i ms', async (outageMs) => {
+    const { results } = forwardDuringOutage(outageMs)
+    await vi.advanceTimersByTimeAsync(outageMs + minuteMs)
+    expect(results.filter((result) => result !== 'failed')).toEqual(['taken'])
   })
 
-  it('honors Retry-After, and gives up if the delay exceeds the remaining time', async () => {
-    const { results, ms } = await forwardWithResponses([503, 200], 4_000)
-    expect(results).toEqual(['failed', 'taken'])
-    expect(ms).toBeGreaterThanOrEqual(3_995)
-    expect((await forwardWithResponses([429, 200], 60_000)).results).toEqual(['failed', 'lost'])
+  it('backs off, and reports the callback as lost after ten minutes', async () => {
+    const { results } = forwardDuringOutage(Infinity)
+    await vi.advanceTimersByTimeAsync(11 * minuteMs)
+    expect(results).toEqual([...Array(16).fill('failed'), 'lost'])
+  })
+
+  it('honors Retry-After', async () => {
+    const { attemptTimes } = forwardDuringOutage(1, 20 * minuteMs)
+    await vi.advanceTimersByTimeAsync(30 * minuteMs)
+    expect(attemptTimes).toEqual([0, 20 * minuteMs])
+  })
+
+  it.each([
+    [40_000, 'taken'],
+    [Infinity, 'lost'],
+  ])('makes a last attempt at a shutdown (outage of %d ms)', async (outageMs, outcome) => {
+    const { results, shutdown, forwarder } = forwardDuringOutage(outageMs)
+    await vi.advanceTimersByTimeAsync(45_000)
+    shutdown.abort()
+    await forwarder.drain()
+    expect(results.at(-1)).toBe(outcome)
   })
 
   it('drops callbacks instead of exhausting memory when the target hangs', async () => {
@@ -48,7 +78,7 @@ describe.concurrent('the best-effort forwarder', () => {
       new AbortController().signal,
     )
     const body = 'x'.repeat(256 * 1024)
-    for (let n = 0; n < 100; n += 1) {
+    for (let n = 0; n < 300; n += 1) {
       forwarder.send({ ...callback, body })
     }
     expect(results.length).toBeGreaterThan(30)

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto'
 import { setImmediate as nextRound } from 'node:timers/promises'
 import { afterEach, assert, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { createClock, StoreUnavailableError, type EventStore } from '#store'
@@ -26,7 +27,9 @@ const createFixture = async (
   const consumers = createConsumerStore({ store, locate: feed.locate, now, streams: webhookStreamNames })
   const delivered: string[] = []
   const messages: string[] = []
+  const continuity = { check: async () => undefined }
   const webhooks = createWebhookDispatcher({
+    continuity,
     store,
     consumers,
     feed,
@@ -38,7 +41,7 @@ const createFixture = async (
       }
       return { status, retryAfter }
     },
-    readKeyStatus: async () => ({ keys: [], removals: new Map() }),
+    readKeyStatus: async () => ({ keys: [], revocations: new Map() }),
     sdkAppId: 1400000000,
     instanceId: undefined,
     logger: collectMessages(messages),
@@ -53,7 +56,7 @@ const createFixture = async (
     feed.stop()
   }
   const state = async () => getWebhookSettings((await consumers.find('one'))!.registration)
-  return { consumers, feed, webhooks, delivered, messages, stop, state }
+  return { continuity, consumers, feed, webhooks, delivered, messages, stop, state }
 }
 
 describe('a failing webhook', () => {
@@ -212,11 +215,12 @@ describe('webhook delivery loops', () => {
 
 it('delivers nothing to a webhook that the check for lost events pauses', async () => {
   const store = createMemoryStore()
-  const { consumers, webhooks, delivered, stop, state } = await createFixture(store, () => 204)
+  const { consumers, continuity, webhooks, delivered, stop, state } = await createFixture(store, () => 204)
   onTestFinished(stop)
   await appendEvents(store, 'room-a', buildEvent('OwnerChanged', { id: ids[0]! }))
+  continuity.check = async () => void (await consumers.updatePushSettings('one', { state: 'paused' }))
 
-  webhooks.start(async () => void (await consumers.updatePushSettings('one', { state: 'paused' })))
+  // A request can start the deliveries before `start` does.
   await webhooks.syncNow()
   await webhooks.stop()
 
@@ -266,4 +270,42 @@ it('warns once while the log cannot be checked for new webhooks, and again after
   readStreamsVersion.mockResolvedValueOnce(1)
   await vi.advanceTimersByTimeAsync(10_000)
   expect(messages).toHaveLength(2)
+})
+
+describe('the progress of a webhook under steady traffic', () => {
+  const eventCount = 200
+  const deliverOneByOne = async () => {
+    const store = createMemoryStore()
+    const fixture = await createFixture(store, () => 204)
+    onTestFinished(fixture.stop)
+    await fixture.webhooks.syncNow()
+    for (let count = 1; count <= eventCount; count += 1) {
+      await appendEvents(store, 'room-a', buildEvent('OwnerChanged', { id: randomUUID() }))
+      await expect.poll(() => fixture.delivered.length, { interval: 1 }).toBe(count)
+    }
+    const readLag = async () => {
+      const { place } = await fixture.feed.locate((await fixture.consumers.find('one'))!.progress.acked)
+      return (await Array.fromAsync(store.readAll({ after: place.position, prefixes: ['room-'] }))).length
+    }
+    return { ...fixture, store, readLag }
+  }
+
+  it('is saved in intervals, and completely at a stop', async () => {
+    const { store, stop, readLag } = await deliverOneByOne()
+    await stop()
+
+    expect(await readLag()).toBe(0)
+    expect((await Array.fromAsync(store.readStream('webhook-one'))).length).toBeLessThanOrEqual(eventCount / 10)
+  })
+
+  it('is saved once the traffic ends', async () => {
+    await expect.poll((await deliverOneByOne()).readLag).toBe(0)
+  })
+
+  it('is saved before a change, which would otherwise repeat deliveries', async () => {
+    const { consumers, readLag } = await deliverOneByOne()
+    await updateDeliveryState(consumers, 'one', (state) => ({ ...state }))
+
+    expect(await readLag()).toBe(0)
+  })
 })
