@@ -1314,7 +1314,9 @@ var prefixes = {
 	zone: "Time zone: ",
 	createdAt: "Created at: ",
 	unreportedChanges: "Unreported owner changes: ",
-	owners: "Owners of the room: "
+	owners: "Owners of the room: ",
+	earlierBroadcasts: "Ends of earlier broadcasts: ",
+	broadcast: "Figures of the broadcast: "
 };
 var cleanStopSuffix = " after a clean stop";
 /** Reads the notes of a sealed export. `otherNotes` are those that are not part of the statement. */
@@ -1340,6 +1342,8 @@ var parseStatement = (notes) => {
 		createdAt: read(prefixes.createdAt)[0],
 		unreportedChanges: tryParseJson(read(prefixes.unreportedChanges)[0] ?? ""),
 		owners: tryParseJson(read(prefixes.owners)[0] ?? ""),
+		earlierBroadcasts: tryParseJson(read(prefixes.earlierBroadcasts)[0] ?? ""),
+		broadcast: tryParseJson(read(prefixes.broadcast)[0] ?? ""),
 		otherNotes: notes.filter((note) => !Object.values(prefixes).some((prefix) => note.startsWith(prefix)))
 	};
 };
@@ -1393,6 +1397,7 @@ var englishMessages = {
 	"other-ledger": "{what} belongs to the ledger {origin}, but the provided key belongs to {given}.",
 	"signature-altered": "{what} was altered: its signature does not match.",
 	"other-key": "{what} is not signed by the provided key ({keys}).",
+	"enclosed-altered": "{file} was altered, or belongs to another download. The export itself is intact. Get the evidence again, because your next audit relies on that file.",
 	"older-of-another": "The older checkpoint belongs to another ledger: {origin}.",
 	"events-lost": "The older checkpoint covers {older} events, but the ledger had only {size} when this export was made: events were lost.",
 	"events-rewritten": "The first {older} events do not match the older checkpoint.",
@@ -1480,6 +1485,17 @@ var englishMessages = {
 	"title-scope": "What this file covers",
 	"all-rooms": "Rooms: all",
 	"one-room": "Room: {roomId}",
+	"one-broadcast": "Only broadcast {life} of this room",
+	"owner-without-broadcasts": "This account matches no broadcast. Check its spelling, which must be exact.",
+	"some-types": "Only events of these types: {types}. The file leaves out whatever else happened, such as a new title, an ending, or a seat.",
+	"title-broadcast": "Totals and time on air",
+	"broadcast-seconds": "The room was open for at least {seconds} s.",
+	"broadcast-totals": "Coins: {coins}. Gifts: {gifts}. Viewers: {viewers}. Likes: {likes}. They count for {owner}, who owned the room longest.",
+	"broadcast-without-totals": "The vendor has reported no totals.",
+	"broadcast-on-air": "{account} was on air for at least {seconds} s.",
+	"broadcast-without-seats": "No seats were recorded, so the time on air is unknown.",
+	"broadcast-incomplete": "These figures may be too low, because the broadcast is still live or a report is missing.",
+	"stated-broadcast": "This section is the ledger's signed statement. The file has the events that it rests on.",
 	"one-owner": "Only the broadcasts that this account owned: {owner}",
 	"one-account": "Only events about the account: {account}",
 	period: "Period: from {from} until {to} ({zone})",
@@ -1523,6 +1539,7 @@ var englishMessages = {
 	"owner-of-room": "Room {roomId}: {sentence}",
 	"owner-period": "{owner}, from {start} until {end}.",
 	"owner-since": "{owner}, from {start}. This file shows no later change.",
+	"owner-possible": "Only possible, because the vendor accepted a transfer but probably did not apply it: {sentence}",
 	"owner-in-gap": "{sentence} Callbacks may have been missed in this time, so there may have been other owners.",
 	"no-owner": "The ledger knows of no owner in the requested period.",
 	"stated-owners": "This section is the ledger's signed statement. To check it, ask for all events of the room, without a period.",
@@ -1534,6 +1551,13 @@ var englishMessages = {
 	"column-to": "New owner",
 	"column-by": "Changed by",
 	"title-takedowns": "Takedowns: {count}",
+	"stated-takedown": "The broadcast began before this period, so its owner and this verdict are the ledger's signed statement.",
+	"title-takedown-counts": "Who ended them",
+	"takedown-counts": "Someone ended these broadcasts in the host's place. By a command: {commands}. By another account: {others}. By the owner after a takeover: {takeovers}. A backend also ends shows for their hosts, and a takeover can be an agreed handover.",
+	"ended-by-command": "Ended by a command.",
+	"ended-by-other": "Ended by another account.",
+	"ended-after-takeover": "Ended by its owner after a takeover.",
+	"outside-action": "Neither the previous owner nor a command made this change.",
 	"column-owner": "Last owner",
 	"column-ended-by": "Ended by",
 	"unreported-end": "No callback reported this end.",
@@ -1546,9 +1570,10 @@ var englishMessages = {
 	reason: "Reason: \"{reason}\"",
 	"reason-erased": "The reason was erased.",
 	unreported: "No callback reported this change.",
+	"possible-change": "This change may not have happened: the vendor accepted a transfer, but probably did not apply it.",
 	imported: "Imported from a file.",
 	"one-wrong": "NOT VERIFIED: 1 problem was found.",
-	"lacks-proof": "NOT VERIFIED: the comparison needs a proof that this download lacks.",
+	"lacks-proof": "NOT VERIFIED YET: this file is intact, but the comparison needs a proof that this download lacks. That is no sign of a forgery.",
 	"not-verified": "NOT VERIFIED: {count} problems were found.",
 	more: "… and {count} more.",
 	"invalid-key": "The key cannot be used: {why}.",
@@ -1935,95 +1960,102 @@ var findEventRules = (type) => rulesByType.get(type);
 var accountFieldsByFactType = new Map(factTypes.map((type) => [type, Object.entries(findEventRules(type)).flatMap(([name, { kind }]) => kind === "account" ? [name] : [])]));
 /** Lists the accounts at the top level of a fact's data. The data need not be valid, and other events have no such accounts. */
 var listAccountsOfFact = ({ type, data }) => (accountFieldsByFactType.get(type) ?? []).flatMap((name) => isObject$1(data) ? data[name] : []).filter((value) => typeof value === "string");
-// libs/room/src/time/estimated-times.ts
-/** How much too early a check can date a destroy or an OK: the vendor can take 3 s to respond, and its clock is known to about a second. */
-var maxEarlyFindingMs = 4e3;
-/** How long before its room's create an OK can be dated, because the estimate of the vendor's clock can be too early. */
-var maxEarlyOkMs = 1500;
-/** The start of a life is stored 1.5 s before the request of the OK that shows it. It is the only OK finding without an operation. */
-var maxEarlyLifeStartMs = 3e3;
-var getDelayMs = (earlier, later) => Date.parse(later.occurredAt) - Date.parse(earlier.occurredAt);
-/**
-* True for a `RoomCreated` event whose timestamp is only precise to the second. This is inferred from a timestamp that ends in `.000`,
-* which is rare for a timestamp with millisecond precision.
-*/
-var isCreateEventWithoutMilliseconds = ({ type, timeSource, occurredAt }) => type === "RoomCreated" && timeSource === "createTime" && occurredAt.endsWith(".000Z");
+// libs/room/src/time/dated-fact.ts
+/** True if the fact says that the room is gone. */
+var isAbsence = ({ type, exists }) => type === "RoomDestroyed" || exists === false;
+/** True for the callback of a create or a destroy. */
+var isBoundaryCallback = ({ type, source }) => source === "callback" && (type === "RoomCreated" || type === "RoomDestroyed");
 /** True for a `RoomDestroyed` event that came from a reconciliation check rather than a callback. */
 var isDestroyEventFromReconciliation = ({ type, source }) => type === "RoomDestroyed" && source === "reconciliation";
-/** True for the `RoomDestroyed` event that a check dates just before the next life's `CreateTime`. It can be up to a second too early. */
-var isDestroyBeforeWholeSecond = (summary) => isDestroyEventFromReconciliation(summary) && summary.occurredAt.endsWith(".999Z");
-/** Removes each finding that a nearby callback replaces. `replacedFindings` has it under that callback. */
-var setAsideReplacedFindings = (entries) => {
-	const sorted = [];
-	const replacedFindings = /* @__PURE__ */ new Map();
-	for (const [index, entry] of entries.entries()) {
-		const callback = entry.summary.source === "reconciliation" ? findReplacingCallback(entries, index) : void 0;
-		if (callback) replacedFindings.set(callback, [...replacedFindings.get(callback) ?? [], entry]);
-		else sorted.push(entry);
-	}
+// libs/room/src/time/timestamps.ts
+/** All timestamps have the same RFC 3339 UTC format, so they compare as strings. */
+var maxTimestamp = (a, b) => a > b ? a : b;
+var minTimestamp = (a, b) => a < b ? a : b;
+var addMilliseconds = (time, ms) => new Date(Date.parse(time) + ms).toISOString();
+/** Returns the milliseconds from `earlier` to `later`. */
+var getElapsedMs = (earlier, later) => Date.parse(later) - Date.parse(earlier);
+// libs/room/src/time/facts-without-windows.ts
+/** How much too early an OK was dated at most. */
+var maxEarlyOkMs = 1500;
+/** The start of a life was stored 1.5 s before the request of the OK that shows it. It is the only OK finding without an operation. */
+var maxEarlyLifeStartMs = 3e3;
+/** How much too early a check dated a destroy at most. */
+var maxEarlyDestroyMs = 4e3;
+/** Returns the window of an OK that shows an open room. Other findings without a window stay at their time. */
+var inferWindow = (finding) => {
+	const { occurredAt, operationId, exists } = finding;
+	if (!isOkFinding(finding) || exists === false) return;
+	const maxEarlyMs = operationId === void 0 ? maxEarlyLifeStartMs : maxEarlyOkMs;
 	return {
-		sorted,
-		replacedFindings
+		after: addMilliseconds(occurredAt, -1),
+		by: addMilliseconds(occurredAt, maxEarlyMs)
 	};
-};
-var findReplacingCallback = (sorted, index) => {
-	const { summary } = sorted[index];
-	if (isOkFinding(summary)) return summary.operationId === void 0 ? void 0 : findOwnCallback(sorted, index);
-	return summary.type === "RoomDestroyed" ? findDestroyCallbackAfter(sorted, index) : void 0;
-};
-/**
-* Returns the nearby callback of the command whose OK finding is at `index`. The finding's time is an estimate, so it can be on either side
-* of that callback, and even in a neighboring life.
-*/
-var findOwnCallback = (sorted, index) => {
-	const finding = sorted[index].summary;
-	let first = index;
-	while (first > 0 && getDelayMs(sorted[first - 1].summary, finding) <= 5e3) first -= 1;
-	for (let next = first; sorted[next] && getDelayMs(finding, sorted[next].summary) <= 4e3; next += 1) {
-		const { type, source, timeSource, operationId } = sorted[next].summary;
-		if (source === "callback" && operationId === finding.operationId && timeSource === "eventTime" && type !== "RoomCreated") return sorted[next];
-	}
-};
-/** True if only other OK findings lie between the one at `index` and a create that may have preceded its command. */
-var isFollowedByCreate = (sorted, index) => {
-	const finding = sorted[index].summary;
-	const maxDelayMs = finding.operationId === void 0 ? maxEarlyLifeStartMs : maxEarlyOkMs;
-	for (let next = index + 1; sorted[next] && getDelayMs(finding, sorted[next].summary) <= maxDelayMs; next += 1) {
-		const { summary } = sorted[next];
-		if (!isOkFinding(summary)) return summary.type === "RoomCreated";
-	}
-	return false;
 };
 /**
 * True if the fact proves that the next life had begun at this point in the second of its `CreateTime`. That takes a create with milliseconds,
-* or a read, which names the owner. The time of an OK is an estimate, and so is that of a stored start of a life.
+* or a read, which names the owner.
 */
-var datesNextLife = (fact) => fact.type === "RoomCreated" ? !isCreateEventWithoutMilliseconds(fact) : fact.exists === true && fact.to !== void 0 && !isOkFinding(fact);
+var datesNextLife = (fact) => fact.type === "RoomCreated" ? fact.timeSource !== "createTime" || !fact.occurredAt.endsWith(".000Z") : fact.exists === true && fact.to !== void 0 && !isOkFinding(fact);
 /** Returns the destroy callback that closely follows a check's destroy at `index`, unless the next life is known to have begun first. */
 var findDestroyCallbackAfter = (sorted, index) => {
 	const finding = sorted[index].summary;
-	const isBeforeCreateTime = isDestroyBeforeWholeSecond(finding);
-	const maxDelayMs = isBeforeCreateTime ? 1e3 : maxEarlyFindingMs;
-	for (let next = index + 1; sorted[next] && getDelayMs(finding, sorted[next].summary) <= maxDelayMs; next += 1) {
+	if (finding.window || !isDestroyEventFromReconciliation(finding)) return;
+	const isBeforeCreateTime = finding.occurredAt.endsWith(".999Z");
+	const maxDelayMs = isBeforeCreateTime ? 1e3 : maxEarlyDestroyMs;
+	for (let next = index + 1; sorted[next] && getElapsedMs(finding.occurredAt, sorted[next].summary.occurredAt) <= maxDelayMs; next += 1) {
 		const { summary } = sorted[next];
 		if (summary.type === "RoomDestroyed") return !isDestroyEventFromReconciliation(summary) && (isBeforeCreateTime || summary.timeSource !== "received") ? sorted[next] : void 0;
 		if (isBeforeCreateTime ? datesNextLife(summary) : summary.exists === true || summary.type === "RoomCreated") return;
 	}
 };
+// libs/room/src/time/windows.ts
+/** No fact is placed further than this from its own time: the vendor can take 3 s to respond, and its clock is known to 1.5 s. */
+var maxShiftMs = 5e3;
+/** Returns the whole second of a `CreateTime`. */
+var getSecondWindow = (second) => ({
+	after: addMilliseconds(second, -1),
+	by: addMilliseconds(second, 999)
+});
+/** True for a create callback that is dated by a `CreateTime` in whole seconds. */
+var isRoundedCreate = ({ type, source, timeSource, occurredAt }) => type === "RoomCreated" && source === "callback" && timeSource === "createTime" && Date.parse(occurredAt) % 1e3 === 0;
+/** Returns the period in which a fact occurred, or undefined if its time counts as exact. */
+var getWindow = (fact) => {
+	if (fact.source === "reconciliation") return fact.window ?? inferWindow(fact);
+	return isRoundedCreate(fact) ? getSecondWindow(fact.occurredAt) : void 0;
+};
+/** True if the timeline may place the fact beside a callback that is dated up to `maxShiftMs` away. */
+var mayBeMoved = (fact) => fact.source === "reconciliation" || isRoundedCreate(fact);
 // libs/room/src/time/lost-lives.ts
 /** Detects that a room was re-created even though its create callback was lost. The evidence is a second destroy callback or an OK. */
-/** Two reports that a room ended count as the same event if they are at most this far apart. The tolerance allows for clock skew. */
-var sameEndToleranceMs = 6e4;
-var isMuchLater = (time, earlier, toleranceMs = sameEndToleranceMs) => Date.parse(time) - Date.parse(earlier) > toleranceMs;
+/**
+* The timeline finds a life between two destroys by itself only if they are further apart than this. A shorter life has a stored start,
+* because earlier releases took such a destroy for a repetition, and their lives keep their numbers.
+*/
+var maxShortLifeMs = 6e4;
+var isMuchLater = (time, earlier, toleranceMs = maxShortLifeMs) => getElapsedMs(earlier, time) > toleranceMs;
+/** True for a destroy callback with an `EventTime`. One without it could be a delayed report of an earlier end. */
+var isTimedDestroy = ({ type, source, timeSource }) => type === "RoomDestroyed" && source === "callback" && timeSource === "eventTime";
+/** True for a `RoomObserved` that only says that a life had begun before its first callback. See `decideLifeStarts`. */
+var isStoredLifeStart = ({ exists, timeSource, window, to, operationId }) => exists === true && timeSource === "observed" && window === void 0 && to === void 0 && operationId === void 0;
+/** True if the fact at `index` is a stored start of a life whose create callback has arrived after all, and is dated later. */
+var givesWayToCreate = (sorted, index) => {
+	const start = sorted[index].summary;
+	for (let next = index + 1; isStoredLifeStart(start) && next < sorted.length; next += 1) {
+		const { summary } = sorted[next];
+		if (summary.type === "RoomCreated") {
+			const latestCreateTime = start.roomCreatedAt && getSecondWindow(start.roomCreatedAt).by;
+			return latestCreateTime ? summary.occurredAt <= latestCreateTime : !isMuchLater(summary.occurredAt, start.occurredAt);
+		}
+		if (isAbsence(summary) || showsReopening(summary) && !isStoredLifeStart(summary)) return false;
+	}
+	return false;
+};
 /**
 * True if this event is a second destroy callback, and therefore proves that the room was re-created. For example, a room that is destroyed
-* at 10:00 and again at 11:00 must have been created in between. The callback must have an `EventTime`. Without one, it could simply be a
-* delayed report of the first destruction.
-* @param endedAt When the room was previously destroyed, or undefined if compaction has removed that event.
+* at 10:00 and again at 11:00 must have been created in between.
+* @param endedAt When the room was previously destroyed, or undefined if that event is not among the facts.
 */
-var provesRoomWasRecreated = ({ type, source, timeSource, occurredAt }, endedAt) => {
-	return type === "RoomDestroyed" && source === "callback" && timeSource === "eventTime" && (endedAt === void 0 || isMuchLater(occurredAt, endedAt));
-};
+var provesRoomWasRecreated = (fact, endedAt) => isTimedDestroy(fact) && (endedAt === void 0 || isMuchLater(fact.occurredAt, endedAt));
 /**
 * True if the event shows that a destroyed room exists again. A command's OK finding does not by itself, because it is dated by the
 * response, which can follow the room's end. See `isOkOfUnreportedLife`.
@@ -2039,7 +2071,7 @@ var findUnreportedLife = (sorted, start, endedAt) => {
 		const entry = sorted[index];
 		const { summary } = entry;
 		if (isOkOfUnreportedLife(summary, endedAt)) return {
-			start: isFollowedByCreate(sorted, index) ? index : findFirstFactBeforeOk(sorted, start, index),
+			start: findFirstFactBeforeOk(sorted, start, index),
 			proof: entry
 		};
 		if (summary.type === "RoomCreated" || showsReopening(summary)) return;
@@ -2055,7 +2087,7 @@ var findUnreportedLife = (sorted, start, endedAt) => {
 * edit's `RoomObserved`.
 */
 var isOkOfUnreportedLife = (fact, endedAt) => isOkFinding(fact) && (showsReopening(fact) || fact.to !== void 0 && isTooLateForEndedLife(fact, endedAt));
-/** True if an OK finding cannot come from the room that ended at `endedAt`. That time is undefined if compaction has removed the end. */
+/** True if an OK finding cannot come from the room that ended at `endedAt`. That time is undefined if the end is not among the facts. */
 var isTooLateForEndedLife = ({ occurredAt }, endedAt) => endedAt === void 0 || isMuchLater(occurredAt, endedAt, 5e3);
 /**
 * Returns the index of the first event of the room that an OK has shown. The callbacks since the room was last reported gone belong to that
@@ -2065,7 +2097,7 @@ var findFirstFactBeforeOk = (sorted, start, okIndex) => {
 	let first = okIndex;
 	for (let index = okIndex - 1; index >= start; index -= 1) {
 		const { summary } = sorted[index];
-		if (summary.type === "RoomDestroyed" || summary.exists === false) break;
+		if (isAbsence(summary)) break;
 		if (!isOkFinding(summary)) first = index;
 	}
 	return first;
@@ -2135,6 +2167,169 @@ var orderAsChainGreedily = (tied, owner) => {
 };
 /** True if a change reports a previous owner other than the known owner. If either is unknown, there is no gap. */
 var isGap = (owner, from) => owner !== void 0 && from !== void 0 && owner !== from;
+// libs/room/src/time/replaced-findings.ts
+/** Matches a finding with the callback that has the exact time of the same change. */
+/** Removes each finding that a nearby callback replaces. `findingsByCallback` has it under that callback. */
+var setAsideReplacedFindings = (sorted) => {
+	const remaining = [];
+	const findingsByCallback = /* @__PURE__ */ new Map();
+	for (const [index, entry] of sorted.entries()) {
+		const callback = isOkFinding(entry.summary) ? findOwnCallback(sorted, index) : findDestroyCallbackAfter(sorted, index);
+		if (callback) findingsByCallback.set(callback, [...findingsByCallback.get(callback) ?? [], entry]);
+		else remaining.push(entry);
+	}
+	return {
+		remaining,
+		findingsByCallback
+	};
+};
+/** Returns the nearby callback of the command whose OK finding is at `index`. It can be on either side, and even in a neighboring life. */
+var findOwnCallback = (sorted, index) => {
+	const finding = sorted[index].summary;
+	const isNear = (entry) => entry !== void 0 && Math.abs(getElapsedMs(entry.summary.occurredAt, finding.occurredAt)) <= 5e3;
+	if (finding.operationId === void 0) return;
+	let first = index;
+	while (isNear(sorted[first - 1])) first -= 1;
+	for (let next = first; isNear(sorted[next]); next += 1) {
+		const { source, timeSource, operationId } = sorted[next].summary;
+		if (source === "callback" && operationId === finding.operationId && timeSource !== "received") return sorted[next];
+	}
+};
+// libs/room/src/time/placement.ts
+/**
+* Places the facts without an exact time among the callbacks. There is one rule: such a fact goes to the nearest point of its window at
+* which the room is open or closed, as the fact needs it. If there is no such point, it shows that a create or a destroy was lost.
+*/
+var getTime = ({ summary, at = summary.occurredAt }) => at;
+/** @param sorted The facts in the order of their own times. */
+var placeFacts = (sorted, initial) => {
+	if (!sorted.some(({ summary }) => mayBeMoved(summary))) return sorted;
+	const { remaining, findingsByCallback } = setAsideReplacedFindings(sorted);
+	const entries = remaining.map((entry) => ({
+		...entry,
+		replacedFindings: findingsByCallback.get(entry)
+	}));
+	const isMovableFinding = ({ summary }) => summary.source === "reconciliation" && getWindow(summary) !== void 0;
+	return placeAmongOthers([...placeAmongOthers(entries.filter((entry, index) => !isMovableFinding(entry) || isUnreportedEnd(entries, index)), ({ summary }) => isRoundedCreate(summary), initial).filter((entry) => !isMovableFinding(entry)), ...entries.filter(isMovableFinding)], isMovableFinding, initial);
+};
+/** True if the finding at `index` shows that the room was gone, and no destroy callback follows in its window. */
+var isUnreportedEnd = (sorted, index) => {
+	const { summary: finding } = sorted[index];
+	const { by } = getWindow(finding);
+	for (let next = index + 1; sorted[next] && sorted[next].summary.occurredAt <= by; next += 1) {
+		const { type, source } = sorted[next].summary;
+		if (type === "RoomDestroyed" && source === "callback") return false;
+	}
+	return isAbsence(finding);
+};
+/** Places the movable entries. They keep their order, because one clock has dated them all, and so do the others. */
+var placeAmongOthers = (entries, isMovable, initial) => {
+	const others = entries.filter((entry) => !isMovable(entry));
+	const placed = [];
+	let otherCount = 0;
+	let previous;
+	let earliest = "";
+	const movables = entries.filter(isMovable);
+	for (const [index, entry] of movables.entries()) {
+		const { summary } = entry;
+		const { after, by } = getWindow(summary);
+		for (; otherCount < others.length && getTime(others[otherCount]) <= by; otherCount += 1) placed.push(others[otherCount]);
+		const first = placed.findLastIndex((other) => other === previous || getTime(other) <= after) + 1;
+		const end = Math.max(first, placed.findLastIndex((other) => getTime(other) <= by) + 1);
+		const point = chooseNearest(listPoints(placed, first, end, summary, initial, isAbsence(summary) ? findReopeningTime(movables, index, by) : void 0), summary);
+		earliest = previous !== void 0 && previous.summary.occurredAt >= after ? maxTimestamp(minTimestamp(earliest, after), addMilliseconds(summary.occurredAt, -maxShiftMs)) : after;
+		markContestedCallbacks(placed, summary, point, earliest);
+		if (restsOnFinding(placed, summary, point, end)) entry.isContested = true;
+		entry.at = point.at;
+		placed.splice(point.index, 0, entry);
+		previous = entry;
+	}
+	return placed.concat(others.slice(otherCount));
+};
+/** True if a rounded create precedes a destroy of its second only because a finding shows an earlier end. That can be the same end. */
+var restsOnFinding = (placed, fact, { index }, end) => isRoundedCreate(fact) && index > 0 && placed[index - 1].summary.window !== void 0 && placed.slice(index, end).some(({ summary }) => summary.type === "RoomDestroyed");
+/** Returns when the first finding after `index` saw the room open, unless that was after `by`. */
+var findReopeningTime = (findings, index, by) => {
+	for (let next = index + 1; findings[next] && findings[next].summary.occurredAt <= by; next += 1) {
+		const { summary } = findings[next];
+		if (showsReopening(summary) && !isStoredLifeStart(summary)) return summary.occurredAt;
+	}
+};
+/** Within one millisecond, a create comes first, and a finding last. */
+var chooseNearest = (points, { type, occurredAt }) => {
+	const countConflicts = ({ fits, strandsCallback }) => Number(!fits) + Number(strandsCallback);
+	const getDistanceMs = ({ at }) => Math.abs(getElapsedMs(at, occurredAt));
+	const tieOrder = type === "RoomCreated" ? 1 : -1;
+	return points.toSorted((a, b) => countConflicts(a) - countConflicts(b) || getDistanceMs(a) - getDistanceMs(b) || tieOrder * (a.index - b.index))[0];
+};
+/** A check's `RoomDestroyed` only says that the room was gone, but the OK to a destroy needs an open room. */
+var needsOpenRoom$1 = (fact) => fact.source === "reconciliation" ? !isAbsence(fact) || isOkFinding(fact) : fact.type !== "RoomCreated";
+/** Lists the points before, between, and after the facts from `first` up to `end`. A create never passes another. */
+var listPoints = (placed, first, end, fact, initial, reopenedAt) => {
+	const boundaries = placed.slice(first, end).filter(({ summary }) => isBoundaryCallback(summary));
+	const isGone = isAbsence(fact) && !needsOpenRoom$1(fact);
+	const points = [];
+	let isOpen = false;
+	let passedCount = 0;
+	for (let index = first; index <= end; index += 1) {
+		const [previous, next] = [placed[index - 1], index < end ? placed[index] : void 0];
+		const at = maxTimestamp(previous ? getTime(previous) : initial.endedAt ?? "", next ? minTimestamp(fact.occurredAt, getTime(next)) : fact.occurredAt);
+		isOpen = isOpen && !isAbsence(previous.summary) || isOpenBefore(placed, index, initial, fact);
+		const nextBoundary = boundaries[passedCount]?.summary;
+		const leadsToBoundary = fact.window !== void 0 && nextBoundary !== void 0 && needsOpenRoom$1(nextBoundary) !== isAbsence(fact);
+		const isAsNeeded = isOpen === void 0 ? nextBoundary?.type !== "RoomCreated" || !needsOpenRoom$1(fact) : isOpen === needsOpenRoom$1(fact);
+		const precedesLostLife = isGone && isOpen === false && fact.window !== void 0 && reopenedAt === void 0 && nextBoundary?.type === "RoomDestroyed";
+		points.push({
+			index,
+			at,
+			fits: (isAsNeeded || leadsToBoundary) && agreesWithCreateTime(fact, boundaries, passedCount),
+			strandsCallback: precedesLostLife || isGone && isOpen === true && next?.summary.timeSource === "eventTime" && needsOpenRoom$1(next.summary) && getTime(next) <= (reopenedAt ?? getTime(next))
+		});
+		if (fact.type === "RoomCreated" && next?.summary.type === "RoomCreated") break;
+		passedCount += Number(next !== void 0 && next === boundaries[passedCount]);
+	}
+	return points;
+};
+/** A create's `EventTime` can lie just past the second of its `CreateTime`. */
+var maxCreateDelayMs = 1500;
+/** A read says when its room was created. It follows that create, and precedes any later one. */
+var agreesWithCreateTime = ({ roomCreatedAt }, boundaries, passedCount) => {
+	if (roomCreatedAt === void 0 || boundaries.length === 0) return true;
+	const isCreate = ({ summary }) => summary.type === "RoomCreated";
+	const isLater = ({ summary }) => summary.occurredAt >= addMilliseconds(roomCreatedAt, maxCreateDelayMs);
+	return boundaries.findIndex((entry) => isCreate(entry) && entry.summary.occurredAt >= roomCreatedAt && !isLater(entry)) < passedCount && !boundaries.slice(0, passedCount).some((entry) => isCreate(entry) && isLater(entry));
+};
+/**
+* Returns whether the room is open just before `index`, or undefined if it is unknown. The first fact about an unknown room opens it. A fact that needs a closed room also goes by
+* the last evidence, although that evidence neither ends nor begins a life.
+*/
+var isOpenBefore = (placed, index, initial, fact) => {
+	let hasFact = false;
+	for (let earlier = index - 1; earlier >= 0; earlier -= 1) {
+		const { summary } = placed[earlier];
+		if (summary.type === "RoomDestroyed" || summary.exists === false && summary.window && !hasFact && !needsOpenRoom$1(fact)) return false;
+		if (summary.type === "RoomCreated" || showsReopening(summary) && !isStoredLifeStart(summary) || summary.timeSource === "eventTime" && isAbsence(fact)) return true;
+		hasFact ||= summary.exists !== false;
+	}
+	return initial.life === 0 ? hasFact || void 0 : initial.isOpen;
+};
+/**
+* A finding that shows a lost change puts the creates and destroys of its window in doubt, because that change may have happened on either
+* side of them. So does a read that had to move past a destroy, if it saw the room open, or credits the end to another command.
+* @param earliest The finding occurred after this time.
+*/
+var markContestedCallbacks = (placed, finding, { at, fits }, earliest) => {
+	const { type, window, occurredAt, exists, operationId } = finding;
+	if (!window) return;
+	const showsLoss = isOkFinding(finding) ? operationId !== void 0 : !fits;
+	const first = placed.findLastIndex((other) => getTime(other) <= earliest) + 1;
+	for (const callback of placed.slice(first).filter(({ summary }) => isBoundaryCallback(summary))) {
+		const time = getTime(callback);
+		const namesOtherCommand = type === "RoomDestroyed" && operationId !== void 0 && operationId !== callback.summary.operationId;
+		const wasPassed = (exists === true || namesOtherCommand) && callback.summary.type === "RoomDestroyed" && occurredAt < time && time <= at;
+		if (showsLoss && time <= window.by || wasPassed) callback.isContested = true;
+	}
+};
 /** True if a vendor timestamp is not too old and not too far in the future. Both arguments are RFC 3339 UTC with milliseconds. */
 var isPlausibleTime = (claimedAt, receivedAt) => claimedAt >= "2015-01-01T00:00:00.000Z" && (claimedAt <= receivedAt || Date.parse(claimedAt) - Date.parse(receivedAt) <= 6e4);
 /** Replaces an implausible vendor timestamp with the event's recording time, and preserves the original in `claimedAt`. */
@@ -2164,13 +2359,16 @@ var getReportedInfo = ({ data }) => {
 	return info;
 };
 var summarizeFact = (fact) => {
-	const { occurredAt, occurredAfter, timeSource, source, operationId } = fact.metadata;
+	const { id: eventId, type } = fact;
+	const { occurredAt, occurredAfter, window, roomCreatedAt, timeSource, source, operationId } = fact.metadata;
 	const { from, to, exists } = getReportedOwners(fact);
 	return {
-		eventId: fact.id,
-		type: fact.type,
+		eventId,
+		type,
 		occurredAt,
 		occurredAfter,
+		window,
+		roomCreatedAt,
 		timeSource,
 		source,
 		operationId,
@@ -2186,9 +2384,6 @@ var getFactSortKey = ({ id: eventId, type, metadata: { occurredAt } }) => ({
 });
 /** Orders events by time, then by type, then by ID. All timestamps have the same RFC 3339 UTC format, so they compare as strings. */
 var compareFacts = (a, b) => compareStrings(a.occurredAt, b.occurredAt) || getFactRank(a.type) - getFactRank(b.type) || compareStrings(a.eventId, b.eventId);
-/** Returns the later of two timestamps, which must have the same format. */
-var maxTimestamp = (a, b) => a > b ? a : b;
-var addMilliseconds = (time, ms) => new Date(Date.parse(time) + ms).toISOString();
 /** Compares strings by UTF-16 code unit, so that the order does not depend on the locale. */
 var compareStrings = (a, b) => a < b ? -1 : a > b ? 1 : 0;
 /** The lifecycle state of a room before its first event. */
@@ -2214,18 +2409,11 @@ var createNextTimelineEntry = ({ life, isOpen }, fact, summary, at = summary.occ
 	};
 };
 /**
-* Sorts events chronologically and assigns each event to a broadcast (from the room's creation to its destruction). Five cases need
-* special handling:
+* Sorts events chronologically and assigns each event to a broadcast (from the room's creation to its destruction).
 *
+* - An event without an exact time goes where it fits. See `placeFacts`.
 * - Owner changes in the same millisecond are chained together. For example, "Anna to Ben" comes before "Ben to Carla".
-* - Some creation times have no milliseconds. If an open room has a `RoomCreated` event at 10:00:05 and a `RoomDestroyed` event at
-*   10:00:05.300, the room ID was reused immediately. `RoomCreated` is moved after `RoomDestroyed` and gets the same timestamp.
-* - A check dates its own `RoomDestroyed` as early as possible, such as 10:00:04.999 if the room was re-created at 10:00:05. If the
-*   callback then reports 10:00:05.300, the check's event is moved after the callback's, so that the exact time ends the broadcast.
-* - The time of an OK finding is an estimate. If the command's own callback arrives after all, the finding is placed right after it.
-*   A finding that lies just before a create callback, and is from no earlier life, is moved after that create.
-* - If a room is destroyed a second time long after the first, a create callback was lost. The events in between belong to the re-created
-*   room. An OK finding long after the first destroy also proves such a broadcast.
+* - A second destroy or an OK can prove a broadcast whose create callback was lost. See `findUnreportedLife`.
 *
 * @param initial The room's lifecycle state before the first event.
 */
@@ -2237,61 +2425,52 @@ var buildRoomTimeline = (facts, summarize, initial = initialLifecycle) => {
 };
 /** Yields the entries of `buildRoomTimeline` one at a time, so that the caller can pause during a long timeline. */
 function* iterateRoomTimeline(facts, initial = initialLifecycle) {
-	const { sorted, replacedFindings } = setAsideReplacedFindings(facts.toSorted((a, b) => compareFacts(a.summary, b.summary)));
-	const deferredCreates = [];
-	const findingsBeforeCreate = [];
+	const sorted = placeFacts(facts.toSorted((a, b) => compareFacts(a.summary, b.summary)), initial);
 	let lifecycle = initial;
-	let { owner, endedAt } = initial;
-	let lostLife = initial.life > 0 && !initial.isOpen ? findUnreportedLife(sorted, 0, endedAt) : void 0;
-	const place = ({ fact, summary }, at, proof) => {
-		const next = proof ? {
+	let { owner } = initial;
+	let lostLife = initial.life > 0 && !initial.isOpen ? findUnreportedLife(sorted, 0, initial.endedAt) : void 0;
+	const createEntry = (index) => {
+		const { fact, summary, at = summary.occurredAt } = sorted[index];
+		const { life, isOpen } = lifecycle;
+		if (index === lostLife?.start) return {
 			fact,
 			summary,
 			at,
-			life: lifecycle.life + 1,
+			life: life + 1,
 			beginsLife: true,
 			afterDestroy: false,
-			provenBy: proof.summary.eventId
-		} : createNextTimelineEntry(lifecycle, fact, summary, at);
-		const isOpen = (next.beginsLife || lifecycle.isOpen) && summary.type !== "RoomDestroyed";
-		const previousOwner = next.beginsLife ? void 0 : owner;
-		owner = isOpen ? summary.to ?? previousOwner : void 0;
+			provenBy: lostLife.proof.summary.eventId
+		};
+		if (life > 0 && !isOpen && givesWayToCreate(sorted, index)) return {
+			fact,
+			summary,
+			at,
+			life,
+			beginsLife: false,
+			afterDestroy: true
+		};
+		return createNextTimelineEntry(lifecycle, fact, summary, at);
+	};
+	const advance = (entry) => {
+		const isOpen = (entry.beginsLife || lifecycle.isOpen) && entry.summary.type !== "RoomDestroyed";
+		const previousOwner = entry.beginsLife ? void 0 : owner;
+		owner = isOpen ? entry.summary.to ?? previousOwner : void 0;
 		lifecycle = {
-			life: next.life,
+			life: entry.life,
 			isOpen
 		};
-		return next;
-	};
-	const mustDefer = (index, create) => lifecycle.isOpen && isDestroyedWithinSecond(sorted, index, create.summary);
-	/** True for an OK finding that must move after the next create: no earlier life can contain it, and that create follows closely. */
-	const belongsToNextCreate = (index, { fact, summary }) => {
-		if (!isOkFinding(summary) || summary.exists === false) return false;
-		const { beginsLife, afterDestroy } = createNextTimelineEntry(lifecycle, fact, summary);
-		const isOfNewLife = beginsLife || afterDestroy && isTooLateForEndedLife(summary, endedAt);
-		return findingsBeforeCreate.length > 0 || isOfNewLife && isFollowedByCreate(sorted, index);
+		return entry;
 	};
 	for (let index = 0; index < sorted.length; index += 1) {
-		reorderTiedOwnerChanges(sorted, index, owner, lifecycle);
-		const next = sorted[index];
-		const { type, occurredAt } = next.summary;
-		if (isCreateEventWithoutMilliseconds(next.summary) && mustDefer(index, next)) {
-			deferredCreates.push(next);
-			continue;
-		}
-		if (belongsToNextCreate(index, next)) {
-			findingsBeforeCreate.push(next);
-			continue;
-		}
-		const at = isCreateEventWithoutMilliseconds(next.summary) ? maxTimestamp(occurredAt, initial.endedAt ?? "") : occurredAt;
-		const placed = place(next, at, index === lostLife?.start ? lostLife.proof : void 0);
-		yield placed;
-		for (const finding of type === "RoomCreated" ? findingsBeforeCreate.splice(0) : replacedFindings.get(next) ?? []) yield place(finding, at);
-		if (type !== "RoomDestroyed") continue;
-		while (deferredCreates[0] && !mustDefer(index, deferredCreates[0])) yield place(deferredCreates.shift(), occurredAt);
-		if (!lifecycle.isOpen && !placed.afterDestroy) {
-			endedAt = occurredAt;
-			lostLife = findUnreportedLife(sorted, index + 1, endedAt);
-		}
+		reorderTiedOwnerChanges(sorted, index, owner);
+		const { isContested, replacedFindings = [] } = sorted[index];
+		const entry = advance(createEntry(index));
+		yield isContested ? {
+			...entry,
+			isContested
+		} : entry;
+		for (const { fact, summary } of replacedFindings) yield advance(createNextTimelineEntry(lifecycle, fact, summary, entry.at));
+		if (entry.summary.type === "RoomDestroyed" && !entry.afterDestroy) lostLife = findUnreportedLife(sorted, index + 1, entry.at);
 	}
 }
 /**
@@ -2303,26 +2482,17 @@ var getEarliestChangeTime = ({ source, occurredAt, occurredAfter }, reportedAt) 
 	if (source !== "reconciliation" || occurredAfter === void 0 || occurredAfter > occurredAt) return reportedAt;
 	return maxTimestamp(reportedAt, occurredAfter);
 };
-var isDestroyedWithinSecond = (sorted, index, create) => {
-	const endOfSecond = new Date(Date.parse(create.occurredAt) + 1e3).toISOString();
-	for (let next = index + 1; sorted[next] && sorted[next].summary.occurredAt < endOfSecond; next += 1) {
-		const { summary } = sorted[next];
-		if (summary.type === "RoomDestroyed") return true;
-		if (summary.type === "RoomCreated" && !isCreateEventWithoutMilliseconds(summary)) return false;
-	}
-	return false;
-};
 /**
 * Reorders the simultaneous owner changes that start at `index` so that they form a chain. For example, "Anna to Ben" is placed before "Ben
 * to Carla". The array is modified in place.
 */
-var reorderTiedOwnerChanges = (sorted, index, owner, { life, isOpen }) => {
+var reorderTiedOwnerChanges = (sorted, index, owner) => {
 	const { type, occurredAt } = sorted[index].summary;
-	const isTied = (entry) => entry?.summary.type === type && entry.summary.occurredAt === occurredAt;
+	const isTied = (entry) => entry?.summary.type === type && entry.summary.occurredAt === occurredAt && (entry.at ?? occurredAt) === (sorted[index].at ?? occurredAt);
 	if (type !== "OwnerChanged" || !isTied(sorted[index + 1]) || isTied(sorted[index - 1])) return;
 	let end = index + 2;
 	while (isTied(sorted[end])) end += 1;
-	const finalOwners = findExpectedFinalOwners(sorted, end, isOpen || life === 0);
+	const finalOwners = findExpectedFinalOwners(sorted, end);
 	sorted.splice(index, end - index, ...orderAsChain(sorted.slice(index, end), owner, finalOwners));
 };
 /**
@@ -2332,9 +2502,8 @@ var reorderTiedOwnerChanges = (sorted, index, owner, { life, isOpen }) => {
 *
 * Events after the room's destruction are ignored, so that they cannot change its last owner.
 */
-var findExpectedFinalOwners = (sorted, start, isOpen) => {
-	const isDeferred = (index, { summary }) => isOpen && isCreateEventWithoutMilliseconds(summary) && isDestroyedWithinSecond(sorted, index, summary);
-	const nextIndex = sorted.findIndex((entry, index) => index >= start && (entry.summary.to !== void 0 || entry.summary.type === "RoomCreated" || entry.summary.type === "RoomDestroyed") && !isDeferred(index, entry));
+var findExpectedFinalOwners = (sorted, start) => {
+	const nextIndex = sorted.findIndex(({ summary }, index) => index >= start && (summary.to !== void 0 || summary.type === "RoomCreated" || summary.type === "RoomDestroyed"));
 	const next = sorted[nextIndex]?.summary;
 	if (!next || next.type === "RoomCreated") return [];
 	if (next.type !== "OwnerChanged") return next.to === void 0 ? [] : [next.to];
@@ -2362,7 +2531,7 @@ var getRoomIdOfStream = (stream) => {
 	return prefix === void 0 ? void 0 : stream.slice(prefix.length);
 };
 /** Returns the room's lifecycle state (its broadcast number and whether it was open) just before the first event in `RoomState.facts`. */
-var getInitialLifecycle = ({ snapshot, emptied }) => snapshot?.from ?? emptied ?? initialLifecycle;
+var getInitialLifecycle = ({ lifecycleBefore, emptied }) => lifecycleBefore ?? emptied ?? initialLifecycle;
 // libs/room/src/validation/validate-event.ts
 var toChecksByType = (rulesByType) => new Map(Object.entries(rulesByType).map(([type, rules]) => [type, listChecks(rules)]));
 var roomDataChecks = toChecksByType(roomEventRules);
@@ -2425,6 +2594,87 @@ var findDefect = (roomId, event, dataChecksByType) => {
 	const isRenamed = erasure !== void 0 && [roomId, String(roomIdInData)].some((id) => id.includes("erased:"));
 	return roomIdInData !== roomId && !isRenamed ? "data.roomId names another room" : void 0;
 };
+// libs/room/src/state/memory-use.ts
+var ordinaryValueBytes = 500;
+var bytesPerValue = 16;
+/** One character outside Latin-1 makes V8 store the whole string with two bytes for each character. */
+var estimateStringBytes = (text) => text.length * (/[\u0100-\uffff]/.test(text) ? 2 : 1);
+/** Estimates the size of a JSON value. */
+var estimateValueBytes = (value) => {
+	if (typeof value !== "object" || value === null) return bytesPerValue + (typeof value === "string" ? estimateStringBytes(value) : 0);
+	return Object.entries(value).reduce((sum, [key, item]) => sum + key.length + estimateValueBytes(item), bytesPerValue);
+};
+/** Returns the size of a fact's data, or undefined if it is ordinary. */
+var measureLargeData = (data) => {
+	const bytes = estimateValueBytes(data);
+	return bytes > ordinaryValueBytes ? bytes : void 0;
+};
+// libs/room/src/state/stored-facts.ts
+/**
+* Converts an event to its compact in-memory form, and corrects an implausible timestamp. Metadata that the domain does not read is
+* dropped, because it would use most of the memory (especially the callback body). All results have the same object shape, which speeds up
+* property access.
+*/
+var toInMemoryFact = ({ id, type, data, revision, metadata }) => {
+	const { source, actor, operationId, attribution, occurredAfter, window, roomCreatedAt, clockOffsetMs, erasure, callback } = metadata;
+	const { occurredAt, recordedAt, timeSource, claimedAt } = withPlausibleTime(metadata);
+	const { receivedAt, receivedFrom } = callback ?? {};
+	const isImported = receivedFrom === "import";
+	return {
+		id,
+		type,
+		data,
+		revision,
+		metadata: {
+			occurredAt,
+			recordedAt,
+			timeSource,
+			claimedAt,
+			occurredAfter,
+			window,
+			roomCreatedAt,
+			clockOffsetMs,
+			source,
+			actor,
+			operationId,
+			attribution,
+			erasure
+		},
+		knownByBytes: callback && callback.contentSha256 === void 0 || void 0,
+		backfilled: receivedAt !== void 0 || isImported ? {
+			receivedAt,
+			isImported
+		} : void 0,
+		largeDataBytes: measureLargeData(data)
+	};
+};
+/** Two instances of an earlier release could both store an event, under the same ID. Only the copy that was recorded first counts. */
+var keepFirstCopies = (events) => {
+	const firstCopies = /* @__PURE__ */ new Map();
+	for (const event of events) if (event.revision < (firstCopies.get(event.id)?.revision ?? 1e400)) firstCopies.set(event.id, event);
+	return firstCopies.size === events.length ? events : [...firstCopies.values()];
+};
+/**
+* Sorts events by the time they occurred and removes duplicates. Earlier releases deduplicated callbacks by their bytes, so a retry with
+* different formatting may be stored as a second event with its own ID. In that case, only the copy that was recorded first is kept.
+*/
+var sortAndDeduplicate = (facts) => {
+	const sorted = keepFirstCopies(facts).toSorted((a, b) => compareFacts(getFactSortKey(a), getFactSortKey(b)));
+	if (!sorted.some(({ knownByBytes }) => knownByBytes)) return sorted;
+	const laterCopies = [...Map.groupBy(sorted, getFactContentKey).values()].flatMap((copies) => copies.some(({ knownByBytes }) => knownByBytes) ? copies.toSorted((a, b) => a.revision - b.revision).slice(1) : []);
+	const duplicates = new Set(laterCopies);
+	return sorted.filter((fact) => !duplicates.has(fact));
+};
+/**
+* Returns a key that is the same for events with the same content. It is needed for older events whose IDs were derived from the
+* callback's raw bytes, because their duplicates can have different IDs.
+*/
+var getFactContentKey = ({ type, data, metadata }) => JSON.stringify([
+	type,
+	metadata.occurredAt,
+	data,
+	metadata.actor
+]);
 // libs/room/src/events/compare-values.ts
 /** Returns the fields of `requested` that have the same value in `reported`. */
 var getMatchingFields = (requested, reported) => getSharedFields(requested, reported).filter((field) => isSameValue(requested[field], reported[field]));
@@ -2461,11 +2711,14 @@ var isRequestOrOutcome = ({ type }) => requestAndOutcomeTypes.has(type);
 /** The rejection cause for a request that the vendor accepted but did not carry out. */
 var notAppliedRejectionCause = "accepted-but-not-done";
 /** True if the operation was rejected only because a read did not show its effect. Its callback can still prove the read misleading. */
-var wasRejectedByCheck = ({ status, cause }) => status === "rejected" && (cause === "accepted-but-not-done" || cause === "not-as-requested");
+var wasRejectedByCheck = ({ status, cause }) => status === "rejected" && isCauseOfCheck(cause);
+var isCauseOfCheck = (cause) => cause === "accepted-but-not-done" || cause === "not-as-requested";
 /** True for a transfer or an edit. */
 var setsValues = ({ kind }) => kind === "change-owner" || kind === "update-room";
 /** True if the operation is still pending, meaning that it has not been confirmed or rejected yet. */
 var isOperationOpen = ({ status }) => status !== "confirmed" && status !== "rejected";
+/** True if the vendor responded to the command with OK. */
+var hasOk = ({ vendor }) => vendor?.errorCode === 0;
 var isRequest = (event) => kindByRequestType.has(event.type);
 /** Returns the ID of the operation that an event belongs to, if any. */
 var getOperationId = (event) => "operationId" in event.data ? event.data.operationId : event.metadata.operationId;
@@ -2516,7 +2769,7 @@ var endReported = { kind: "end-reported" };
 var addEvidenceFromFact = (operation, fact) => {
 	if (fact.metadata.source === "reconciliation" && fact.type !== "RoomObserved") return operation;
 	const { occurredAt, timeSource } = withPlausibleTime(fact.metadata);
-	return occurredAt > getVendorRequestTime(operation) && timeSource !== "received" ? addFindings(operation, extractFindings(operation, fact), occurredAt) : operation;
+	return occurredAt > getVendorRequestTime(operation) && timeSource !== "received" ? addClues(operation, extractClues(operation, fact), occurredAt) : operation;
 };
 /**
 * Adds evidence to a pending operation when the vendor accepts a later command for the same room. For example, an accepted update proves
@@ -2524,45 +2777,45 @@ var addEvidenceFromFact = (operation, fact) => {
 * @param at When the vendor's acceptance was recorded, by the vendor's clock (RFC 3339).
 */
 var addEvidenceFromAcceptedCommand = (operation, laterKind, at) => {
-	if (operation.kind === "destroy-room") return addFindings(operation, laterKind === "create-room" ? [fieldMatched("destroyed")] : [], at);
-	return addFindings(operation, operation.kind === "create-room" && laterKind !== "create-room" ? [fieldMatched("created")] : [], at);
+	if (operation.kind === "destroy-room") return addClues(operation, laterKind === "create-room" ? [fieldMatched("destroyed")] : [], at);
+	return addClues(operation, operation.kind === "create-room" && laterKind !== "create-room" ? [fieldMatched("created")] : [], at);
 };
-var getFindingKey = ({ kind, field, value }) => JSON.stringify([
+var getClueKey = ({ kind, field, value }) => JSON.stringify([
 	kind,
 	field,
 	value
 ]);
-/** Returns the earliest time at which a finding was true, or undefined if the operation's evidence does not contain the finding. */
-var getFindingTime = ({ evidence }, finding) => evidence?.find((known) => getFindingKey(known) === getFindingKey(finding))?.at;
-var addFindings = (operation, findings, at) => {
-	const newFindings = findings.filter((finding) => {
-		const knownTime = getFindingTime(operation, finding);
+/** Returns the earliest time at which a clue was true, or undefined if the operation's evidence does not contain the clue. */
+var getClueTime = ({ evidence }, clue) => evidence?.find((known) => getClueKey(known) === getClueKey(clue))?.at;
+var addClues = (operation, clues, at) => {
+	const newClues = clues.filter((clue) => {
+		const knownTime = getClueTime(operation, clue);
 		return knownTime === void 0 || at < knownTime;
 	});
-	if (newFindings.length === 0) return operation;
-	const combined = [...operation.evidence ?? [], ...newFindings.map((finding) => ({
-		...finding,
+	if (newClues.length === 0) return operation;
+	const combined = [...operation.evidence ?? [], ...newClues.map((clue) => ({
+		...clue,
 		at
 	}))];
-	const findingsByKey = new Map(combined.map((finding) => [getFindingKey(finding), finding]));
+	const cluesByKey = new Map(combined.map((clue) => [getClueKey(clue), clue]));
 	return {
 		...operation,
-		evidence: [...findingsByKey.keys()].toSorted().map((key) => findingsByKey.get(key))
+		evidence: [...cluesByKey.keys()].toSorted().map((key) => cluesByKey.get(key))
 	};
 };
-var extractFindings = (operation, fact) => {
+var extractClues = (operation, fact) => {
 	const isGone = fact.type === "RoomDestroyed" || fact.type === "RoomObserved" && !fact.data.exists;
 	if (operation.kind === "destroy-room") return isGone || fact.type === "RoomCreated" ? [fieldMatched("destroyed")] : [];
 	if (fact.type === "RoomCreated" && !matchesCreate(operation, fact.data)) return [lifeEnded, endReported];
-	const findings = [
+	const clues = [
 		...isGone ? [lifeEnded] : [],
 		...fact.type === "RoomDestroyed" ? [endReported] : [],
-		...extractValueFindings(operation, fact)
+		...extractValueClues(operation, fact)
 	];
-	if (operation.kind !== "create-room") return findings;
+	if (operation.kind !== "create-room") return clues;
 	const provenFields = fact.type === "RoomObserved" && isGone ? [] : ["created"];
 	const updatedFields = fact.type === "RoomUpdated" ? getSharedFields(operation.parameters, fact.data.info) : [];
-	return [...findings, ...[...provenFields, ...updatedFields].map(fieldMatched)];
+	return [...clues, ...[...provenFields, ...updatedFields].map(fieldMatched)];
 };
 /** True if a room was created with the values that the operation requested. Otherwise, the new room is unrelated to the operation. */
 var matchesCreate = (operation, { owner, info }) => operation.kind === "create-room" && getMismatchedFields({
@@ -2573,16 +2826,16 @@ var matchesCreate = (operation, { owner, info }) => operation.kind === "create-r
 	owner,
 	info: info && withoutUnknownSeatMode(info)
 }).length === 0;
-/** Returns a finding for each requested value that the event confirms, and for each previous value that the event reports. */
-var extractValueFindings = (operation, fact) => {
+/** Returns a clue for each requested value that the event confirms, and for each previous value that the event reports. */
+var extractValueClues = (operation, fact) => {
 	const previousValues = getPreviousValues(fact);
-	const toFinding = (field) => isSameValue(previousValues[field], getRequestedValue(operation, field)) ? fieldMatched(field) : {
+	const toClue = (field) => isSameValue(previousValues[field], getRequestedValue(operation, field)) ? fieldMatched(field) : {
 		kind: "former-value",
 		field,
 		value: previousValues[field]
 	};
 	const fieldsWithPreviousValue = getRequestedFields(operation).filter((field) => previousValues[field] !== void 0);
-	return [...getFieldsConfirmedBy(operation, fact).map(fieldMatched), ...fieldsWithPreviousValue.map(toFinding)];
+	return [...getFieldsConfirmedBy(operation, fact).map(fieldMatched), ...fieldsWithPreviousValue.map(toClue)];
 };
 /** Returns the values that the room had just before its owner changed or it was destroyed, keyed by parameter name. */
 var getPreviousValues = (fact) => {
@@ -2602,7 +2855,7 @@ var getPreviousValues = (fact) => {
 * Returns the requested fields whose observed value differs from the requested value. A field is excluded if an event since the request has
 * shown that it did have the requested value.
 */
-var getContradictedFields = (operation, observed) => getMismatchedFields(operation, observed).filter((field) => !isDuringTargetLife(operation, getFindingTime(operation, fieldMatched(field))));
+var getContradictedFields = (operation, observed) => getMismatchedFields(operation, observed).filter((field) => !isDuringTargetLife(operation, getClueTime(operation, fieldMatched(field))));
 /**
 * Returns the requested fields whose observed value differs from the requested value. Fields that the vendor did not report are ignored. If
 * the room does not exist, the result is `['created']` for a create command, and all unconfirmed fields for an update.
@@ -2635,7 +2888,7 @@ var getMismatchedFields = (operation, { exists, owner, info }) => {
 var isFieldSuperseded = (operation, field, observed, laterCommands) => {
 	const { kind } = operation;
 	if (kind === "destroy-room" || hasUnexplainedPreviousValue(operation, field, laterCommands)) return false;
-	if (getFindingTime(operation, endReported) !== void 0) return kind !== "create-room" || isDuringTargetLife(operation, getFindingTime(operation, fieldMatched("created")));
+	if (getClueTime(operation, endReported) !== void 0) return kind !== "create-room" || isDuringTargetLife(operation, getClueTime(operation, fieldMatched("created")));
 	if (!observed.exists) return laterCommands.some((command) => command.kind === "destroy-room");
 	const observedValue = field === "owner" || field === "newOwner" ? observed.owner : observed.info?.[field];
 	return laterCommands.some((command) => isSameValue(getValueSetBy(command, field), observedValue));
@@ -2645,13 +2898,13 @@ var isFieldSuperseded = (operation, field, observed, laterCommands) => {
 * requested Ben as the owner, and a later command requested Carla. If the callback reports a change from Anna to Carla, then Ben never
 * became the owner.
 */
-var hasUnexplainedPreviousValue = (operation, field, laterCommands) => (operation.evidence ?? []).filter((finding) => finding.kind === "former-value" && finding.field === field && isDuringTargetLife(operation, finding.at)).some(({ value }) => !laterCommands.some((command) => isSameValue(getValueSetBy(command, field), value)));
+var hasUnexplainedPreviousValue = (operation, field, laterCommands) => (operation.evidence ?? []).filter((clue) => clue.kind === "former-value" && clue.field === field && isDuringTargetLife(operation, clue.at)).some(({ value }) => !laterCommands.some((command) => isSameValue(getValueSetBy(command, field), value)));
 /**
 * True if the room that the operation targeted had not yet ended at time `at`. Always false if `at` is undefined. For a destroy command, it
 * does not matter whether the room had ended.
 */
 var isDuringTargetLife = (operation, at) => {
-	const end = getFindingTime(operation, lifeEnded);
+	const end = getClueTime(operation, lifeEnded);
 	return at !== void 0 && (operation.kind === "destroy-room" || end === void 0 || at <= end);
 };
 var getRequestedValue = ({ parameters }, field) => parameters[field];
@@ -2682,7 +2935,7 @@ var getUnexplainedFields = (operation, observed, operations) => {
 	return getContradictedFields(operation, observed).filter((field) => !isFieldSuperseded(operation, field, observed, laterCommands));
 };
 /** Returns the commands that were requested after the operation and were not rejected. */
-var getLaterCommands = ({ operationId }, operations) => operations.slice(operations.findIndex((other) => other.operationId === operationId) + 1).filter(({ status }) => status !== "rejected");
+var getLaterCommands = ({ operationId }, operations) => operations.slice(operations.findLastIndex((other) => other.operationId === operationId) + 1).filter(({ status }) => status !== "rejected");
 // libs/room/src/attribution/confirm-operation.ts
 /** Confirms an operation with a fact that is linked to it. */
 /** The event type that confirms each kind of operation, even if the event does not report every requested field. */
@@ -2774,44 +3027,48 @@ var addCallback = (operation, callback) => {
 };
 // libs/room/src/attribution/fold-operations.ts
 /** Folds requests, their outcomes, and vendor-reported events into the state of a room's operations. */
-/** Applies one event to a room's operations. Events must be applied in recording order. */
-var evolveOperations = (operations, event) => {
-	if (isRequest(event)) return operations.some(({ requestEventId }) => requestEventId === event.id) ? operations : [...operations, createOperation(event)];
-	const operationId = getOperationId(event);
-	if (operationId === void 0 && !operations.some(isOperationOpen)) return operations;
-	return operations.map((operation) => {
-		if (operation.operationId === operationId) return dropEvidenceIfEnded(evolveOperation(operation, event, operations));
-		return isOperationOpen(operation) ? collectEvidence(operation, event, operations) : operation;
-	});
+/** Applies events, given in recording order, to a room's operations. Each event visits only its own operation and the open ones. */
+var foldIntoOperations = (initial, events) => {
+	if (events.every((event) => getOperationId(event) === void 0) && !initial.some(isOperationOpen)) return initial;
+	const operations = [...initial];
+	const indexById = new Map(operations.map(({ operationId }, index) => [operationId, index]));
+	const openIndexes = new Set(operations.flatMap((operation, index) => isOperationOpen(operation) ? index : []));
+	for (const event of events) {
+		const ownIndex = indexById.get(getOperationId(event));
+		if (isRequest(event)) {
+			if (ownIndex === void 0) {
+				indexById.set(event.data.operationId, operations.length);
+				openIndexes.add(operations.length);
+				operations.push(createOperation(event));
+			}
+			continue;
+		}
+		for (const index of openIndexes) if (index !== ownIndex) {
+			const laterOperation = ownIndex !== void 0 && ownIndex > index ? operations[ownIndex] : void 0;
+			operations[index] = collectEvidence(operations[index], event, laterOperation);
+		}
+		if (ownIndex !== void 0) {
+			operations[ownIndex] = dropEvidenceIfEnded(evolveOperation(operations[ownIndex], event, operations));
+			if (!isOperationOpen(operations[ownIndex])) openIndexes.delete(ownIndex);
+		}
+	}
+	return operations;
 };
-/**
-* Builds all operations from a stream's events, which must be in recording order. A room may have thousands of operations, so an operation
-* is built from its own events alone whenever other events cannot affect its result.
-*/
-var buildOperations = (events) => {
-	let fullyFolded;
-	const eventsByOperationId = Map.groupBy(events, getOperationId);
-	eventsByOperationId.delete(void 0);
-	return [...eventsByOperationId].flatMap(([id, ownEvents]) => {
-		const foldedAlone = ownEvents.reduce(evolveOperations, []);
-		if (!foldedAlone.some(isOperationOpen) && !ownEvents.some(({ type }) => type === "RoomObserved")) return foldedAlone;
-		fullyFolded ??= events.reduce(evolveOperations, []);
-		return fullyFolded.filter(({ operationId }) => operationId === id);
-	});
-};
+/** Builds all operations from a stream's events, which must be in recording order. */
+var buildOperations = (events) => foldIntoOperations([], events);
 /** Drops an operation's `evidence` once it is confirmed or rejected, because the evidence is no longer needed. */
 var dropEvidenceIfEnded = (operation) => {
 	if (isOperationOpen(operation) || !operation.evidence) return operation;
 	const { evidence: _, ...ended } = operation;
 	return ended;
 };
-/** Collects evidence from an event that does not belong to the operation, such as a callback or the acceptance of a later command. */
-var collectEvidence = (operation, event, operations) => {
+/**
+* Collects evidence from an event that does not belong to the operation, such as a callback or the acceptance of a later command.
+* @param laterOperation The operation that the event belongs to, if that was requested later.
+*/
+var collectEvidence = (operation, event, laterOperation) => {
 	if (isFact(event)) return addEvidenceFromFact(operation, event);
-	if (event.type !== "RequestAccepted" || event.data.vendor.errorCode !== 0) return operation;
-	const acceptedIndex = operations.findIndex(({ operationId }) => operationId === event.data.operationId);
-	if (acceptedIndex <= operations.indexOf(operation)) return operation;
-	return addEvidenceFromAcceptedCommand(operation, operations[acceptedIndex].kind, event.metadata.occurredAt);
+	return event.type === "RequestAccepted" && event.data.vendor.errorCode === 0 && laterOperation ? addEvidenceFromAcceptedCommand(operation, laterOperation.kind, event.metadata.occurredAt) : operation;
 };
 var readClockOffset = ({ occurredAt, recordedAt }) => occurredAt === recordedAt ? {} : { clockOffsetMs: Date.parse(occurredAt) - Date.parse(recordedAt) };
 var createOperation = ({ id, type, data, metadata, revision }) => ({
@@ -2895,87 +3152,45 @@ var evolveOperation = (previous, event, operations) => {
 		default: return operation;
 	}
 };
-// libs/room/src/state/memory-use.ts
-var ordinaryValueBytes = 500;
-var bytesPerValue = 16;
-/** One character outside Latin-1 makes V8 store the whole string with two bytes for each character. */
-var estimateStringBytes = (text) => text.length * (/[\u0100-\uffff]/.test(text) ? 2 : 1);
-/** Estimates the size of a JSON value. */
-var estimateValueBytes = (value) => {
-	if (typeof value !== "object" || value === null) return bytesPerValue + (typeof value === "string" ? estimateStringBytes(value) : 0);
-	return Object.entries(value).reduce((sum, [key, item]) => sum + key.length + estimateValueBytes(item), bytesPerValue);
-};
-/** Returns the size of a fact's data, or undefined if it is ordinary. */
-var measureLargeData = (data) => {
-	const bytes = estimateValueBytes(data);
-	return bytes > ordinaryValueBytes ? bytes : void 0;
-};
 // libs/room/src/state/fold.ts
-/** Two instances of an earlier release could both store an event, under the same ID. Only the copy that was recorded first counts. */
-var keepFirstCopies = (events) => {
-	const firstCopies = /* @__PURE__ */ new Map();
-	for (const event of events) if (event.revision < (firstCopies.get(event.id)?.revision ?? 1e400)) firstCopies.set(event.id, event);
-	return firstCopies.size === events.length ? events : [...firstCopies.values()];
-};
 var foldOperations = (facts, calls) => buildOperations([...calls, ...facts].toSorted((a, b) => a.revision - b.revision));
 /**
-* Converts an event to its compact in-memory form, and corrects an implausible timestamp. Metadata that the domain does not read is
-* dropped, because it would use most of the memory (especially the callback body). All results have the same object shape, which speeds up
-* property access.
+* @param owner The account that owned the room until the action, if it is known.
+* @param isCommandRejected A callback can be linked to a command before the vendor rejects that command. Someone else has then acted.
 */
-var toInMemoryFact = ({ id, type, data, revision, metadata }) => {
-	const { source, actor, operationId, attribution, occurredAfter, roomCreatedAt, clockOffsetMs, erasure, callback } = metadata;
-	const { occurredAt, recordedAt, timeSource, claimedAt } = withPlausibleTime(metadata);
-	const { receivedAt, receivedFrom } = callback ?? {};
-	const isImported = receivedFrom === "import";
-	return {
-		id,
-		type,
-		data,
-		revision,
-		metadata: {
-			occurredAt,
-			recordedAt,
-			timeSource,
-			claimedAt,
-			occurredAfter,
-			roomCreatedAt,
-			clockOffsetMs,
-			source,
-			actor,
-			operationId,
-			attribution,
-			erasure
-		},
-		knownByBytes: callback && callback.contentSha256 === void 0 || void 0,
-		backfilled: receivedAt !== void 0 || isImported ? {
-			receivedAt,
-			isImported
-		} : void 0,
-		largeDataBytes: measureLargeData(data)
-	};
+var getInitiator = ({ actor = unknownActor, source, operationId, cause }, owner, isCommandRejected = false) => {
+	const isReported = source === "callback";
+	if (operationId !== void 0 && !(isReported && isCommandRejected)) return "command";
+	if (!isReported) return "unknown";
+	if (cause === "DestroyBySystem" || actor.kind === "system" && actor.id !== unknownActor.id) return "system";
+	if (actor.kind === "system" || actor.kind === "account" && !owner) return "unknown";
+	return actor.id === owner ? "owner" : "other";
 };
 /**
-* Sorts events by the time they occurred and removes duplicates. Earlier releases deduplicated callbacks by their bytes, so a retry with
-* different formatting may be stored as a second event with its own ID. In that case, only the copy that was recorded first is kept.
+* Returns the initiator of an owner change or a destroy, and undefined for any other event.
+* @param lastOwner The owner before the fact. It counts only if the fact does not name that owner itself.
 */
-var sortAndDeduplicate = (facts) => {
-	const sorted = keepFirstCopies(facts).toSorted((a, b) => compareFacts(getFactSortKey(a), getFactSortKey(b)));
-	if (!sorted.some(({ knownByBytes }) => knownByBytes)) return sorted;
-	const laterCopies = [...Map.groupBy(sorted, getFactContentKey).values()].flatMap((copies) => copies.some(({ knownByBytes }) => knownByBytes) ? copies.toSorted((a, b) => a.revision - b.revision).slice(1) : []);
-	const duplicates = new Set(laterCopies);
-	return sorted.filter((fact) => !duplicates.has(fact));
+var getFactInitiator = (fact, lastOwner, isCommandRejected) => {
+	if (fact.type !== "OwnerChanged" && fact.type !== "RoomDestroyed") return;
+	const { actor, source, operationId } = fact.metadata;
+	return getInitiator({
+		actor,
+		source,
+		operationId,
+		cause: "cause" in fact.data ? fact.data.cause : void 0
+	}, getOwnerBefore(fact) ?? lastOwner, isCommandRejected);
 };
 /**
-* Returns a key that is the same for events with the same content. It is needed for older events whose IDs were derived from the
-* callback's raw bytes, because their duplicates can have different IDs.
+* True if a destroy names an owner who may be the host under another ID. The vendor's sample of that callback has an internal number of 18
+* digits in place of the account. An account can have such an ID too.
 */
-var getFactContentKey = ({ type, data, metadata }) => JSON.stringify([
-	type,
-	metadata.occurredAt,
-	data,
-	metadata.actor
-]);
+var mayNameInternalId = (fact) => {
+	const { to = "" } = getReportedOwners(fact);
+	return fact.type === "RoomDestroyed" && /^1441\d{14}$/.test(to) && to !== fact.metadata.actor?.id;
+};
+/** Returns the owner that an owner change has replaced, or that a destroy names as the last one. */
+var getOwnerBefore = (fact) => mayNameInternalId(fact) ? void 0 : getReportedOwners(fact)[fact.type === "OwnerChanged" ? "from" : "to"];
+var getRejectedIds = (operations) => new Set(operations.filter(({ status }) => status === "rejected").map(({ operationId }) => operationId));
 // libs/room/src/attribution/certainty.ts
 /** A command's callback can omit these fields, so a check completes them although nothing is lost. */
 var omittableFields = /* @__PURE__ */ new Set([
@@ -2988,6 +3203,8 @@ var omittableFields = /* @__PURE__ */ new Set([
 * @param changedFields The fields that the fact changed.
 */
 var getFactAttribution = ({ source, attribution }, changedFields) => attribution && source === "reconciliation" && changedFields.some((field) => !omittableFields.has(field)) ? "ambiguous" : attribution;
+/** True for an OK finding that reports a value without claiming a change, because nothing else has shown that value or the one before it. */
+var isUnprovenOk = (fact) => fact.type === "RoomObserved" && isOkFinding(fact);
 // libs/room/src/attribution/call-times.ts
 /**
 * True if a fact certainly happened before an operation was requested. The offset of the clocks is only an estimate, so a fact from the last few
@@ -3000,47 +3217,88 @@ var precedesRequest = ({ metadata, revision }, operation, operations) => {
 	if (metadata.occurredAt <= addMilliseconds(getVendorRequestTime(operation), -5e3)) return true;
 	const findIndex = (id) => operations.findIndex(({ operationId }) => operationId === id);
 	const causeIndex = findIndex(metadata.operationId);
-	return causeIndex >= 0 && causeIndex < findIndex(operation.operationId);
+	return causeIndex >= 0 && (metadata.source !== "callback" || metadata.attribution !== "ambiguous") && causeIndex < findIndex(operation.operationId);
+};
+// libs/room/src/attribution/commands-of-lives.ts
+/** Tells which life a command went to, if no callback does. */
+/** True if the life had begun when the operation was requested, or if that operation's OK has revealed the life. */
+var hadBegun = (span, operation, operations) => {
+	if (!span) return false;
+	const { fact, at } = span.placed[0];
+	return span.life === 1 && fact.type !== "RoomCreated" || precedesRequest(fact, operation, operations) || isOkFinding(fact.metadata) && wasShownDuringCall(fact, at, operation);
+};
+/** True if the operation was requested after the life at `index` had begun, and before the next one began. */
+var isDuringLife = (operation, spans, index, operations) => hadBegun(spans[index], operation, operations) && !hadBegun(spans[index + 1], operation, operations);
+var mayHaveEndedUnreported = ({ status, confirmation, hasCallback }) => (status === "accepted" || confirmation?.source === "reconciliation") && !hasCallback;
+/** A start that an OK has shown is dated at the response. Earlier releases dated it before the request. */
+var wasShownDuringCall = ({ metadata }, at, operation) => at <= (metadata.window && operation.answeredAt ? addMilliseconds(toVendorTime(operation, operation.answeredAt), 1) : getVendorRequestTime(operation));
+/** Returns the command that probably ended the life at `index`, whose destroy callback is missing. */
+var findUnreportedDestroy = (destroys, spans, index, operations) => {
+	const candidates = destroys.filter((destroy) => mayHaveEndedUnreported(destroy) && isDuringLife(destroy, spans, index, operations));
+	return candidates.findLast(hasOk) ?? candidates[0];
 };
 // libs/room/src/state/life-spans.ts
 /** Groups a room's timeline by broadcast, and finds what is known about the start and the end of each. */
 /** Groups sorted events by broadcast (from the room's creation to its destruction), and determines when each broadcast began and ended. */
 var groupByRoomLife = (placed) => {
 	const lives = [];
-	let lastAbsentAt = null;
+	let lastGroup = [];
 	for (const [life, facts] of Map.groupBy(placed, (placedFact) => placedFact.life)) {
 		const effective = facts.filter(({ summary, afterDestroy }) => !afterDestroy && summary.exists !== false);
 		if (effective.length === 0) continue;
 		const { summary, at } = effective[0];
 		const previous = lives.at(-1);
-		if (previous && !previous.end) lives[lives.length - 1] = {
-			...previous,
-			end: endBetween(previous.placed.at(-1).at, at)
-		};
-		const earliestStart = summary.type === "RoomCreated" ? at : lastAbsentAt;
+		if (previous) lives[lives.length - 1] = endBefore(previous, at, lastGroup);
 		lives.push({
 			life,
 			placed: effective,
-			earliestStart,
+			earliestStart: summary.type === "RoomCreated" ? at : lastGroup.findLast((fact) => isAbsence(fact.summary))?.at ?? null,
 			end: getLifeEnd(effective),
-			possibleBreaks: findPossibleBreaks(facts, effective)
+			possibleBreaks: findPossibleBreaks(facts, effective),
+			possibleReopening: findPossibleReopening(facts, effective)
 		});
-		lastAbsentAt = facts.findLast((fact) => fact.summary.type === "RoomDestroyed" || fact.summary.exists === false)?.at ?? null;
+		lastGroup = facts;
 	}
 	return lives;
 };
+/** Completes a broadcast with the start of the next one, by which it had ended at the latest. */
+var endBefore = (span, nextStart, facts) => {
+	const { end = { untilWithin: {
+		after: span.placed.at(-1).at,
+		by: nextStart
+	} }, possibleReopening } = span;
+	const last = possibleReopening && facts.findLast((fact) => needsOpenRoom(fact) || isAbsence(fact.summary));
+	const isStillPossible = last && !isAbsence(last.summary) && getElapsedMs(span.placed.at(-1).at, last.at) > 5e3;
+	return {
+		...span,
+		end,
+		possibleReopening: isStillPossible ? {
+			...possibleReopening,
+			by: nextStart
+		} : possibleReopening
+	};
+};
 var findPossibleBreaks = (facts, effective) => facts.length === effective.length ? [] : facts.flatMap(({ summary, at }) => {
-	const next = summary.exists === false && isOkFinding(summary) ? effective.find((entry) => entry.at > at) : void 0;
-	return next ? [{
-		after: at,
-		by: next.at,
+	const nextIndex = summary.exists === false && isOkFinding(summary) ? effective.findIndex((entry) => entry.at > at) : -1;
+	if (nextIndex < 0) return [];
+	return [{
+		after: summary.window !== void 0 && summary.occurredAfter !== void 0 ? effective[nextIndex - 1]?.at ?? at : at,
+		by: effective[nextIndex].at,
 		eventId: summary.eventId
-	}] : [];
+	}];
 });
-var endBetween = (after, by) => after < by ? { untilWithin: {
-	after,
-	by
-} } : { until: by };
+/** True for a callback that the vendor dated after the room's end. A callback without a time of its own may only be late. */
+var needsOpenRoom = ({ summary, afterDestroy }) => afterDestroy && summary.timeSource === "eventTime";
+/** It lasts until a report that the room is gone, or else until the last such callback. */
+var findPossibleReopening = (facts, effective) => {
+	const after = effective.at(-1).at;
+	const lastIndex = facts.findLastIndex((fact) => needsOpenRoom(fact) && fact.at > after);
+	if (lastIndex < 0) return;
+	return {
+		after,
+		by: (facts.slice(lastIndex).find(({ summary }) => isAbsence(summary)) ?? facts[lastIndex]).at
+	};
+};
 var getLifeEnd = (effective) => {
 	const { summary, at } = effective.at(-1);
 	if (summary.type !== "RoomDestroyed") return;
@@ -3063,6 +3321,8 @@ var buildFieldValuePeriods = ({ placed, earliestStart, end }, getValue) => {
 	const spans = [];
 	/** The last time at which the field's most recent value was confirmed. */
 	let lastKnownAt = earliestStart;
+	/** The latest findings that only repeated that value, with the time at which it was known before each. */
+	let repetitions = [];
 	for (const reportedBy of placed) {
 		const value = getValue(reportedBy);
 		if (value === void 0) continue;
@@ -3073,9 +3333,16 @@ var buildFieldValuePeriods = ({ placed, earliestStart, end }, getValue) => {
 		const isShownAgain = latest && !isOkFinding(summary) && isSameValue(isChange ? reportedFrom : value, latest.value);
 		if (latest?.restsOnOk && isShownAgain) Object.assign(latest, { restsOnOk: false });
 		if (latest && !isChange && isSameValue(value, latest.value)) {
+			repetitions = summary.window ? [...repetitions.filter(({ by }) => by >= at), {
+				by: summary.window.by,
+				knownBefore: lastKnownAt
+			}] : [];
 			lastKnownAt = at;
 			continue;
 		}
+		const overtaken = latest && isSameValue(value, latest.value) ? repetitions.find(({ by }) => by >= at) : void 0;
+		lastKnownAt = overtaken ? overtaken.knownBefore : lastKnownAt;
+		repetitions = [];
 		if (latest && reportedFrom !== void 0 && isSameValue(value, latest.value) && explainsCheck(reportedBy, reportedFrom, latest, spans.at(-2))) {
 			spans.pop();
 			lastKnownAt = latest.sinceWithin?.after ?? null;
@@ -3194,15 +3461,23 @@ var readOwnerTrail = (entries, asOf = {}, initial) => {
 var buildTrailItems = (lives, at) => lives.flatMap((life) => {
 	const spans = getOwnerPeriodsInLife(life);
 	const lateChanges = findLateChanges(life.placed.filter((placed) => matchesOccurredAtFilter(placed.at, { at })), new Set(spans.map(({ reportedBy }) => reportedBy)));
-	return spans.map((span) => toTrailItem(life.life, span, lateChanges.has(span.reportedBy)));
+	return spans.map((span, index) => toTrailItem(life.life, span, lateChanges.has(span.reportedBy), index > 0));
 });
 /** Returns the owner trail as of time `at`. Periods that began later are dropped, and a period that was ongoing at that time has no end. */
 var getOwnerTrailAsOf = (items, at) => at === void 0 ? items : items.filter((item) => hasBegun(item, at) !== "no").map((item) => reopenIfNotEnded(item, at));
-/** Returns the owner trail of a room's state. If the state is compacted, the trail is complete only from the end of its snapshot. */
-var getOwnerTrailItems = ({ facts, snapshot, emptied }, asOf = {}) => readOwnerTrail(facts.map(toOwnerTrailEntry), asOf, getInitialLifecycle({
-	snapshot,
-	emptied
-})).items;
+/** Returns the owner trail of a room's state. */
+var getOwnerTrailItems = (room, asOf = {}) => {
+	const rejectedIds = getRejectedIds(room.operations ?? []);
+	const { items } = readOwnerTrail(room.facts.map(toOwnerTrailEntry), asOf, getInitialLifecycle(room));
+	return items.map((item) => rejectedIds.has(item.operationId) ? withRejectedCommand(item) : item);
+};
+/** Returns an item whose command was rejected. Its callback has then reported someone else's change. */
+var withRejectedCommand = (item) => item.initiator && item.source === "callback" ? {
+	...item,
+	initiator: getInitiator(item, item.from, true),
+	operationId: void 0,
+	attribution: void 0
+} : item;
 /**
 * Finds the owner changes in one broadcast that were recorded after a newer change.
 * @param spanStarts The events that start an owner's period. They count as changes regardless of their type.
@@ -3218,7 +3493,7 @@ var findLateChanges = (placed, spanStarts) => {
 	}
 	return late;
 };
-var toTrailItem = (life, span, isLate) => {
+var toTrailItem = (life, span, isLate, isChange) => {
 	const { value: to, from, since, sinceWithin, until, untilWithin, link, reportedBy } = span;
 	const { timeSource, occurredAfter, claimedAt, source, imported, eventId, recordedAt, clockOffsetMs, revision } = reportedBy.fact;
 	const isInferred = link === "inferred";
@@ -3244,7 +3519,13 @@ var toTrailItem = (life, span, isLate) => {
 		clockOffsetMs,
 		revision,
 		link,
-		late: !isInferred && isLate
+		late: !isInferred && isLate,
+		...isChange && { initiator: getInitiator({
+			actor,
+			source,
+			operationId
+		}, from) },
+		...isChange && isUnprovenOk(reportedBy.summary) && { possible: true }
 	};
 };
 var findGaps = (items) => findUncertainOwnershipPeriods(items).flatMap(({ gap }) => gap ?? []);
@@ -3304,6 +3585,15 @@ var findUncertainOwnershipPeriods = (items) => items.flatMap((item, index) => {
 	});
 	return caveats;
 });
+// libs/room/src/history/owner-changes.ts
+var toOwnerChange = (item, previous) => ({
+	at: item.since ?? item.sinceWithin.by,
+	...item,
+	initiator: item.initiator ?? getInitiator(item, item.from),
+	...previous?.possible && item.from === null && { possible: true }
+});
+// libs/room/src/broadcasts/endings.ts
+/** Says who ended each broadcast. */
 /**
 * Returns the ending of each life, or undefined for one that is open.
 * @param factsByLife All entries of the timeline. A callback can follow the check that has ended its life.
@@ -3314,9 +3604,17 @@ var findEndings = (spans, factsByLife, operations) => {
 		if (!span.end) return;
 		const ends = factsByLife.get(span.life).filter(({ summary }) => summary.type === "RoomDestroyed");
 		const callback = ends.find(({ summary }) => summary.source === "callback")?.fact;
-		if (callback) return describeReportedEnd(callback, span, destroys);
-		const candidates = destroys.filter((destroy) => mayHaveEndedUnreported(destroy) && isDuringLife(destroy, spans, index, operations));
-		const command = candidates.findLast(({ vendor }) => vendor?.errorCode === 0) ?? candidates[0];
+		if (callback) {
+			const ending = describeReportedEnd(callback, span, destroys);
+			return {
+				ending: isImported(callback) ? {
+					...ending,
+					imported: true
+				} : ending,
+				fact: callback
+			};
+		}
+		const command = findUnreportedDestroy(destroys, spans, index, operations);
 		return {
 			ending: command ? toCommandEnding(command, unknownActor, "ambiguous") : {
 				kind: "unknown",
@@ -3332,7 +3630,7 @@ var findEndings = (spans, factsByLife, operations) => {
 */
 var endAtAcceptedDestroy = (span, operations) => {
 	const { fact, at } = span.placed.at(-1);
-	const destroy = operations.find((operation) => operation.kind === "destroy-room" && operation.vendor?.errorCode === 0 && mayHaveEndedUnreported(operation) && precedesRequest(fact, operation, operations));
+	const destroy = operations.find((operation) => operation.kind === "destroy-room" && hasOk(operation) && mayHaveEndedUnreported(operation) && precedesRequest(fact, operation, operations));
 	if (span.end || !destroy?.answeredAt) return span;
 	return {
 		...span,
@@ -3342,39 +3640,21 @@ var endAtAcceptedDestroy = (span, operations) => {
 		} }
 	};
 };
-/** True if the life had begun when the operation was requested, or if that operation's OK has revealed the life. */
-var hadBegun = (span, operation, operations) => {
-	if (!span) return false;
-	const { fact, at } = span.placed[0];
-	return span.life === 1 && fact.type !== "RoomCreated" || precedesRequest(fact, operation, operations) || isOkFinding(fact.metadata) && at <= getVendorRequestTime(operation);
-};
-/** True if the operation was requested after the life at `index` had begun, and before the next one began. */
-var isDuringLife = (operation, spans, index, operations) => hadBegun(spans[index], operation, operations) && !hadBegun(spans[index + 1], operation, operations);
-var mayHaveEndedUnreported = ({ status, confirmation, hasCallback }) => (status === "accepted" || confirmation?.source === "reconciliation") && !hasCallback;
-var describeReportedEnd = (callback, { placed }, destroys) => {
+var findLastOwner = ({ placed }) => placed.findLast(({ fact, summary }) => summary.to !== void 0 && !mayNameInternalId(fact))?.summary.to;
+var describeReportedEnd = (callback, span, destroys) => {
 	const { actor, operationId, attribution = "unique" } = callback.metadata;
 	const command = destroys.find((destroy) => destroy.operationId === operationId);
-	if (operationId !== void 0 && command?.status !== "rejected") return {
-		ending: command ? toCommandEnding(command, actor, attribution) : {
-			kind: "command",
-			actor,
-			operationId,
-			attribution
-		},
-		fact: callback
+	const kind = getFactInitiator(callback, findLastOwner(span), command?.status === "rejected");
+	if (kind !== "command") return {
+		kind,
+		actor
 	};
-	return {
-		ending: {
-			kind: classifyActor(callback, getReportedOwners(callback).to ?? placed.findLast(({ summary }) => summary.to !== void 0)?.summary.to),
-			actor
-		},
-		fact: callback
+	return command ? toCommandEnding(command, actor, attribution) : {
+		kind,
+		actor,
+		operationId,
+		attribution
 	};
-};
-var classifyActor = ({ data, metadata: { actor } }, owner) => {
-	if ("cause" in data && data.cause === "DestroyBySystem" || actor.kind === "system" && actor.id !== unknownActor.id) return "system";
-	if (actor.kind === "system" || actor.kind === "account" && owner === void 0) return "unknown";
-	return actor.id === owner ? "owner" : "other";
 };
 var toCommandEnding = ({ operationId, requestedBy, reason, reasonErased }, actor, attribution) => ({
 	kind: "command",
@@ -3385,20 +3665,58 @@ var toCommandEnding = ({ operationId, requestedBy, reason, reasonErased }, actor
 	...reasonErased && { reasonErased },
 	attribution
 });
+// libs/room/src/broadcasts/takedowns.ts
+/** Says which broadcasts someone ended in the host's place. */
+/** Returns the account or person that ended a broadcast. For a command, that is whom it was sent for. */
+var getEndingAuthor = ({ kind, actor, requestedBy }) => kind === "command" ? requestedBy?.onBehalfOf : actor?.id;
+/**
+* True if someone other than the previous owner gave the room to its last owner. A host who gets their own room back has not taken it over.
+*/
+var isTakenOver = (span, operations) => {
+	const [last, previous] = getOwnerPeriodsInLife(span).filter(({ reportedBy }) => !mayNameInternalId(reportedBy.fact)).toReversed();
+	if (!last || !previous || last.link === "inferred" || last.value === span.placed[0].summary.to) return false;
+	const { fact } = last.reportedBy;
+	const { operationId } = fact.metadata;
+	const command = operationId === void 0 ? void 0 : operations.findLast((operation) => operation.operationId === operationId);
+	const initiator = getFactInitiator(fact, previous.value, command?.status === "rejected");
+	return initiator === "command" ? command?.requestedBy.onBehalfOf !== (getOwnerBefore(fact) ?? previous.value) : initiator === "other";
+};
+/** Decides whether an ending is a takedown, and marks it if that is because of a takeover. */
+var judgeEnding = (ending, span, wasTakenOver) => {
+	const { kind } = ending;
+	const author = getEndingAuthor(ending);
+	const isForOwner = author !== void 0 && [findLastOwner(span), span.placed.at(-1).summary.to].includes(author);
+	const isOwnersWish = kind === "owner" || kind === "command" && isForOwner;
+	if (isOwnersWish && wasTakenOver) return {
+		ending: {
+			...ending,
+			afterTakeover: true
+		},
+		isTakedown: true
+	};
+	return {
+		ending,
+		isTakedown: !isOwnersWish && (kind === "command" || kind === "other")
+	};
+};
 // libs/room/src/time/coverage.ts
 var briefRestartMs = 6e4;
 /** Returns true for a clean restart of under a minute whose callbacks may have been held. Texts for people leave these out. */
 var isBriefRestart = ({ from, to, cleanStop }) => cleanStop === true && toMs(to) - toMs(from) < briefRestartMs;
 var toMs = (time) => typeof time === "string" ? Date.parse(time) : time ?? 1e400;
-// libs/audit/src/event-filter.ts
+/** Returns the types that a filter is limited to, or undefined if it is not. */
+var getTypeLimit = ({ types }) => types?.includes("*") ? void 0 : types;
 var hasExportFilter = (filter) => Object.values(filter).some((value) => value !== void 0);
 /** Returns true if `roomId` is the only filter. In that case, the export must contain the room's revisions without gaps. */
-var isRoomOnlyFilter = ({ roomId, ...others }) => roomId !== void 0 && !hasExportFilter(others);
+var isRoomOnlyFilter = ({ roomId, ...others }) => roomId !== void 0 && !hasExportFilter({
+	...others,
+	types: getTypeLimit(others)
+});
 /** Tests an event against the filter. An event without `occurredAt` never matches a filter that has a time range. */
 var matchesExportFilter = ({ roomId, account, from, to, types }, { stream, type, data, metadata }) => {
 	const toStreamName = types !== void 0 && isOnAirEventType(type) ? toOnAirStreamName : toRoomStreamName;
 	if (roomId !== void 0 && stream !== toStreamName(roomId)) return false;
-	if (types && !types.includes(type)) return false;
+	if (getTypeLimit({ types })?.includes(type) === false) return false;
 	const occurredAt = getField(metadata, "occurredAt");
 	if (from !== void 0 && !(typeof occurredAt === "string" && occurredAt >= from)) return false;
 	if (to !== void 0 && !(typeof occurredAt === "string" && occurredAt < to)) return false;
@@ -3764,6 +4082,7 @@ var filterFields = {
 	account: optionalString,
 	subject: optionalString,
 	owner: optionalString,
+	life: optional(isCount),
 	from: optionalString,
 	to: optionalString,
 	types: optionalStrings
@@ -3805,28 +4124,68 @@ var endFields = {
 	seal: optionalString
 };
 // libs/audit/src/export/verify/takedowns.ts
-/** @param calls The room's destroy requests, and their outcomes. */
-var findTakedowns = (roomId, facts, calls) => {
+/** @param owner The last owner, if the export names one. */
+var provesTakedown = (ending, owner) => {
+	if (ending.kind === "command" && ending.requestedBy === void 0 || ending.afterTakeover) return false;
+	return owner !== void 0 || getEndingAuthor(ending) === void 0;
+};
+/** @param operations The room's destroys and transfers. */
+var findTakedowns = (roomId, facts, operations) => {
 	const timeline = buildRoomTimeline(facts, summarizeFact);
-	const operations = calls.length > 0 ? foldOperations(facts, calls) : [];
 	const spans = groupByRoomLife(timeline).map((span) => endAtAcceptedDestroy(span, operations));
 	const endings = findEndings(spans, Map.groupBy(timeline, ({ life }) => life), operations);
-	return spans.flatMap(({ end, placed }, index) => {
-		const { ending, fact } = endings[index] ?? {};
-		if (!end || ending?.kind !== "command" && ending?.kind !== "other") return [];
+	return spans.flatMap((span, index) => {
+		const { end, placed } = span;
+		const { fact, ending: found } = endings[index] ?? {};
+		const { ending, isTakedown } = (found && judgeEnding(found, span, isTakenOver(span, operations))) ?? {};
+		if (!end || !ending || !isTakedown) return [];
 		const within = "untilWithin" in end ? end.untilWithin : void 0;
 		const owner = placed.map((entry) => getReportedOwners(entry.fact).to).findLast((account) => account !== void 0);
 		const at = "until" in end ? end.until : end.untilWithin.by;
 		return [{
-			...ending,
+			takedown: {
+				...ending,
+				roomId,
+				at,
+				within,
+				owner,
+				eventId: fact?.id
+			},
+			hasCreation: placed[0].fact.type === "RoomCreated",
+			isProven: provesTakedown(ending, findLastOwner(span))
+		}];
+	});
+};
+/**
+* Corrects the takedowns of the broadcasts that began before the export's period. The ledger's statement decides only what the events leave
+* open, so it cannot remove or reassign a takedown that they prove. The requester and the reason come from the events, if the export has them.
+*/
+var applyStatedEnds = (takedowns, statedEnds = []) => {
+	const candidatesByRoom = Map.groupBy(takedowns.filter(({ hasCreation }) => !hasCreation), ({ takedown }) => takedown.roomId);
+	const replaced = /* @__PURE__ */ new Set();
+	return [...statedEnds.flatMap(({ roomId, at, takedown: stated }) => {
+		const found = candidatesByRoom.get(roomId)?.find((candidate) => candidate.takedown.at <= at && !replaced.has(candidate));
+		replaced.add(found);
+		if (found?.isProven) return [stated ? {
+			...found.takedown,
+			owner: found.takedown.owner ?? stated.owner,
+			isStated: true
+		} : found.takedown];
+		if (!stated) return [];
+		const { kind, afterTakeover, owner, within } = stated;
+		return [{
+			...stated,
 			roomId,
 			at,
 			within,
+			eventId: void 0,
+			...found?.takedown,
+			kind,
+			afterTakeover,
 			owner,
-			eventId: fact?.id,
-			imported: fact !== void 0 && isImported(fact)
+			isStated: true
 		}];
-	});
+	}), ...takedowns.filter((found) => !replaced.has(found)).map(({ takedown }) => takedown)];
 };
 // libs/audit/src/export/verify/comparison/row-marks.ts
 var rowMarks = ["rewritten", "added"];
@@ -3897,21 +4256,20 @@ var createOwnerChangeCollector = (maxEvents = defaultMaxEvents) => {
 	const factsByRoom = /* @__PURE__ */ new Map();
 	const linesByFact = /* @__PURE__ */ new Map();
 	const requestsByOperation = /* @__PURE__ */ new Map();
-	const destroyCallsByRoom = /* @__PURE__ */ new Map();
-	const destroyIds = /* @__PURE__ */ new Set();
+	const callsByRoom = /* @__PURE__ */ new Map();
 	let eventCount = 0;
 	const createMarkerContext = (comparison, filter) => ({
 		comparison,
-		hasAllRequests: hasWholeTrails(filter) && filter.to === void 0 && filter.types === void 0,
+		hasAllRequests: hasWholeTrails(filter) && filter.to === void 0 && getTypeLimit(filter) === void 0,
 		getLine: (fact) => linesByFact.get(fact),
 		findRequestLine: (operationId) => requestsByOperation.get(operationId)?.line
 	});
 	return {
 		add: (content, line) => {
-			const isDestroyOutcome = isRequestOrOutcome(content) && destroyIds.has(getField(content.data, "operationId"));
-			const event = (ownerFactTypes.has(content.type) || requestTypes.includes(content.type) || isDestroyOutcome) && eventCount <= maxEvents ? parseRoomEvent(content) : void 0;
+			const isOutcome = isRequestOrOutcome(content) && requestsByOperation.has(getField(content.data, "operationId"));
+			const event = (ownerFactTypes.has(content.type) || requestTypes.includes(content.type) || isOutcome) && eventCount <= maxEvents ? parseRoomEvent(content) : void 0;
 			if (!event) return;
-			eventCount += 1;
+			eventCount += Number(!isOutcome || isRequest(event));
 			const roomId = parseRoomStreamName(content.stream);
 			if (isFact(event)) {
 				const data = {
@@ -3933,8 +4291,7 @@ var createOwnerChangeCollector = (maxEvents = defaultMaxEvents) => {
 					line
 				});
 			}
-			if (event.type === "RoomDestructionRequested") destroyIds.add(event.data.operationId);
-			if (event.type !== "OwnerChangeRequested") appendTo(destroyCallsByRoom, roomId, event);
+			appendTo(callsByRoom, roomId, event);
 		},
 		/** @param statement Its owners, and its changes that no callback reported, replace those that the events show. */
 		summarize: (filter, statement = {}, comparison) => {
@@ -3947,11 +4304,15 @@ var createOwnerChangeCollector = (maxEvents = defaultMaxEvents) => {
 					values: { limit: maxEvents }
 				}
 			};
-			const rooms = [...factsByRoom].map(([roomId, facts]) => ({
-				roomId,
-				facts: sortAndDeduplicate(facts)
-			}));
-			const found = rooms.flatMap(({ roomId, facts }) => findChanges(roomId, facts, filter));
+			const rooms = [...factsByRoom].map(([roomId, allFacts]) => {
+				const [facts, calls] = [sortAndDeduplicate(allFacts), callsByRoom.get(roomId)];
+				return {
+					roomId,
+					facts,
+					operations: calls ? foldOperations(facts, calls) : []
+				};
+			});
+			const found = rooms.flatMap((room) => findChanges(room, filter));
 			const changes = unreported ? [...unreported, ...found.filter(({ sinceWithin }) => !sinceWithin)] : found;
 			const trail = filter.roomId !== void 0 && hasConsecutiveFacts(filter) ? rooms.flatMap((room) => getOwnerTrailItems(room)) : [];
 			const owners = statedOwners ?? trail.map((item) => ({
@@ -3971,7 +4332,7 @@ var createOwnerChangeCollector = (maxEvents = defaultMaxEvents) => {
 			})).filter(({ marks }) => marks.length > 0);
 			const { uncomparedRooms, backdatedRooms, backdatedFacts } = comparison?.summary ?? {};
 			const changedRooms = rooms.filter(({ roomId }) => uncomparedRooms?.has(roomId) || !backdatedFacts?.length && backdatedRooms?.has(roomId));
-			const takedowns = rooms.flatMap(({ roomId, facts }) => findTakedowns(roomId, facts, destroyCallsByRoom.get(roomId) ?? [])).toSorted((a, b) => compareStrings(a.at, b.at)).map((takedown) => ({
+			const takedowns = applyStatedEnds(rooms.flatMap(({ roomId, facts, operations }) => findTakedowns(roomId, facts, operations)), filter.from === void 0 ? [] : statement.earlierBroadcasts).filter((takedown) => filter.owner === void 0 || getEndingAuthor(takedown) !== filter.owner).toSorted((a, b) => compareStrings(a.at, b.at)).map((takedown) => ({
 				...takedown,
 				marks: markers.get(takedown.roomId)?.markTakedown(takedown)
 			}));
@@ -3979,6 +4340,11 @@ var createOwnerChangeCollector = (maxEvents = defaultMaxEvents) => {
 				takedowns: filter.types?.includes("RoomDestroyed") === false ? void 0 : takedowns,
 				markedOwners: filter.roomId === void 0 && hasConsecutiveFacts(filter) ? changedRooms.flatMap(listMarkedOwners) : [],
 				changes: changes.toSorted((a, b) => compareStrings(a.at, b.at)).map((change) => ({
+					initiator: getInitiator({
+						...change,
+						actor: unknownActor,
+						source: "reconciliation"
+					}, void 0),
 					...change,
 					request: requestsByOperation.get(change.operationId)?.data,
 					marks: markers.get(change.roomId)?.markChange(change, change.previousEventId)
@@ -3987,6 +4353,7 @@ var createOwnerChangeCollector = (maxEvents = defaultMaxEvents) => {
 					...ownership,
 					marks: markers.get(filter.roomId)?.markOwnership(ownership)
 				})),
+				isEmpty: rooms.length === 0,
 				trailPeriod: isWholeRoom ? getTrailPeriod(rooms[0]?.facts ?? []) : void 0,
 				limitation: unreported || hasWholeTrails(filter) ? void 0 : { code: "some-owner-changes" }
 			};
@@ -4005,18 +4372,20 @@ var getTrailPeriod = (facts) => {
 	};
 };
 /** Returns the owner trails that a room's facts prove. If the filter skips facts, each fact stands alone. */
-var buildTrails = (facts, filter) => (hasConsecutiveFacts(filter) ? [facts] : facts.map((fact) => [fact])).map((run) => getOwnerTrailItems({ facts: run }));
-var findChanges = (roomId, facts, filter) => {
+var buildTrails = ({ facts, operations }, filter) => (hasConsecutiveFacts(filter) ? [facts] : facts.map((fact) => [fact])).map((run) => getOwnerTrailItems({
+	facts: run,
+	operations
+}));
+var findChanges = (room, filter) => {
+	const { roomId, facts } = room;
 	const changeIds = new Set(facts.filter(({ type }) => type === "OwnerChanged").map(({ id }) => id));
-	return buildTrails(facts, filter).flatMap((trail) => trail.flatMap((item, index) => {
+	return buildTrails(room, filter).flatMap((trail) => trail.flatMap((item, index) => {
 		const previous = trail[index - 1]?.life === item.life ? trail[index - 1] : void 0;
 		const isLeadingChange = index === 0 && !hasWholeTrails(filter) && item.link === "first" && changeIds.has(item.eventId);
 		const lastKnownOwner = item.from === null ? previous?.to : void 0;
-		const at = item.since ?? item.sinceWithin.by;
 		return previous || isLeadingChange ? {
-			...item,
+			...toOwnerChange(item, previous),
 			roomId,
-			at,
 			lastKnownOwner,
 			previousEventId: previous?.eventId
 		} : [];
@@ -4967,11 +5336,11 @@ var findMisplaced = (sortKeys, changes) => {
 // libs/audit/src/export/verify/comparison/known-fields.ts
 var toSet = (names) => new Set(names.split(/\s+/));
 var metadataFields = toSet(`schema occurredAt recordedAt source timeSource occurredAfter claimedAt roomCreatedAt ignored salt erasure
-  clockOffsetMs mayLackPresence actor sdkAppId operationId attribution life callback remains $correlationId $causationId`);
+  window clockOffsetMs mayLackPresence actor sdkAppId operationId attribution life callback remains $correlationId $causationId`);
 var callbackFields = toSet(`command clientIp optPlatform receivedFrom importedBy receivedAt bodySha256 contentSha256 body roomId
   eventTime request`);
 /** The data of the ledger's own records, such as access log entries, stored callbacks, erasures, holds, and restores. */
-var recordFields = toSet(`requestedBy reason method route path query requestId status cut automatic command why response eventId
+var recordFields = toSet(`requestedBy reason method route path query requestId status cut automatic command why whyCode response eventId
   erasureId rooms events holdId roomId account scope number checkpoint lostRoots intactSize logSize logRoot missingEvents omittedRanges
   skippedRevisions`);
 var hasRule = (rules, [key, ...rest]) => {
@@ -5723,11 +6092,13 @@ var findEvidenceFiles = async (selected) => {
 		const file = files.find(({ name }) => name === directory + fileName);
 		return file && readTextFile(file);
 	};
+	const key = await readText(evidenceFileNames.key);
 	return {
 		exportFile,
-		key: await readText(evidenceFileNames.key),
+		key,
 		rotations: await readText(evidenceFileNames.rotations),
-		checkpoint: await readText(evidenceFileNames.earlierCheckpoint)
+		checkpoint: await readText(evidenceFileNames.earlierCheckpoint),
+		ownCheckpoint: exportFile.name === directory + evidenceFileNames.export && key ? await readText(evidenceFileNames.checkpoint) : void 0
 	};
 };
 /** Rejects several exports, because the verdict on one of them would seem to cover the others. */
@@ -5998,14 +6369,15 @@ var buildOwnerTable = (changes, wording) => ({
 	rows: changes.map((change) => buildRow(change, wording))
 });
 var buildRow = (change, wording) => {
-	const { at, sinceWithin, roomId, from, lastKnownOwner, to, request, imported } = change;
+	const { at, sinceWithin, roomId, from, lastKnownOwner, to, request, imported, possible, initiator } = change;
 	const { say, formatTime, formatBounds } = wording;
 	const remarks = [
 		...describeMarks(change, wording),
-		sinceWithin && say("unreported"),
+		sinceWithin && say(possible ? "possible-change" : "unreported"),
 		imported && say("imported"),
 		request?.reason && say("reason", { reason: request.reason }),
-		request?.reason === null && say("reason-erased")
+		request?.reason === null && say("reason-erased"),
+		initiator === "other" && say("outside-action")
 	];
 	return [
 		sinceWithin ? formatBounds(sinceWithin) : formatTime(at),
@@ -6031,14 +6403,16 @@ var buildTakedownTable = (takedowns, wording) => ({
 	rows: takedowns.map((takedown) => buildTakedownRow(takedown, wording))
 });
 var buildTakedownRow = (takedown, wording) => {
-	const { at, within, roomId, owner, imported, reason, reasonErased } = takedown;
+	const { at, within, roomId, owner, imported, reason, reasonErased, kind, afterTakeover, isStated } = takedown;
 	const { say, formatTime, formatBounds } = wording;
 	const remarks = [
 		...describeMarks(takedown, wording),
 		within && say("unreported-end"),
 		imported && say("imported"),
 		reason && say("reason", { reason }),
-		reasonErased && say("reason-erased")
+		reasonErased && say("reason-erased"),
+		say(afterTakeover ? "ended-after-takeover" : kind === "command" ? "ended-by-command" : "ended-by-other"),
+		isStated && say("stated-takedown")
 	];
 	return [
 		within ? formatBounds(within) : formatTime(at),
@@ -6077,12 +6451,36 @@ var csvColumns = {
 	imported: ({ imported }) => imported ?? false,
 	eventId: ({ eventId }) => eventId,
 	requestedByName: ({ request }) => request?.requestedBy.name,
-	remarks: ({ marks }) => marks?.map((mark) => englishMessages[`mark-${mark}`]).join("; ")
+	remarks: ({ marks }) => marks?.map((mark) => englishMessages[`mark-${mark}`]).join("; "),
+	initiator: ({ initiator }) => initiator,
+	possible: ({ possible }) => possible ?? false
 };
 /** Formats owner changes for a spreadsheet. Times are in UTC. */
 var formatOwnerChangesCsv = (changes) => {
 	const rows = changes.map((change) => Object.values(csvColumns).map((readCell) => readCell(change)));
 	return `\uFEFF${[Object.keys(csvColumns), ...rows].map(formatCsvRow).join("")}`;
+};
+// libs/audit/src/export/verify/report/broadcast.ts
+/** Says how long a broadcast lasted, who got its totals, and who was on air. */
+var describeBroadcast = (figures, { say }) => {
+	const { secondsAtLeast, statistics, creditedOwner, onAir, mayBeIncomplete } = figures;
+	const unknown = say("unknown");
+	const totals = statistics && {
+		coins: statistics.totalGiftCoins ?? unknown,
+		gifts: statistics.totalGiftsSent ?? unknown,
+		viewers: statistics.totalViewers ?? unknown,
+		likes: statistics.totalLikesReceived ?? unknown,
+		owner: creditedOwner ?? unknown
+	};
+	return [
+		say("broadcast-seconds", { seconds: Math.round(secondsAtLeast) }),
+		totals ? say("broadcast-totals", totals) : say("broadcast-without-totals"),
+		...onAir?.map(({ account, seconds }) => say("broadcast-on-air", {
+			account,
+			seconds: Math.round(seconds)
+		})) ?? [say("broadcast-without-seats")],
+		...mayBeIncomplete ? [say("broadcast-incomplete")] : []
+	];
 };
 // libs/audit/src/export/verify/report/relevance.ts
 var overlapsPeriod = (gap, { from, to }) => (!from || gap.to === null || gap.to > from) && (!to || gap.from <= to);
@@ -6214,7 +6612,7 @@ var describeOwnership = (ownership, gaps, { say, formatTime, formatBounds }) => 
 	const { account: owner, since, sinceWithin, until, untilWithin } = ownership;
 	const start = since === null ? say("some-time", { when: formatBounds(sinceWithin) }) : formatTime(since);
 	const end = untilWithin ? say("some-time", { when: formatBounds(untilWithin) }) : until && formatTime(until);
-	const sentence = end === null ? say("owner-since", {
+	const statement = end === null ? say("owner-since", {
 		owner,
 		start
 	}) : say("owner-period", {
@@ -6222,6 +6620,7 @@ var describeOwnership = (ownership, gaps, { say, formatTime, formatBounds }) => 
 		start,
 		end
 	});
+	const sentence = ownership.possible ? say("owner-possible", { sentence: statement }) : statement;
 	const period = {
 		from: since ?? sinceWithin.after,
 		to: getLatestEnd(ownership)
@@ -6273,6 +6672,7 @@ var messageCatalogs = {
 		"other-ledger": "{what}属于账本 {origin}；提供的公钥属于 {given}。",
 		"signature-altered": "{what}被改动：签名不符。",
 		"other-key": "{what}不是由提供的密钥（{keys}）签名的。",
+		"enclosed-altered": "{file} 已被改动，或来自另一次下载。导出文件本身完好。下次审计要依赖该文件，请重新获取证据包。",
 		"older-of-another": "旧检查点属于另一个账本：{origin}。",
 		"events-lost": "旧检查点有 {older} 个事件，而此导出生成时只有 {size} 个：账本丢失了事件。",
 		"events-rewritten": "前 {older} 个事件与旧检查点不符。",
@@ -6363,6 +6763,17 @@ var messageCatalogs = {
 		"title-scope": "此文件的范围",
 		"all-rooms": "房间：全部",
 		"one-room": "房间：{roomId}",
+		"one-broadcast": "仅限此房间的第 {life} 场直播",
+		"owner-without-broadcasts": "此账号没有匹配的直播场次。请检查拼写，须完全一致。",
+		"some-types": "仅限以下类型的事件：{types}。文件不包含其他内容，例如新标题、结束或上麦记录。",
+		"title-broadcast": "统计与在麦时长",
+		"broadcast-seconds": "房间至少开启了 {seconds} 秒。",
+		"broadcast-totals": "金币：{coins}。礼物：{gifts}。观众：{viewers}。点赞：{likes}。均计入担任房主时间最长的 {owner}。",
+		"broadcast-without-totals": "服务商没有上报统计数据。",
+		"broadcast-on-air": "{account} 至少在麦 {seconds} 秒。",
+		"broadcast-without-seats": "没有麦位记录，因此在麦时长未知。",
+		"broadcast-incomplete": "直播仍在进行或有上报缺失，因此这些数字可能偏低。",
+		"stated-broadcast": "本节来自账本的签名声明。文件中包含其依据的事件。",
 		"one-owner": "仅限此账号担任过房主的直播场次：{owner}",
 		"one-account": "仅限与此账号有关的事件：{account}",
 		period: "时段：自 {from} 至 {to}（{zone}）",
@@ -6406,6 +6817,7 @@ var messageCatalogs = {
 		"owner-of-room": "房间 {roomId}：{sentence}",
 		"owner-period": "{owner}：自 {start} 至 {end}。",
 		"owner-since": "{owner}：自 {start} 起，此文件中没有更晚的变更。",
+		"owner-possible": "仅为可能，因为服务商接受了转让但很可能没有执行：{sentence}",
 		"owner-in-gap": "{sentence}其间可能漏收回调，因此可能还有其他房主。",
 		"no-owner": "在所请求的时段内，账本没有任何房主的记录。",
 		"stated-owners": "本节来自账本的签名声明。如需核实，请索取该房间不限时段的全部事件。",
@@ -6417,6 +6829,13 @@ var messageCatalogs = {
 		"column-to": "新房主",
 		"column-by": "操作者",
 		"title-takedowns": "关停：{count} 次",
+		"stated-takedown": "此直播在该时段之前开始，因此其房主和此判定来自账本的签名声明。",
+		"title-takedown-counts": "由谁结束",
+		"takedown-counts": "这些直播由他人代替主播结束。由命令结束：{commands} 次；由其他账号结束：{others} 次；由接管后的房主结束：{takeovers} 次。业务后台也会替主播结束直播，接管也可能是双方同意的交接。",
+		"ended-by-command": "由命令结束。",
+		"ended-by-other": "由其他账号结束。",
+		"ended-after-takeover": "由接管后的房主结束。",
+		"outside-action": "此变更既非原房主所为，也非命令所致。",
 		"column-owner": "最后的房主",
 		"column-ended-by": "结束者",
 		"unreported-end": "没有回调上报此次结束。",
@@ -6429,9 +6848,10 @@ var messageCatalogs = {
 		reason: "原因：“{reason}”",
 		"reason-erased": "原因已被抹除。",
 		unreported: "没有回调上报此变更。",
+		"possible-change": "此变更可能并未发生：服务商接受了一次转让，但很可能没有执行。",
 		imported: "从文件导入。",
 		"one-wrong": "未通过验证：发现 1 个问题。",
-		"lacks-proof": "未通过验证：此次下载缺少比较所需的证明。",
+		"lacks-proof": "未通过验证（尚未比较）：此文件本身完好，但此次下载缺少比较所需的证明。这并不表示存在伪造。",
 		"not-verified": "未通过验证：发现 {count} 个问题。",
 		more: "……另有 {count} 个。",
 		"invalid-key": "无法使用该公钥。需要 PEM 或校验串（名称+编号+密钥）。",
@@ -6498,10 +6918,10 @@ var buildReport = (verdict, language, maxRows = 1e400) => {
 			verdict.earlier?.filterNote && format(verdict.earlier.filterNote),
 			...forgeries.length > 0 ? [advice, say("names-erased-people")] : []
 		].filter((line) => typeof line === "string");
-		const onlyProblem = findings[0]?.sentence.code === "not-compared" ? "lacks-proof" : "one-wrong";
+		const lacksOnlyProof = count === 1 && findings[0].kind === "not-compared";
 		return {
-			outcome: "rejected",
-			headline: say(count === 1 ? onlyProblem : "not-verified", { count }),
+			outcome: lacksOnlyProof ? "not-compared" : "rejected",
+			headline: say(count === 1 ? lacksOnlyProof ? "lacks-proof" : "one-wrong" : "not-verified", { count }),
 			sections: [{
 				kind: "problems",
 				items: findings.map(({ sentence }) => format(sentence)),
@@ -6521,6 +6941,7 @@ var buildReport = (verdict, language, maxRows = 1e400) => {
 		sections: [
 			...buildComparisonSections(verdict, wording, maxRows),
 			...buildOwnersSection(verdict, wording, maxRows),
+			...buildBroadcastSection(verdict, wording),
 			{
 				kind: "scope",
 				title: say("title-scope"),
@@ -6554,8 +6975,15 @@ var buildComparisonSections = (verdict, wording, maxRows) => {
 		...describeBackdatedFacts(backdatedFacts, wording, maxRows)
 	}] : [summary];
 };
-var describeScope = ({ filter, statement, comparison }, { say, formatTime, zone }) => {
-	const { roomId, owner, from, to, account = filter.subject } = filter;
+var buildBroadcastSection = ({ statement: { broadcast } }, wording) => broadcast ? [{
+	kind: "broadcast",
+	title: wording.say("title-broadcast"),
+	items: describeBroadcast(broadcast, wording),
+	paragraphs: [wording.say("stated-broadcast")]
+}] : [];
+var describeScope = ({ filter, statement, comparison, ownerChanges }, { say, formatTime, zone }) => {
+	const types = getTypeLimit(filter);
+	const { roomId, owner, life, from, to, account = filter.subject } = filter;
 	const period = {
 		from: from ? formatTime(from) : say("first-record"),
 		to: to ? formatTime(to) : say("export-time"),
@@ -6565,6 +6993,9 @@ var describeScope = ({ filter, statement, comparison }, { say, formatTime, zone 
 		roomId === void 0 ? say("all-rooms") : say("one-room", { roomId }),
 		account && say("one-account", { account }),
 		owner && say("one-owner", { owner }),
+		owner && ownerChanges?.isEmpty ? say("owner-without-broadcasts") : void 0,
+		life === void 0 ? void 0 : say("one-broadcast", { life }),
+		types && (types.includes("RoomCreated") && types.includes("SeatsChanged") ? void 0 : say("some-types", { types: types.join(", ") })),
 		say("period", period),
 		statement.createdAt && say("created", { time: formatTime(statement.createdAt) }),
 		comparison ? void 0 : say("no-comparison")
@@ -6623,12 +7054,25 @@ var buildChangesSection = ({ ownerChanges }, wording, maxRows) => {
 var buildTakedownsSection = ({ ownerChanges, filter }, wording, maxRows) => {
 	const takedowns = ownerChanges?.takedowns;
 	if (!takedowns || takedowns.length === 0 && filter.owner === void 0) return [];
-	return [{
+	const title = wording.say("title-takedowns", { count: takedowns.length });
+	const table = takedowns.length > 0 ? buildTakedownTable(takedowns.slice(0, maxRows), wording) : void 0;
+	const count = (name) => takedowns.filter(({ kind, afterTakeover }) => (afterTakeover ? "takeover" : kind) === name).length;
+	const counts = wording.say("takedown-counts", {
+		commands: count("command"),
+		others: count("other"),
+		takeovers: count("takeover")
+	});
+	const list = {
 		kind: "takedowns",
-		title: wording.say("title-takedowns", { count: takedowns.length }),
-		table: takedowns.length > 0 ? buildTakedownTable(takedowns.slice(0, maxRows), wording) : void 0,
+		title,
+		table,
 		paragraphs: describeOmitted(takedowns, maxRows, wording)
-	}];
+	};
+	return table ? [list, {
+		kind: "takedown-counts",
+		title: wording.say("title-takedown-counts"),
+		paragraphs: [counts]
+	}] : [list];
 };
 var listDetails = (verdict, wording) => {
 	const { checkpoint, filtered, filter, notes, statement } = verdict;
@@ -6643,6 +7087,58 @@ var listDetails = (verdict, wording) => {
 		...[...relevant.filter(isBriefRestart), ...unrelated].map((gap) => describeGap(gap, wording)),
 		...listUnrelatedRestores(verdict).map(format)
 	].filter((line) => typeof line === "string");
+};
+// libs/audit/src/export/verify/enclosed-files.ts
+/** Rejects a verified export if its checkpoint, its key rotations, or its key was altered. */
+var checkEnclosedFiles = (verdict, files, trust) => {
+	const { ok, checkpoint } = verdict;
+	if (!ok || !checkpoint) return verdict;
+	const { ownCheckpoint, rotations, key } = files;
+	const statements = parseRotations(rotations ?? "")?.statements ?? [];
+	const leadsToTrustedKey = (firstKey) => {
+		const result = createTrustedKeyLookup(firstKey, statements);
+		return result.ok && result.trust(checkpoint.origin).some(({ vkey }) => trust(checkpoint.origin).some((other) => other.vkey === vkey));
+	};
+	const alteredFiles = [
+		ownCheckpoint !== void 0 && !isCheckpointOf(ownCheckpoint, checkpoint, trust) && evidenceFileNames.checkpoint,
+		rotations !== void 0 && !isChainOfKeys(rotations, checkpoint.origin, leadsToTrustedKey) && evidenceFileNames.rotations,
+		key !== void 0 && !leadsToTrustedKey(key) && evidenceFileNames.key
+	].filter((file) => file !== false);
+	if (alteredFiles.length === 0) return verdict;
+	const findings = createFindingCollector();
+	for (const file of alteredFiles) findings.add("enclosed", {
+		code: "enclosed-altered",
+		values: { file }
+	});
+	const withoutResults = {
+		statement: parseStatement([]),
+		fingerprint: void 0,
+		ownerChanges: void 0,
+		comparison: void 0
+	};
+	return {
+		...verdict,
+		...withoutResults,
+		ok: false,
+		findings: findings.list(),
+		count: findings.count()
+	};
+};
+var isCheckpointOf = (note, { origin, size, root }, trust) => {
+	const { checkpoint, flaw } = verifyTrustedCheckpoint(normalizeNote(note), trust, { code: "older-checkpoint" });
+	return !flaw && checkpoint?.origin === origin && checkpoint.size === size && areBytesEqual(checkpoint.root, root);
+};
+/** True if the first key leads to a trusted one, and the statement of each later key introduces that key. */
+var isChainOfKeys = (rotations, origin, leadsToTrustedKey) => {
+	const parsed = tryParseJson(rotations);
+	const items = isObject(parsed) ? parsed["items"] : void 0;
+	if (!Array.isArray(items) || items.length === 0 || !items.every(isObject)) return false;
+	return items.every(({ vkey, statement, ...otherFields }, index) => {
+		if (typeof vkey !== "string" || !parseNoteVerifier(vkey).ok) return false;
+		if (index === 0) return (statement === null || statement === void 0 && Object.keys(otherFields).length === 0) && leadsToTrustedKey(vkey);
+		const previous = createTrustedKeyLookup(String(items[index - 1]["vkey"]), [String(statement)]);
+		return previous.ok && previous.trust(origin).some((key) => key.vkey === vkey);
+	});
 };
 // libs/audit/src/export/verify/polyfills.ts
 /** Adds the built-in functions that Node 20 and Firefox ESR 115 lack. */
@@ -6696,7 +7192,7 @@ var verifyEvidence = async (files, options, onChunk) => {
 		allowUnsealed
 	});
 	if (!verdict.isExport) throw new CannotVerifyError("not-an-export", { file: files.exportFile.name });
-	return verdict;
+	return checkEnclosedFiles(verdict, files, trust);
 };
 /** A pipe is not inspected, because it may never send anything. */
 var looksLikeExport = async (file) => file.size === void 0 || decodeText(await readBytes(file, 0, 1024)).includes("roomLedgerExport");

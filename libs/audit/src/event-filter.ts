@@ -18,6 +18,8 @@ export interface ExportFilter {
   readonly subject?: string
   /** Selects the broadcasts that this account owned, with their commands. Like `subject`, the service selects these events itself. */
   readonly owner?: string
+  /** Selects one broadcast of `roomId`, with its commands. The service selects these events too. */
+  readonly life?: number
   /** Matches events whose `occurredAt` is at or after this time: an RFC 3339 UTC timestamp with milliseconds. */
   readonly from?: string
   /** Matches events whose `occurredAt` is before this time. */
@@ -26,12 +28,19 @@ export interface ExportFilter {
   readonly types?: readonly string[]
 }
 
+/** In `types`, it matches every event, also on-air events. The list still names the known types, because older verifiers go by them. */
+export const anyType = '*'
+
+/** Returns the types that a filter is limited to, or undefined if it is not. */
+export const getTypeLimit = ({ types }: ExportFilter): readonly string[] | undefined => (types?.includes(anyType) ? undefined : types)
+
 type EventContent = Pick<RecordedEvent, 'stream' | 'type' | 'data' | 'metadata'>
 
 export const hasExportFilter = (filter: ExportFilter): boolean => Object.values(filter).some((value) => value !== undefined)
 
 /** Returns true if `roomId` is the only filter. In that case, the export must contain the room's revisions without gaps. */
-export const isRoomOnlyFilter = ({ roomId, ...others }: ExportFilter): boolean => roomId !== undefined && !hasExportFilter(others)
+export const isRoomOnlyFilter = ({ roomId, ...others }: ExportFilter): boolean =>
+  roomId !== undefined && !hasExportFilter({ ...others, types: getTypeLimit(others) })
 
 /** Tests an event against the filter. An event without `occurredAt` never matches a filter that has a time range. */
 export const matchesExportFilter = (
@@ -42,7 +51,7 @@ export const matchesExportFilter = (
   if (roomId !== undefined && stream !== toStreamName(roomId)) {
     return false
   }
-  if (types && !types.includes(type)) {
+  if (getTypeLimit({ types })?.includes(type) === false) {
     return false
   }
   const occurredAt = getField(metadata, 'occurredAt')

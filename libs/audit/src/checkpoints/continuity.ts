@@ -34,6 +34,13 @@ export class UnacknowledgedLossError extends CheckpointRefusedError {
   }
 }
 
+/**
+ * Identifies a loss that every check finds again until it is acknowledged. The ID is stored with the pause that the loss causes.
+ * @param restore The log's latest restore record.
+ */
+export const getLossId = (restore: RestoreRecord | undefined, missingEvents: readonly MissingEventRange[]): string =>
+  `${restore?.number ?? 0}.${missingEvents.length}`
+
 export const acknowledgeRestoreHint =
   'If the loss is expected, an administrator must acknowledge it with POST /v1/audit/restores {"reason": "…"}. See docs/how-to/restore-a-ledger.md'
 

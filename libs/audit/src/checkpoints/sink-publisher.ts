@@ -26,6 +26,38 @@ export const parseSinkCheckpoint = (sink: CheckpointSink, note: string, origin: 
   return { size: checkpoint.size, root: checkpoint.root, note }
 }
 
+interface LedgerState {
+  readonly origin: string
+  /** The latest restore record. */
+  readonly restore: RestoreRecord | undefined
+  readonly verifiers: readonly NoteVerifier[]
+}
+
+/**
+ * Parses and verifies the sink's checkpoint. Returns undefined if the restore record lists it as lost, since it will be overwritten
+ * anyway.
+ * @throws CheckpointRefusedError
+ */
+export const verifySinkNote = (
+  sink: CheckpointSink,
+  note: string,
+  { origin, restore, verifiers }: LedgerState,
+): SignedTreeHead | undefined => {
+  const checkpoint = parseSinkCheckpoint(sink, note, origin)
+  if (wasCheckpointLostInRestore(checkpoint, restore)) {
+    return undefined
+  }
+  const result = verifyCheckpoint(note, verifiers)
+  if (!result.ok) {
+    const problem = `the sink ${sink.name} does not contain a checkpoint signed by one of this ledger's keys (${result.problem})`
+    throw new UnacknowledgedLossError(
+      `${problem}; either another ledger uses the sink, or the store is a backup from before a key rotation`,
+      [],
+    )
+  }
+  return checkpoint
+}
+
 /**
  * A file with a higher restore number takes precedence over all others, so an old checkpoint under such a name would hide a rollback.
  * @param restore The log's latest restore record.
@@ -93,25 +125,6 @@ export const createCheckpointPublisher = (
     }
     failure = message
   }
-  /**
-   * Parses and verifies the sink's checkpoint. Returns undefined if the restore record lists it as lost, since it will be overwritten
-   * anyway.
-   */
-  const verifySinkNote = (note: string, verifiers: readonly NoteVerifier[]): SignedTreeHead | undefined => {
-    const checkpoint = parseSinkCheckpoint(sink, note, origin)
-    if (wasCheckpointLostInRestore(checkpoint, restore)) {
-      return undefined
-    }
-    const result = verifyCheckpoint(note, verifiers)
-    if (!result.ok) {
-      const problem = `the sink ${sink.name} does not contain a checkpoint signed by one of this ledger's keys (${result.problem})`
-      throw new UnacknowledgedLossError(
-        `${problem}; either another ledger uses the sink, or the store is a backup from before a key rotation`,
-        [],
-      )
-    }
-    return checkpoint
-  }
   const readUnpublished = async (last: SignedCheckpoint): Promise<readonly SignedCheckpoint[]> => {
     const publishedSize = latest?.size
     if (publishedSize === undefined) {
@@ -135,7 +148,7 @@ export const createCheckpointPublisher = (
       try {
         const note = await sink.latest(last !== undefined, { origin, mayUseCache })
         mayUseCache = true
-        latest = note === undefined ? undefined : verifySinkNote(note, verifiers)
+        latest = note === undefined ? undefined : verifySinkNote(sink, note, { origin, restore, verifiers })
         hasResponded = true
         isReadable = true
       } catch (error) {

@@ -1,6 +1,6 @@
 export { type ExportFilter } from '../event-filter.js'
 export { formatExportRow, type ExportFooter, type ExportHeader, type ExportRow } from './format.js'
-export type { LedgerStatement, RoomOwners, StatedOwnerChange } from './statement.js'
+export type { LedgerStatement, RoomOwners, StatedEnd, StatedOwnerChange } from './statement.js'
 export * from './verify/index.js'
 export { readVerifierPage, readVerifierScript } from './verify-program.js'
 export { LedgerAlteredError } from './write/select-leaves.js'

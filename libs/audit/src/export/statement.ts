@@ -1,16 +1,25 @@
 import { tryParseJson } from '#formats'
-import type { CoverageGap, OwnerChange, TimeInterval } from '#room'
+import type { BroadcastFigures, CoverageGap, Ending, OwnerChange, TimeBounds, TimeInterval } from '#room'
 
 /** An owner change that no callback reported. */
 export interface StatedOwnerChange extends Pick<
   OwnerChange,
-  'at' | 'sinceWithin' | 'to' | 'eventId' | 'operationId' | 'attribution' | 'imported'
+  'at' | 'sinceWithin' | 'to' | 'eventId' | 'operationId' | 'attribution' | 'imported' | 'possible'
 > {
   readonly roomId: string
   readonly lastKnownOwner?: string | undefined
 }
 
-export type StatedOwnership = TimeInterval & { readonly account: string; readonly eventId: string }
+/** The end of a broadcast that began before the period of an export. */
+export interface StatedEnd {
+  readonly roomId: string
+  /** If the time is known only within bounds, this is the upper bound. */
+  readonly at: string
+  /** Present if the end was a takedown. `owner` is the last known owner. */
+  readonly takedown?: (Ending & { readonly within?: TimeBounds | undefined; readonly owner?: string | undefined }) | undefined
+}
+
+export type StatedOwnership = TimeInterval & Pick<OwnerChange, 'eventId' | 'possible'> & { readonly account: string }
 
 /** Who owned a room in the period of an export. */
 export interface RoomOwners {
@@ -36,6 +45,10 @@ export interface LedgerStatement {
   readonly unreportedChanges?: readonly StatedOwnerChange[] | undefined
   /** Present if the export is of one room, but may leave out events that name its owners. */
   readonly owners?: RoomOwners | undefined
+  /** Present if the export has the ends of broadcasts without their earlier events, which show who owned the room. */
+  readonly earlierBroadcasts?: readonly StatedEnd[] | undefined
+  /** Present if the export is of one broadcast. */
+  readonly broadcast?: BroadcastFigures | undefined
 }
 
 /** These prefixes are a released format. See docs/reference/export-format.md. */
@@ -48,6 +61,8 @@ const prefixes = {
   createdAt: 'Created at: ',
   unreportedChanges: 'Unreported owner changes: ',
   owners: 'Owners of the room: ',
+  earlierBroadcasts: 'Ends of earlier broadcasts: ',
+  broadcast: 'Figures of the broadcast: ',
 } satisfies Record<keyof LedgerStatement | 'resolutions', string>
 const cleanStopSuffix = ' after a clean stop'
 
@@ -63,6 +78,8 @@ export const formatStatement = (statement: LedgerStatement): readonly string[] =
     ),
     unreportedChanges: statement.unreportedChanges && JSON.stringify(statement.unreportedChanges),
     owners: statement.owners && JSON.stringify(statement.owners),
+    earlierBroadcasts: statement.earlierBroadcasts?.length ? JSON.stringify(statement.earlierBroadcasts) : undefined,
+    broadcast: statement.broadcast && JSON.stringify(statement.broadcast),
   }
   return Object.entries(prefixes).flatMap(([name, prefix]) =>
     [values[name as keyof typeof prefixes] ?? []].flat().map((value) => prefix + value),
@@ -93,6 +110,8 @@ export const parseStatement = (notes: readonly string[]): LedgerStatement & { re
     createdAt: read(prefixes.createdAt)[0],
     unreportedChanges: tryParseJson(read(prefixes.unreportedChanges)[0] ?? '') as readonly StatedOwnerChange[] | undefined,
     owners: tryParseJson(read(prefixes.owners)[0] ?? '') as RoomOwners | undefined,
+    earlierBroadcasts: tryParseJson(read(prefixes.earlierBroadcasts)[0] ?? '') as readonly StatedEnd[] | undefined,
+    broadcast: tryParseJson(read(prefixes.broadcast)[0] ?? '') as BroadcastFigures | undefined,
     otherNotes: notes.filter((note) => !Object.values(prefixes).some((prefix) => note.startsWith(prefix))),
   }
 }

@@ -3,7 +3,7 @@ import type { RecordedEvent, RewriteSummary } from '#store'
 import { createLogCheckpointWriter, packId, type ReadModelSchema } from '#index/projectors'
 import { inTransaction } from '#store/sqlite-file'
 import { isAuditedStream, toMerkleLeaf } from '../leaf.js'
-import { createIncrementalTree, hashLeaf, hashSize, isNonNegativeInteger, countStoredNodes } from '../merkle/tree.js'
+import { createIncrementalTree, hashLeaf, hashSize, isNonNegativeInteger, countStoredNodes, getStoredNodeIndex } from '../merkle/tree.js'
 import { createEventIndexWriter, eventIndexTables } from '../event-index/event-tables.js'
 
 export const auditTables: ReadModelSchema = {
@@ -65,6 +65,13 @@ export const createStoredTreeReader = (db: DatabaseSync) => {
     indexOf: (eventId: string): number | undefined => findLeaf.get(packId(eventId))?.['place'] as number | undefined,
     positionOf: (eventId: string): number | undefined => findLeaf.get(packId(eventId))?.['position'] as number | undefined,
   }
+}
+
+/** Returns true if the tree's leaf for the event's ID has this event's content. An event that was recorded anew has another salt and time. */
+export const isStoredLeaf = (db: DatabaseSync, event: RecordedEvent): boolean => {
+  const tree = createStoredTreeReader(db)
+  const index = tree.indexOf(event.id)
+  return index !== undefined && tree.readNode(getStoredNodeIndex(0, index)).equals(hashLeaf(toMerkleLeaf(event).leaf))
 }
 
 /**

@@ -9,6 +9,8 @@ import { hasUnacknowledgedGaps, listUnacknowledgedRanges, scanAuditedStreams } f
 export interface LogInspection extends Omit<RestoredLogState, 'lastNumberElsewhere'> {
   /** The reason why checkpoint signing is blocked until a restore is acknowledged. Undefined if the log has no such problem. */
   readonly problem: string | undefined
+  /** True if the log conflicts with a checkpoint or a restore record. Missing revisions alone do not count. */
+  readonly hasMismatch: boolean
 }
 
 /**
@@ -47,6 +49,7 @@ export const inspectAuditLog = async (
     lostCheckpoints: mismatches.flatMap(({ checkpoint }) => checkpoint ?? []),
     missing,
     previous,
+    hasMismatch: mismatches.length > 0,
     problem: hasProblem ? describeInconsistency(mismatches[0]?.description, missingRanges) : undefined,
   }
 }

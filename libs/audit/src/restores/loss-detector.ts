@@ -27,7 +27,7 @@ export class LossDetector {
 
   /** Returns true if the next `check` has to scan the log. */
   async isOutdated(): Promise<boolean> {
-    const scavenge = await this.store.lastScavenge?.()
+    const scavenge = await this.store.lastScavenge()
     return !this.cached || this.cached.scavenge !== scavenge
   }
 
@@ -36,7 +36,7 @@ export class LossDetector {
    * @throws StoreUnavailableError
    */
   async check(): Promise<LossReport> {
-    const scavenge = await this.store.lastScavenge?.()
+    const scavenge = await this.store.lastScavenge()
     if (!this.cached || this.cached.scavenge !== scavenge) {
       this.cached = { scavenge, report: await this.scan() }
     }

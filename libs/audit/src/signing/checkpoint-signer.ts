@@ -12,6 +12,7 @@ import { appendRestore, readRestores, type RestoreAcknowledgment } from '../rest
 import type { CheckpointSink } from '../checkpoints/sink.js'
 import {
   CheckpointRefusedError,
+  getLossId,
   wasCheckpointLostInRestore,
   selectTreeHeadsToVerify,
   toSigningRefusal,
@@ -35,7 +36,7 @@ export interface CheckpointSignerOptions {
   /** Returns the current time in RFC 3339 format. It must never go backward within one process. */
   readonly now: () => string
   /** Called whenever a check finds lost events, and before the loss can be acknowledged. The same loss always has the same ID. */
-  readonly onLoss?: (lossId: string) => Promise<void>
+  readonly onLoss: (lossId: string) => Promise<void>
   readonly logger: Logger
 }
 
@@ -209,7 +210,7 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
           setRefusal(toSigningRefusal(error))
         }
         if (error instanceof UnacknowledgedLossError) {
-          await options.onLoss?.(`${guard.restore?.number ?? 0}.${error.missingEvents.length}`)
+          await options.onLoss(getLossId(guard.restore, error.missingEvents))
         }
         throw error
       } finally {
@@ -317,7 +318,7 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
     start: (): void => {
       isStarted = true
       periodicSigning.start()
-      if (store.lastScavenge) {
+      if (store.isShared) {
         storeWatcher.start()
       }
     },

@@ -27,7 +27,7 @@ export class ContinuityGuard {
     private readonly auditLog: AuditLog,
     readonly restore: RestoreRecord | undefined,
     private readonly logger: Logger,
-    private replacementCount: number | undefined = store.logReplacements?.count,
+    private replacementCount: number = store.logReplacements.count,
   ) {
     this.lossDetector = new LossDetector(store, auditLog)
   }
@@ -96,8 +96,8 @@ export class ContinuityGuard {
 
   /** Until its projector notices a restore, the tree still has the lost events, and so it matches the lost checkpoints. */
   private async rebuildTreeIfRestored(): Promise<void> {
-    await this.store.logReplacements?.check()
-    const count = this.store.logReplacements?.count
+    await this.store.logReplacements.check()
+    const count = this.store.logReplacements.count
     if (count !== this.replacementCount) {
       await this.rebuildTree()
       this.replacementCount = count

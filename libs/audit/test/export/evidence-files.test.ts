@@ -34,6 +34,26 @@ it.each<[string, () => Promise<Buffer>, boolean | string]>([
   expect(await verify(await build())).toBe(expected)
 })
 
+const keptFiles = {
+  'checkpoint.txt': ledger.checkpoint(8),
+  'key-rotations.json': JSON.stringify({ items: [{ vkey: files['public-key.txt'], statement: null }] }),
+  'public-key.txt': files['public-key.txt'],
+}
+
+it.each(Object.entries(keptFiles))('rejects a change to any character of %s, also if the user has their own key', async (name, content) => {
+  const trusted = { keys: [files['public-key.txt']], rotations: keptFiles['key-rotations.json'] }
+  const verifyWith = async (changed: string) => verify(await createZip({ ...files, ...keptFiles, [name]: changed }, { level: 0 }), trusted)
+  expect(await verifyWith(content)).toBe(true)
+  for (let index = 0; index < content.length; index += 1) {
+    const changed = content.slice(0, index) + (content[index] === 'x' ? 'y' : 'x') + content.slice(index + 1)
+    expect(await verifyWith(changed), changed).toBe(false)
+  }
+})
+
+it("rejects another download's genuine checkpoint", async () => {
+  expect(await verify(await createZip({ ...files, 'checkpoint.txt': ledger.checkpoint(4) }))).toBe(false)
+})
+
 const tarFile = Buffer.concat([Buffer.alloc(257), Buffer.from('ustar'), Buffer.alloc(250), Buffer.from(text)])
 
 it.each([

@@ -223,7 +223,7 @@ describe('signers whose store was rolled back', () => {
     await rollBack()
     await recordRestore(store, laterTime)
     // Another job notices the restore before the signer does.
-    await store.logReplacements!.check()
+    await store.logReplacements.check()
 
     const { size, root } = await first.checkpointNow()
 

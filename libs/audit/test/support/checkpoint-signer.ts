@@ -17,6 +17,7 @@ export const createTestSigner = async (store: EventStore, key: TestSigningKey, o
     ...key,
     intervalMs: 60_000,
     now: () => new Date().toISOString(),
+    onLoss: async () => undefined,
     logger: collectMessages(messages),
     ...options,
   })

@@ -18,6 +18,8 @@ export interface EvidenceFiles {
   readonly key: string | undefined
   readonly rotations: string | undefined
   readonly checkpoint: string | undefined
+  /** The export's own checkpoint, for the auditor to keep. Only an evidence download has it. */
+  readonly ownCheckpoint?: string | undefined
 }
 
 /** Allows for a download that was zipped again twice. */
@@ -49,11 +51,15 @@ export const findEvidenceFiles = async (selected: readonly InputFile[]): Promise
     const file = files.find(({ name }) => name === directory + fileName)
     return file && readTextFile(file)
   }
+  const key = await readText(evidenceFileNames.key)
   return {
     exportFile,
-    key: await readText(evidenceFileNames.key),
+    key,
     rotations: await readText(evidenceFileNames.rotations),
     checkpoint: await readText(evidenceFileNames.earlierCheckpoint),
+    // Beside any other export, a file of this name can be the checkpoint of an earlier audit.
+    ownCheckpoint:
+      exportFile.name === directory + evidenceFileNames.export && key ? await readText(evidenceFileNames.checkpoint) : undefined,
   }
 }
 

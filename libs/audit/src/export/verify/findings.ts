@@ -31,6 +31,8 @@ export type ExportFindingKind =
   | 'missing'
   /** An event differs from the earlier export in a way that neither an erasure nor retention can cause. */
   | 'forged'
+  /** A file that came with the export, such as its checkpoint, does not belong to it. */
+  | 'enclosed'
 
 export interface ExportFinding {
   readonly kind: ExportFindingKind

@@ -1,6 +1,9 @@
 import {
   buildRoomTimeline,
   compareStrings,
+  foldOperations,
+  getEndingAuthor,
+  getInitiator,
   getOwnerTrailItems,
   getReportedOwners,
   isFact,
@@ -10,19 +13,22 @@ import {
   sortAndDeduplicate,
   summarizeFact,
   toInMemoryFact,
+  toOwnerChange,
   ownerFactTypes,
+  unknownActor,
+  type Operation,
   type OwnerTrailItem,
   type RecordedFact,
   type Request,
   type RoomEvent,
 } from '#room'
-import { getField, type ExportFilter } from '../../event-filter.js'
+import { getField, getTypeLimit, type ExportFilter } from '../../event-filter.js'
 import type { ExportRow } from '../format.js'
 import type { LedgerStatement, RoomOwners, StatedOwnerChange, StatedOwnership } from '../statement.js'
 import type { ComparedLines } from './comparison/compare-checkpoint.js'
 import type { VerifierMessage } from './messages.js'
 import { parseRoomEvent } from './parse-line.js'
-import { findTakedowns, type ListedTakedown } from './takedowns.js'
+import { applyStatedEnds, findTakedowns, type ListedTakedown } from './takedowns.js'
 import { createRowMarker, type MarkedRow, type MarkerContext } from './comparison/row-marks.js'
 
 /** Bounds the verifier's memory. A larger export is still verified, but its owner changes are not listed. */
@@ -38,7 +44,13 @@ const appendTo = <Item>(itemsByRoom: Map<string, Item[]>, roomId: string, item: 
 
 type RequestData = Request['data']
 
-export interface ListedOwnerChange extends StatedOwnerChange, MarkedRow, Partial<Pick<OwnerTrailItem, 'from' | 'actor'>> {
+interface Room {
+  readonly roomId: string
+  readonly facts: readonly RecordedFact[]
+  readonly operations: readonly Operation[]
+}
+
+export interface ListedOwnerChange extends StatedOwnerChange, MarkedRow, Partial<Pick<OwnerTrailItem, 'from' | 'actor' | 'initiator'>> {
   readonly request?: RequestData | undefined
   /** The fact that named the previous owner, if the export has it. */
   readonly previousEventId?: string | undefined
@@ -55,6 +67,8 @@ export interface OwnerSummary {
   readonly markedOwners?: readonly (StatedOwnership & MarkedRow & { readonly roomId: string })[]
   /** From the first creation to the last destroy, if the export has one room's whole trail. An unknown or open end is omitted. */
   readonly trailPeriod?: Omit<RoomOwners, 'items'> | undefined
+  /** True if the export has no fact that names an owner. */
+  readonly isEmpty?: boolean
   /** Says why `changes` may be incomplete. */
   readonly limitation: VerifierMessage | undefined
 }
@@ -64,26 +78,25 @@ export const createOwnerChangeCollector = (maxEvents = defaultMaxEvents) => {
   const factsByRoom = new Map<string, RecordedFact[]>()
   const linesByFact = new Map<RoomEvent, number>()
   const requestsByOperation = new Map<string | undefined, { readonly data: RequestData; readonly line: number }>()
-  const destroyCallsByRoom = new Map<string, RoomEvent[]>()
-  const destroyIds = new Set<unknown>()
+  const callsByRoom = new Map<string, RoomEvent[]>()
   let eventCount = 0
 
   const createMarkerContext = (comparison: ComparedLines, filter: ExportFilter): MarkerContext => ({
     comparison,
-    hasAllRequests: hasWholeTrails(filter) && filter.to === undefined && filter.types === undefined,
+    hasAllRequests: hasWholeTrails(filter) && filter.to === undefined && getTypeLimit(filter) === undefined,
     getLine: (fact) => linesByFact.get(fact)!,
     findRequestLine: (operationId) => requestsByOperation.get(operationId)?.line,
   })
 
   return {
     add: (content: ExportRow['content'], line: number): void => {
-      const isDestroyOutcome = isRequestOrOutcome(content) && destroyIds.has(getField(content.data, 'operationId'))
-      const isRelevant = ownerFactTypes.has(content.type) || requestTypes.includes(content.type) || isDestroyOutcome
+      const isOutcome = isRequestOrOutcome(content) && requestsByOperation.has(getField(content.data, 'operationId') as string)
+      const isRelevant = ownerFactTypes.has(content.type) || requestTypes.includes(content.type) || isOutcome
       const event = isRelevant && eventCount <= maxEvents ? parseRoomEvent(content) : undefined
       if (!event) {
         return
       }
-      eventCount += 1
+      eventCount += Number(!isOutcome || isRequest(event))
       const roomId = parseRoomStreamName(content.stream)
       if (isFact(event)) {
         const data = { ...getReportedOwners(event), ...(event.type === 'RoomDestroyed' && { cause: event.data.cause }) }
@@ -99,12 +112,7 @@ export const createOwnerChangeCollector = (maxEvents = defaultMaxEvents) => {
         }
         requestsByOperation.set(event.data.operationId, { data: event.data, line })
       }
-      if (event.type === 'RoomDestructionRequested') {
-        destroyIds.add(event.data.operationId)
-      }
-      if (event.type !== 'OwnerChangeRequested') {
-        appendTo(destroyCallsByRoom, roomId, event)
-      }
+      appendTo(callsByRoom, roomId, event)
     },
 
     /** @param statement Its owners, and its changes that no callback reported, replace those that the events show. */
@@ -113,8 +121,11 @@ export const createOwnerChangeCollector = (maxEvents = defaultMaxEvents) => {
       if (eventCount > maxEvents) {
         return { changes: undefined, owners: statedOwners ?? [], limitation: { code: 'too-many-owners', values: { limit: maxEvents } } }
       }
-      const rooms = [...factsByRoom].map(([roomId, facts]) => ({ roomId, facts: sortAndDeduplicate(facts) }))
-      const found = rooms.flatMap(({ roomId, facts }) => findChanges(roomId, facts, filter))
+      const rooms = [...factsByRoom].map(([roomId, allFacts]) => {
+        const [facts, calls] = [sortAndDeduplicate(allFacts), callsByRoom.get(roomId)]
+        return { roomId, facts, operations: calls ? foldOperations(facts, calls) : [] }
+      })
+      const found = rooms.flatMap((room) => findChanges(room, filter))
       const changes: ListedOwnerChange[] = unreported ? [...unreported, ...found.filter(({ sinceWithin }) => !sinceWithin)] : found
       const trail = filter.roomId !== undefined && hasConsecutiveFacts(filter) ? rooms.flatMap((room) => getOwnerTrailItems(room)) : []
       const owners = statedOwners ?? trail.map((item) => ({ ...item, account: item.to }))
@@ -131,8 +142,9 @@ export const createOwnerChangeCollector = (maxEvents = defaultMaxEvents) => {
       const changedRooms = rooms.filter(
         ({ roomId }) => uncomparedRooms?.has(roomId) || (!backdatedFacts?.length && backdatedRooms?.has(roomId)),
       )
-      const takedowns = rooms
-        .flatMap(({ roomId, facts }) => findTakedowns(roomId, facts, destroyCallsByRoom.get(roomId) ?? []))
+      const foundTakedowns = rooms.flatMap(({ roomId, facts, operations }) => findTakedowns(roomId, facts, operations))
+      const takedowns = applyStatedEnds(foundTakedowns, filter.from === undefined ? [] : statement.earlierBroadcasts)
+        .filter((takedown) => filter.owner === undefined || getEndingAuthor(takedown) !== filter.owner)
         .toSorted((a, b) => compareStrings(a.at, b.at))
         .map((takedown) => ({ ...takedown, marks: markers.get(takedown.roomId)?.markTakedown(takedown) }))
       return {
@@ -141,11 +153,13 @@ export const createOwnerChangeCollector = (maxEvents = defaultMaxEvents) => {
         changes: changes
           .toSorted((a, b) => compareStrings(a.at, b.at))
           .map((change) => ({
+            initiator: getInitiator({ ...change, actor: unknownActor, source: 'reconciliation' }, undefined),
             ...change,
             request: requestsByOperation.get(change.operationId)?.data,
             marks: markers.get(change.roomId)?.markChange(change, change.previousEventId),
           })),
         owners: owners.map((ownership) => ({ ...ownership, marks: markers.get(filter.roomId!)?.markOwnership(ownership) })),
+        isEmpty: rooms.length === 0,
         trailPeriod: isWholeRoom ? getTrailPeriod(rooms[0]?.facts ?? []) : undefined,
         limitation: unreported || hasWholeTrails(filter) ? undefined : { code: 'some-owner-changes' },
       }
@@ -169,19 +183,21 @@ const getTrailPeriod = (facts: readonly RecordedFact[]): OwnerSummary['trailPeri
 }
 
 /** Returns the owner trails that a room's facts prove. If the filter skips facts, each fact stands alone. */
-const buildTrails = (facts: readonly RecordedFact[], filter: ExportFilter): readonly (readonly OwnerTrailItem[])[] =>
-  (hasConsecutiveFacts(filter) ? [facts] : facts.map((fact) => [fact])).map((run) => getOwnerTrailItems({ facts: run }))
+const buildTrails = ({ facts, operations }: Room, filter: ExportFilter): readonly (readonly OwnerTrailItem[])[] =>
+  (hasConsecutiveFacts(filter) ? [facts] : facts.map((fact) => [fact])).map((run) => getOwnerTrailItems({ facts: run, operations }))
 
-const findChanges = (roomId: string, facts: readonly RecordedFact[], filter: ExportFilter): readonly ListedOwnerChange[] => {
+const findChanges = (room: Room, filter: ExportFilter): readonly ListedOwnerChange[] => {
+  const { roomId, facts } = room
   const changeIds = new Set(facts.filter(({ type }) => type === 'OwnerChanged').map(({ id }) => id))
-  return buildTrails(facts, filter).flatMap((trail) =>
+  return buildTrails(room, filter).flatMap((trail) =>
     trail.flatMap((item, index) => {
       const previous = trail[index - 1]?.life === item.life ? trail[index - 1] : undefined
       // The trail can begin with a change whose previous owner is outside the export.
       const isLeadingChange = index === 0 && !hasWholeTrails(filter) && item.link === 'first' && changeIds.has(item.eventId)
       const lastKnownOwner = item.from === null ? previous?.to : undefined
-      const at = item.since ?? item.sinceWithin!.by
-      return previous || isLeadingChange ? { ...item, roomId, at, lastKnownOwner, previousEventId: previous?.eventId } : []
+      return previous || isLeadingChange
+        ? { ...toOwnerChange(item, previous), roomId, lastKnownOwner, previousEventId: previous?.eventId }
+        : []
     }),
   )
 }

@@ -124,6 +124,7 @@ const filterFields: Checks<ExportFilter> = {
   account: optionalString,
   subject: optionalString,
   owner: optionalString,
+  life: optional(isCount),
   from: optionalString,
   to: optionalString,
   types: optionalStrings,

@@ -1,6 +1,7 @@
 import { parseUnverifiedCheckpoint, verifyNote } from '#audit/proofs'
 import { decodeText } from '#formats'
 import { compareExports } from './compare-exports.js'
+import { checkEnclosedFiles } from './enclosed-files.js'
 import { evidenceFileNames, type EvidenceFiles } from './evidence-files.js'
 import { CannotVerifyError, readBytes, type InputFile } from './input-file.js'
 import { readExportLines } from './lines.js'
@@ -62,7 +63,7 @@ export const verifyEvidence = async (
   if (!verdict.isExport) {
     throw new CannotVerifyError('not-an-export', { file: files.exportFile.name })
   }
-  return verdict
+  return checkEnclosedFiles(verdict, files, trust)
 }
 
 /** A pipe is not inspected, because it may never send anything. */

@@ -15,6 +15,7 @@ import {
   getFieldAtPath,
   matchesExportFilter,
   createExportSelector,
+  getTypeLimit,
   hasExportFilter,
   type ExportFilter,
   type ExportSelector,
@@ -28,7 +29,7 @@ export interface ExportSource {
 
 export interface ExportRequest {
   readonly filter: ExportFilter
-  /** The IDs of the events that `filter.subject` or `filter.owner` selects. Required if one of them is set. */
+  /** The IDs of the events that `filter.subject`, `filter.owner`, or `filter.life` selects. Required if one of them is set. */
   readonly selectedEventIds?: ReadonlySet<string> | undefined
   /** The checkpoint that the export is based on. It is written to the last line, and all proofs refer to its root hash. */
   readonly checkpoint: { readonly size: number; readonly note: string; readonly origin: string }
@@ -131,7 +132,14 @@ async function* readThroughIndex(
   start: bigint | undefined,
 ): AsyncGenerator<RecordedEvent> {
   const streams = roomId === undefined ? undefined : [toRoomStreamName(roomId), toOnAirStreamName(roomId)]
-  const query: EventQuery = { streams, account, types, from, to, eventIds: selectedEventIds && [...selectedEventIds] }
+  const query: EventQuery = {
+    streams,
+    account,
+    types: getTypeLimit({ types }),
+    from,
+    to,
+    eventIds: selectedEventIds && [...selectedEventIds],
+  }
   const onMissing = (): void => {
     if (!missingEvents) {
       throw new LedgerAlteredError('An event of the Merkle tree is missing from the log')

@@ -28,6 +28,7 @@ import type { ExportSource } from '../../../src/export/write/select-leaves.js'
 import { buildConsistencyProof } from '../../../src/merkle/proofs.js'
 import { createMemoryEventIndex } from '../../support/memory-event-index.js'
 import { withRawView } from '../../../../../test/support/fixtures/raw-view.js'
+import { createMemoryStore } from '../../../../store/test/support/memory-store.js'
 
 export const origin = 'ledger.example/1'
 
@@ -141,6 +142,7 @@ export const createFakeLedger = (events: readonly RecordedEvent[], signer = crea
   }
   const indexesById = new Map(events.map(({ id }, index) => [id, index]))
   const store: EventStore = withRawView({
+    ...createMemoryStore(),
     readAll: async function* ({ after = -1n } = {}) {
       yield* events.filter(({ position }) => position > after)
     },

@@ -19,14 +19,15 @@ export const buildOwnerTable = (changes: readonly ListedOwnerChange[], wording: 
 })
 
 const buildRow = (change: ListedOwnerChange, wording: Wording): readonly string[] => {
-  const { at, sinceWithin, roomId, from, lastKnownOwner, to, request, imported } = change
+  const { at, sinceWithin, roomId, from, lastKnownOwner, to, request, imported, possible, initiator } = change
   const { say, formatTime, formatBounds } = wording
   const remarks = [
     ...describeMarks(change, wording),
-    sinceWithin && say('unreported'),
+    sinceWithin && say(possible ? 'possible-change' : 'unreported'),
     imported && say('imported'),
     request?.reason && say('reason', { reason: request.reason }),
     request?.reason === null && say('reason-erased'),
+    initiator === 'other' && say('outside-action'),
   ]
   return [
     sinceWithin ? formatBounds(sinceWithin) : formatTime(at),
@@ -46,7 +47,7 @@ export const buildTakedownTable = (takedowns: readonly ListedTakedown[], wording
 })
 
 const buildTakedownRow = (takedown: ListedTakedown, wording: Wording): readonly string[] => {
-  const { at, within, roomId, owner, imported, reason, reasonErased } = takedown
+  const { at, within, roomId, owner, imported, reason, reasonErased, kind, afterTakeover, isStated } = takedown
   const { say, formatTime, formatBounds } = wording
   const remarks = [
     ...describeMarks(takedown, wording),
@@ -54,6 +55,8 @@ const buildTakedownRow = (takedown: ListedTakedown, wording: Wording): readonly 
     imported && say('imported'),
     reason && say('reason', { reason }),
     reasonErased && say('reason-erased'),
+    say(afterTakeover ? 'ended-after-takeover' : kind === 'command' ? 'ended-by-command' : 'ended-by-other'),
+    isStated && say('stated-takedown'),
   ]
   return [
     within ? formatBounds(within) : formatTime(at),
@@ -97,6 +100,8 @@ const csvColumns: CsvColumns<ListedOwnerChange> = {
   eventId: ({ eventId }) => eventId,
   requestedByName: ({ request }) => request?.requestedBy.name,
   remarks: ({ marks }) => marks?.map((mark) => englishMessages[`mark-${mark}`]).join('; '),
+  initiator: ({ initiator }) => initiator,
+  possible: ({ possible }) => possible ?? false,
 }
 
 /** Formats owner changes for a spreadsheet. Times are in UTC. */

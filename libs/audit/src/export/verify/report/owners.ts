@@ -36,7 +36,8 @@ const describeOwnership = (
   const { account: owner, since, sinceWithin, until, untilWithin } = ownership
   const start = since === null ? say('some-time', { when: formatBounds(sinceWithin!) }) : formatTime(since)
   const end = untilWithin ? say('some-time', { when: formatBounds(untilWithin) }) : until && formatTime(until)
-  const sentence = end === null ? say('owner-since', { owner, start }) : say('owner-period', { owner, start, end })
+  const statement = end === null ? say('owner-since', { owner, start }) : say('owner-period', { owner, start, end })
+  const sentence = ownership.possible ? say('owner-possible', { sentence: statement }) : statement
   const period = { from: since ?? sinceWithin!.after, to: getLatestEnd(ownership) }
   return gaps.some((gap) => overlapsPeriod(gap, period)) ? say('owner-in-gap', { sentence }) : sentence
 }

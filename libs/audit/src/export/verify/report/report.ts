@@ -1,7 +1,9 @@
 import { toBase64 } from '#audit/crypto'
 import { isBriefRestart } from '#room'
+import { getTypeLimit } from '../../../event-filter.js'
 import type { MarkedRow } from '../comparison/row-marks.js'
 import type { ExportVerdict } from '../verify-export.js'
+import { describeBroadcast } from './broadcast.js'
 import { describeGap, isProofNote, listCaveats } from './caveats.js'
 import { describeBackdatedFacts, describeComparison, hasChangesToReview } from './comparison.js'
 import { buildOwnerTable, buildTakedownTable, type ReportTable } from './owner-table.js'
@@ -10,7 +12,19 @@ import { listUnrelatedRestores, splitGaps } from './relevance.js'
 import { createWording, type ReportLanguage, type Wording } from './wording.js'
 
 export interface ReportSection {
-  readonly kind: 'problems' | 'comparison' | 'backdated' | 'scope' | 'caveats' | 'key' | 'owners' | 'changes' | 'takedowns' | 'details'
+  readonly kind:
+    | 'problems'
+    | 'comparison'
+    | 'backdated'
+    | 'scope'
+    | 'caveats'
+    | 'key'
+    | 'owners'
+    | 'broadcast'
+    | 'changes'
+    | 'takedowns'
+    | 'takedown-counts'
+    | 'details'
   readonly title?: string
   readonly table?: ReportTable | undefined
   readonly items?: readonly string[]
@@ -19,7 +33,7 @@ export interface ReportSection {
 
 /** The result of a verification, in words. The command prints it, and the pages display it. It quotes untrusted text from the export. */
 export interface VerifierReport {
-  readonly outcome: 'verified' | 'to-review' | 'rejected'
+  readonly outcome: 'verified' | 'to-review' | 'not-compared' | 'rejected'
   readonly headline: string
   readonly sections: readonly ReportSection[]
 }
@@ -38,9 +52,10 @@ export const buildReport = (verdict: ExportVerdict, language: ReportLanguage, ma
       verdict.earlier?.filterNote && format(verdict.earlier.filterNote),
       ...(forgeries.length > 0 ? [advice, say('names-erased-people')] : []),
     ].filter((line) => typeof line === 'string')
-    const onlyProblem = findings[0]?.sentence.code === 'not-compared' ? 'lacks-proof' : 'one-wrong'
+    const lacksOnlyProof = count === 1 && findings[0]!.kind === 'not-compared'
+    const onlyProblem = lacksOnlyProof ? 'lacks-proof' : 'one-wrong'
     return {
-      outcome: 'rejected',
+      outcome: lacksOnlyProof ? 'not-compared' : 'rejected',
       headline: say(count === 1 ? onlyProblem : 'not-verified', { count }),
       sections: [{ kind: 'problems', items: findings.map(({ sentence }) => format(sentence)), paragraphs }],
     }
@@ -53,6 +68,7 @@ export const buildReport = (verdict: ExportVerdict, language: ReportLanguage, ma
     sections: [
       ...buildComparisonSections(verdict, wording, maxRows),
       ...buildOwnersSection(verdict, wording, maxRows),
+      ...buildBroadcastSection(verdict, wording),
       { kind: 'scope', title: say('title-scope'), paragraphs: describeScope(verdict, wording) },
       buildCaveatsSection(verdict, wording),
       { kind: 'key', title: say('title-key'), paragraphs: [say('fingerprint', { fingerprint: fingerprint! }), say('compare-fingerprint')] },
@@ -74,13 +90,32 @@ const buildComparisonSections = (verdict: ExportVerdict, wording: Wording, maxRo
     : [summary]
 }
 
-const describeScope = ({ filter, statement, comparison }: ExportVerdict, { say, formatTime, zone }: Wording): readonly string[] => {
-  const { roomId, owner, from, to, account = filter.subject } = filter
+const buildBroadcastSection = ({ statement: { broadcast } }: ExportVerdict, wording: Wording): readonly ReportSection[] =>
+  broadcast
+    ? [
+        {
+          kind: 'broadcast',
+          title: wording.say('title-broadcast'),
+          items: describeBroadcast(broadcast, wording),
+          paragraphs: [wording.say('stated-broadcast')],
+        },
+      ]
+    : []
+
+const describeScope = (
+  { filter, statement, comparison, ownerChanges }: ExportVerdict,
+  { say, formatTime, zone }: Wording,
+): readonly string[] => {
+  const types = getTypeLimit(filter)
+  const { roomId, owner, life, from, to, account = filter.subject } = filter
   const period = { from: from ? formatTime(from) : say('first-record'), to: to ? formatTime(to) : say('export-time'), zone }
   const lines = [
     roomId === undefined ? say('all-rooms') : say('one-room', { roomId }),
     account && say('one-account', { account }),
     owner && say('one-owner', { owner }),
+    owner && ownerChanges?.isEmpty ? say('owner-without-broadcasts') : undefined,
+    life === undefined ? undefined : say('one-broadcast', { life }),
+    types && (types.includes('RoomCreated') && types.includes('SeatsChanged') ? undefined : say('some-types', { types: types.join(', ') })),
     say('period', period),
     statement.createdAt && say('created', { time: formatTime(statement.createdAt) }),
     comparison ? undefined : say('no-comparison'),
@@ -136,7 +171,10 @@ const buildTakedownsSection = ({ ownerChanges, filter }: ExportVerdict, wording:
   }
   const title = wording.say('title-takedowns', { count: takedowns.length })
   const table = takedowns.length > 0 ? buildTakedownTable(takedowns.slice(0, maxRows), wording) : undefined
-  return [{ kind: 'takedowns', title, table, paragraphs: describeOmitted(takedowns, maxRows, wording) }]
+  const count = (name: string): number => takedowns.filter(({ kind, afterTakeover }) => (afterTakeover ? 'takeover' : kind) === name).length
+  const counts = wording.say('takedown-counts', { commands: count('command'), others: count('other'), takeovers: count('takeover') })
+  const list: ReportSection = { kind: 'takedowns', title, table, paragraphs: describeOmitted(takedowns, maxRows, wording) }
+  return table ? [list, { kind: 'takedown-counts', title: wording.say('title-takedown-counts'), paragraphs: [counts] }] : [list]
 }
 
 const listDetails = (verdict: ExportVerdict, wording: Wording): readonly string[] => {
