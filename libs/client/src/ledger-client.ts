@@ -87,7 +87,7 @@ export const createLedgerClient = ({ url, apiKey, fetch = globalThis.fetch }: Le
     }
     const { body, headers } = await exchange(http, routes.getRoom, params, options as SendOptions)
     const room = body as OperationResult<'getRoom'>
-    // A proxy may remove the header. `If-Match` also accepts the revision.
+    // A proxy may remove the header. `If-Match` also accepts the revision, unless the room's tag has a generation.
     return { room, etag: headers.get('ETag') ?? `"${room.revision}"` }
   }
 

@@ -15,7 +15,19 @@ type RequestBody<Id extends OperationId> = operations[Id] extends { requestBody:
   ? Body
   : {}
 
-type TimeParamName = 'at' | 'knownAt' | 'from' | 'to' | 'since' | 'updatedSince' | 'recordedSince' | 'after'
+type TimeParamName =
+  | 'at'
+  | 'knownAt'
+  | 'from'
+  | 'to'
+  | 'since'
+  | 'until'
+  | 'endedFrom'
+  | 'endedTo'
+  | 'goneAt'
+  | 'updatedSince'
+  | 'recordedSince'
+  | 'after'
 
 /** The other forms in which a string parameter can be passed: a time as Unix milliseconds or a `Date`, and `types` as an array. */
 type OtherForms<Name> = Name extends TimeParamName ? number | Date : Name extends 'types' ? readonly string[] : never

@@ -15,7 +15,7 @@ export { createSessionManager, type Session, type SessionManager, type SignOutRe
 export { SessionRenewer, type SharedGrants } from './auth/session-renewer.js'
 export { createCredentialResolver, type CredentialResolver } from './auth/credential-resolver.js'
 export { createFailedAuthLimiter, type FailedAuthLimiter } from './auth/failed-auth-limiter.js'
-export { hasScope, type RouteAccess, type Requester, type Scope } from './routes/credential.js'
+export { hasScope, scopes, type RouteAccess, type Requester, type Scope } from './routes/credential.js'
 export { createAuthenticator, guardRoutes, type Authenticator, type GuardRoutesOptions } from './auth/guard-routes.js'
 export { RouteFlags } from './routes/route-options.js'
 export type { OidcVerifier } from './auth/oidc.js'

@@ -162,10 +162,8 @@ describe('access control', () => {
   /** Node encodes header values as Latin-1, so each UTF-8 byte must be passed as one Latin-1 character. */
   const toUtf8Bytes = (name: string): string => Buffer.from(name).toString('latin1')
 
-  it('accepts a Unicode name in On-Behalf-Of if the API key is allowed to act on behalf of others', async () => {
+  it('accepts a name in On-Behalf-Of if the API key is allowed to act on behalf of others', async () => {
     expect((await getOnBehalfOf('ann@example.org')).body).toEqual({ kind: 'apiKey', id: 'dashboard', onBehalfOf: 'ann@example.org' })
-    expect((await getOnBehalfOf(toUtf8Bytes('Jürgen 王'))).body.onBehalfOf).toBe('Jürgen 王')
-    expect((await getOnBehalfOf(toUtf8Bytes('é'.repeat(64)))).body.onBehalfOf).toBe('é'.repeat(64))
   })
 
   it.each([
@@ -173,17 +171,10 @@ describe('access control', () => {
     [encodeURIComponent('é'.repeat(64)), 'é'.repeat(64)],
     ['ann%40example.org', 'ann@example.org'],
     ['100%25', '100%'],
-    ['Bob, 100%', 'Bob, 100%'],
+    ['Bob, 1+1', 'Bob, 1+1'],
   ])('decodes the percent-encoded On-Behalf-Of value %j as %j', async (headerValue, name) => {
     expect((await getOnBehalfOf(headerValue)).body.onBehalfOf).toBe(name)
   })
-
-  it.each(['Jörg', 'é', 'Ñuñez ÿ', 'é'.repeat(128)])(
-    'accepts the On-Behalf-Of value %j in Latin-1, the encoding that fetch() uses for headers',
-    async (name) => {
-      expect((await getOnBehalfOf(name)).body.onBehalfOf).toBe(name)
-    },
-  )
 
   it.each([
     ['Authorization', ['Bearer reader', 'Bearer admin']],
@@ -211,8 +202,9 @@ describe('access control', () => {
     ['%20'],
     ['%00'],
     ['%E2%80%A8'],
-    [toUtf8Bytes('é'.repeat(64) + 'x')],
-    ['é'.repeat(129)],
+    [toUtf8Bytes('Jürgen 王')],
+    ['Jörg'],
+    ['100%'],
     [''],
     ['caf\u00e9 \u0092'],
     [toUtf8Bytes('a\u2028b')],

@@ -53,6 +53,7 @@ describe('loading the settings', () => {
         adminAccount: 'administrator',
         secretKey,
         timeoutMs: 5000,
+        trustedOperators: [],
         rateLimit: 200,
         callbackTokens: tokens,
         callbackPathSecret: undefined,
@@ -166,6 +167,11 @@ describe('loading the settings', () => {
     for (const value of invalidValues) {
       expect([value, findInvalidVariables({ [variable]: value })]).toEqual([value, [variable]])
     }
+  })
+
+  it('trusts any operator but its own admin account', () => {
+    expect(findInvalidVariables({ TRUSTED_OPERATORS: 'shop, other' })).toEqual([])
+    expect(findInvalidVariables({ TRUSTED_OPERATORS: `shop, ${env.LIVE_ADMIN_ACCOUNT}` })).toEqual(['TRUSTED_OPERATORS'])
   })
 
   it('treats an empty variable as unset', () => {

@@ -163,7 +163,7 @@ export interface components {
       }
       /**
        * RoomObserved
-       * @description A reconciliation check read the room from the vendor. The event records the room's state, or that the room did not exist.
+       * @description A reconciliation check read the room from the vendor. The event records the room's state, or that the room did not exist. With the time source `received`, it rests only on the vendor's OK to a command, and its values are possible rather than certain.
        */
       RoomObserved: {
         roomId: string
@@ -230,12 +230,12 @@ export interface components {
       }
       /**
        * RequestRejected
-       * @description The request failed. Either the vendor rejected it, or the change did not take effect after a successful or unclear response.
+       * @description The request failed. Either the vendor rejected it, or the change was probably not applied after a successful or unclear response.
        */
       RequestRejected: {
         operationId: string
         vendor: components['schemas']['VendorAnswer']
-        /** @description Set if the ledger, rather than the vendor, marked the request as failed. The value is `not-as-requested` if the vendor's response was unclear. It is `accepted-but-not-done` if the vendor reported success, in which case `vendor` contains that response. */
+        /** @description Set if the ledger, rather than the vendor, marked the request as failed. The value is `not-as-requested` if the vendor's response was unclear. It is `accepted-but-not-done` if the vendor reported success, in which case `vendor` contains that response. In both cases, the change was probably not applied, but may have been made and undone unseen. */
         cause?: string
       }
       /**

@@ -5,10 +5,10 @@ export const routes = {
   getProblemType: { method: 'get', path: '/problems/{slug}', mediaTypes: ['application/json', 'text/html'], field: 'status' },
   createRoom: { method: 'post', path: '/v1/rooms', body: { except: [] }, field: 'operationId' },
   listRooms: { method: 'get', path: '/v1/rooms', field: 'items' },
-  updateRoom: { method: 'patch', path: '/v1/rooms/{roomId}', body: { except: [] }, field: 'operationId' },
+  updateRoom: { method: 'patch', path: '/v1/rooms/{roomId}', body: { except: ['life'] }, field: 'operationId' },
   destroyRoom: { method: 'delete', path: '/v1/rooms/{roomId}', field: 'operationId' },
   getRoom: { method: 'get', path: '/v1/rooms/{roomId}', field: 'position' },
-  changeOwner: { method: 'put', path: '/v1/rooms/{roomId}/owner', body: { except: [] }, field: 'operationId' },
+  changeOwner: { method: 'put', path: '/v1/rooms/{roomId}/owner', body: { except: ['life'] }, field: 'operationId' },
   getRoomHistory: { method: 'get', path: '/v1/rooms/{roomId}/history', field: 'items' },
   getRoomOwners: { method: 'get', path: '/v1/rooms/{roomId}/owners', field: 'continuous' },
   listRoomOperations: {
@@ -66,6 +66,13 @@ export const routes = {
   eraseAccount: { method: 'post', path: '/v1/erasures', body: { except: ['dryRun'] }, field: 'rooms' },
   listErasures: { method: 'get', path: '/v1/erasures', field: 'items' },
   getErasure: { method: 'get', path: '/v1/erasures/{erasureId}', field: 'rooms' },
+  eraseAccounts: {
+    method: 'post',
+    path: '/v1/erasures-batch',
+    body: { except: ['dryRun'] },
+    isStream: true,
+    mediaTypes: ['application/x-ndjson'],
+  },
   placeLegalHold: { method: 'post', path: '/v1/legal-holds', body: { except: ['dryRun'] }, field: 'covers' },
   listLegalHolds: { method: 'get', path: '/v1/legal-holds', field: 'items' },
   releaseLegalHold: { method: 'post', path: '/v1/legal-holds/{holdId}/release', body: { except: [] }, field: 'holdId' },
@@ -105,6 +112,7 @@ export const routes = {
   getStatus: { method: 'get', path: '/v1/status', field: 'version' },
   listKeys: { method: 'get', path: '/v1/keys', field: 'items' },
   listProjections: { method: 'get', path: '/v1/projections', field: 'items' },
+  getStatusSummary: { method: 'get', path: '/v1/status/summary', field: 'needsAction' },
   getSession: { method: 'get', path: '/session', field: 'sandbox' },
   signIn: { method: 'post', path: '/session', body: { except: [] }, field: 'sandbox' },
   signOut: { method: 'delete', path: '/session', mediaTypes: [] },
@@ -139,6 +147,7 @@ export type ProblemType =
   | '/problems/issuer-unavailable'
   | '/problems/ledger-inconsistent'
   | '/problems/legal-hold'
+  | '/problems/mentions-undecided'
   | '/problems/method-not-allowed'
   | '/problems/no-gap-to-resolve'
   | '/problems/not-as-requested'

@@ -467,7 +467,7 @@ export interface paths {
     }
     /**
      * List broadcasts with who ended them, and record the request in the access log
-     * @description The same list as `GET /v1/broadcasts`. With `owner` and `ending=command,other`, it has every takedown of a host's rooms.
+     * @description The same list as `GET /v1/broadcasts?include=requester`. With `owner` and `takedown=true`, it has every takedown of a host's rooms.
      */
     get: operations['listAuditBroadcasts']
     put?: never
@@ -686,7 +686,7 @@ export interface paths {
     }
     /**
      * Download everything that an outside auditor needs, as a ZIP file
-     * @description The file contains an export, the public key, the checkpoint, the offline verifier, and instructions. With a room, an account, or a period, the export has the matching facts, requests, and outcomes. Without any, it is the whole ledger.
+     * @description The file contains an export, the public key, the checkpoint, the offline verifier, and instructions. With a room, an account, or a period, the export has the matching facts, requests, outcomes, and seat and presence events. Without any, it is the whole ledger.
      */
     get: operations['getEvidence']
     put?: never
@@ -806,7 +806,7 @@ export interface paths {
     }
     /**
      * Get a room's owner trail as a printable report with a signed checkpoint
-     * @description With `at`, the report shows only the broadcast of that time.
+     * @description With `at` or `life`, the report shows only that broadcast.
      */
     get: operations['getReport']
     put?: never
@@ -1029,6 +1029,26 @@ export interface paths {
     get: operations['getErasure']
     put?: never
     post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/erasures-batch': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    get?: never
+    put?: never
+    /**
+     * Erase a list of accounts in one pass
+     * @description The response has a line with `done`, the number of accounts so far, every second. Its last line also has `results`, or `error` if the list was interrupted. Each result is the response of `POST /v1/erasures` for that account after compaction, or has `refused` with the reason. If you close the connection, no further account is begun. `room-ledger erase --service` uses this route.
+     */
+    post: operations['eraseAccounts']
     delete?: never
     options?: never
     head?: never
@@ -1368,7 +1388,7 @@ export interface paths {
     put?: never
     /**
      * Resume a paused or failed webhook
-     * @description Pending events are retried immediately. Your credential takes the place of any key in `removedKeys`.
+     * @description Pending events are retried immediately. Your credential takes the place of those in `removedKeys` and `absentUsers`.
      */
     post: operations['resumeWebhook']
     delete?: never
@@ -1500,7 +1520,7 @@ export interface paths {
     }
     /**
      * List the backends that callbacks are forwarded to, with their backlog
-     * @description The backends are set in `LIVE_CALLBACK_FORWARD_URL`. URLs are shown without their query string.
+     * @description The backends are set in `LIVE_CALLBACK_FORWARD_URL`. URLs are shown without their query string. A backend that was removed with a backlog is listed too.
      */
     get: operations['listForwards']
     put?: never
@@ -1702,6 +1722,26 @@ export interface paths {
     patch?: never
     trace?: never
   }
+  '/v1/status/summary': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * Check whether the service needs action
+     * @description The verdict of `GET /v1/status`, for any scope but `metrics:read`. It does not say what is wrong.
+     */
+    get: operations['getStatusSummary']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
   '/session': {
     parameters: {
       query?: never
@@ -1838,10 +1878,15 @@ export interface components {
        */
       lineNumbers?: number[]
       /**
-       * @description The accounts that have been erased, which can be none. Lines that name them are skipped, and the list is not stored. Without it, each new line that is dated before an erasure is rejected.
+       * @description The accounts that have been erased, which can be none. Their lines are recorded with the accounts erased, and the list is not stored. Send the requests of one file in order, to one instance. Without it, each new line that is dated before an erasure is rejected.
        * @example []
        */
       erased?: string[]
+      /**
+       * @description Whether to replace or keep the accounts of `erased` in other people’s room IDs and text. Default: replace an ID of at least 8 bytes, except for a number in a room ID.
+       * @enum {string}
+       */
+      mentions?: 'replace' | 'keep'
     }
     DeclareCoverageGapBody: {
       /**
@@ -1887,6 +1932,7 @@ export interface components {
       eventIds: string[]
       /** @description The kinds of anomaly to review, if an event has more than one. Default: all of them. */
       kinds?: (
+        | 'outside-action'
         | 'owner-change-unreported'
         | 'owner-gap'
         | 'late-callback'
@@ -1906,6 +1952,7 @@ export interface components {
        * @enum {string}
        */
       kind?:
+        | 'outside-action'
         | 'owner-change-unreported'
         | 'owner-gap'
         | 'late-callback'
@@ -1922,10 +1969,21 @@ export interface components {
       /** @description The reason for the erasure. It is stored permanently, so it must not contain the account ID. At most 1024 bytes. */
       reason: string
       /**
-       * @description Whether to replace or keep the account ID where it appears as a word in a room ID or in free text. Such a match may be a coincidence. The default is `replace` if the ID is at least 8 bytes long in UTF-8, and `keep` otherwise.
+       * @description Whether to replace or keep the account ID where it appears as a word in a room ID or in free text. Such a match may be a coincidence. Without a choice, the mentions in the account’s own rooms and in the access log are replaced, and one in another room returns 409.
        * @enum {string}
        */
       mentions?: 'replace' | 'keep'
+    }
+    ErasureListBody: {
+      /** @description The reason for the erasure. It is stored permanently, so it must not contain the account ID. At most 1024 bytes. */
+      reason: string
+      /**
+       * @description Whether to replace or keep the account ID where it appears as a word in a room ID or in free text. Such a match may be a coincidence. Without a choice, the mentions in the account’s own rooms and in the access log are replaced, and one in another room returns 409.
+       * @enum {string}
+       */
+      mentions?: 'replace' | 'keep'
+      /** @description The vendor accounts to erase, in order. Each has at most 1024 bytes. */
+      accounts: string[]
     }
     PlaceLegalHoldBody: {
       /** @description The room to preserve. Send either `roomId` or `account`. At most 48 bytes, unless an erasure has renamed the room. */
@@ -2202,6 +2260,28 @@ export interface components {
     /** @description The status of one instance. Counters are reset when the instance restarts. */
     ServiceStatus: {
       version: string
+      /** @description What needs action, most severe first. The other fields have the details. */
+      problems: (
+        | 'store'
+        | 'streams'
+        | 'projections'
+        | 'vendor'
+        | 'checklist'
+        | 'clock'
+        | 'drift'
+        | 'callbacks'
+        | 'silent-instances'
+        | 'failing-webhooks'
+        | 'paused-webhooks'
+        | 'gap'
+        | 'retention'
+        | 'forwards'
+        | 'checkpoint'
+        | 'sink'
+        | 'room-index'
+        | 'tree'
+        | 'consumers'
+      )[]
       nodeVersion: string
       /** Format: date-time */
       startedAt: string
@@ -2296,7 +2376,7 @@ export interface components {
         /** Format: int64 */
         greatestLag: number
       }
-      /** @description The number of webhooks in each state. Deliveries to a `failing` webhook are still being retried, and deliveries to a `failed` webhook are not. `notTaken` lists the webhooks in these two states, each with the time at which its oldest undelivered event started waiting. */
+      /** @description The number of webhooks in each state. Deliveries to a `failing` webhook are still being retried, and deliveries to a `failed` webhook are not. `notTaken` lists the webhooks in these two states, each with the time at which its oldest undelivered event started waiting. `pausedByService` names the paused webhooks that no client paused. */
       deliveries: {
         notTaken: {
           name: string
@@ -2305,6 +2385,7 @@ export interface components {
           /** Format: date-time */
           since: string | null
         }[]
+        pausedByService: string[]
         /** Format: int64 */
         active: number
         /** Format: int64 */
@@ -2365,6 +2446,10 @@ export interface components {
        * @description The number of events that the projection has handled since it was created or last rebuilt.
        */
       eventsProcessed: number
+    }
+    StatusSummary: {
+      /** @description True if `problems` of `GET /v1/status` is not empty. */
+      needsAction: boolean
     }
     /** @description An entry of the access log. Some values appear under two field names for backward compatibility. */
     Access: {
@@ -2541,6 +2626,11 @@ export interface components {
       /** @description The reviewer's note, or `null` if the note was erased. */
       note: string | null
     }
+    Actor: {
+      /** @enum {string} */
+      kind: 'account' | 'apiClient' | 'system'
+      id: string
+    }
     /** @description The range in which an unknown time falls: later than `after` and no later than `by`. If `after` is `null`, there is no known lower bound. */
     Within: {
       /** Format: date-time */
@@ -2548,12 +2638,36 @@ export interface components {
       /** Format: date-time */
       by: string
     }
-    Actor: {
-      /** @enum {string} */
-      kind: 'account' | 'apiClient' | 'system'
-      id: string
-    }
     AnomaliesItem:
+      | {
+          /** @enum {string} */
+          kind: 'outside-action'
+          roomId: string
+          /** @description Omitted if the anomaly has not been reviewed. */
+          reviews?: components['schemas']['Review'][]
+          eventIds: string[]
+          imported?: boolean
+          newOwner?: string
+          owner?: string
+          /** @enum {string} */
+          type:
+            | 'RoomCreated'
+            | 'RoomUpdated'
+            | 'OwnerChanged'
+            | 'RoomDestroyed'
+            | 'RoomMetadataSet'
+            | 'RoomMetadataDeleted'
+            | 'RoomAdminsChanged'
+            | 'RoomObserved'
+          actor: components['schemas']['Actor']
+          /** Format: date-time */
+          occurredAt: string
+          /** Format: date-time */
+          recordedAt: string
+          /** Format: date-time */
+          knownAt: string
+          life: number
+        }
       | {
           /** @enum {string} */
           kind: 'owner-change-unreported'
@@ -2788,20 +2902,15 @@ export interface components {
       roomId: string
       /** @description The last known name of the room in that broadcast. */
       roomName: string | null
+      life: number
       /**
        * Format: date-time
        * @description When the service recorded the event. Within one process, it decreases only if the clock was over an hour ahead at startup, and the vendor's clock confirms its correction.
        */
       recordedAt: string
-      life: number
       eventId: string
       from: string | null
       to: string
-      /**
-       * Format: date-time
-       * @description The last time at which the previous value was known to be current. Set only for the facts of a reconciliation check.
-       */
-      occurredAfter?: string
       /**
        * @description Where the value of `occurredAt` came from. With the source `reconciliation`, `received` is the time of the vendor's OK to a command.
        * @enum {string}
@@ -2811,6 +2920,11 @@ export interface components {
       source: 'callback' | 'command' | 'reconciliation'
       /** @description The operation that this event confirms. The link is inferred; see `attribution`. */
       operationId?: string
+      /**
+       * Format: date-time
+       * @description The last time at which the previous value was known to be current. Set only for the facts of a reconciliation check.
+       */
+      occurredAfter?: string
       /**
        * Format: date-time
        * @description The vendor's timestamp, if it was implausible and was not used for `occurredAt`. A time after the year 9999 is shown as the last millisecond of that year.
@@ -2838,12 +2952,19 @@ export interface components {
       reasonErased?: boolean
       /** @description The previous owner in the trail, if no callback reported the change. Others may have owned the room in between. */
       lastKnownOwner?: string
+      /**
+       * @description Who changed the owner: the previous `owner`, a `command` through this service, an `other` account, the vendor's `system`, or `unknown`.
+       * @enum {string}
+       */
+      initiator: 'owner' | 'command' | 'system' | 'other' | 'unknown'
+      /** @description Present if the change may not have happened, because only the vendor's OK to a rejected command showed one of its owners. */
+      possible?: boolean
       reason?: string
       /**
        * @description How this entry relates to the previous entry. - `gap`: an owner change is missing. Either the vendor reported an unexpected previous owner, or a reconciliation check discovered this owner. In the second case, `from` is `null`. - `inferred`: no event made this account the owner, but the event `eventId` names it as the previous or final owner. For example, a change from Anna to Ben implies that Anna was the owner.
        * @enum {string}
        */
-      link: 'first' | 'continuous' | 'gap' | 'inferred'
+      link: 'gap' | 'first' | 'continuous' | 'inferred'
       /** @description Whether this change was recorded after a newer change in the same broadcast. It is also true if a reconciliation check found this change before its callback arrived. */
       late: boolean
       /** Format: date-time */
@@ -2901,20 +3022,15 @@ export interface components {
     }
     /** @description An entry in a room's owner trail. It includes the requester and the reason if the change was requested through this service. */
     OwnersItem: {
+      life: number
       /**
        * Format: date-time
        * @description When the service recorded the event. Within one process, it decreases only if the clock was over an hour ahead at startup, and the vendor's clock confirms its correction.
        */
       recordedAt: string
-      life: number
       eventId: string
       from: string | null
       to: string
-      /**
-       * Format: date-time
-       * @description The last time at which the previous value was known to be current. Set only for the facts of a reconciliation check.
-       */
-      occurredAfter?: string
       /**
        * @description Where the value of `occurredAt` came from. With the source `reconciliation`, `received` is the time of the vendor's OK to a command.
        * @enum {string}
@@ -2924,6 +3040,11 @@ export interface components {
       source: 'callback' | 'command' | 'reconciliation'
       /** @description The operation that this event confirms. The link is inferred; see `attribution`. */
       operationId?: string
+      /**
+       * Format: date-time
+       * @description The last time at which the previous value was known to be current. Set only for the facts of a reconciliation check.
+       */
+      occurredAfter?: string
       /**
        * Format: date-time
        * @description The vendor's timestamp, if it was implausible and was not used for `occurredAt`. A time after the year 9999 is shown as the last millisecond of that year.
@@ -2947,12 +3068,19 @@ export interface components {
       requestedBy?: components['schemas']['Requester']
       /** Format: date-time */
       since: string | null
+      /**
+       * @description Who changed the owner. The first owner of a broadcast has none. - `owner`: the previous owner. - `command`: a command through this service, also if its callback was lost. - `other`: another account, such as another program's admin account. - `system`: the vendor. - `unknown`: the change was not reported, or its callback names nobody.
+       * @enum {string}
+       */
+      initiator?: 'owner' | 'command' | 'system' | 'other' | 'unknown'
+      /** @description Present if only the vendor's OK showed this owner, and the command was probably not applied. */
+      possible?: boolean
       reason?: string
       /**
        * @description How this entry relates to the previous entry. - `gap`: an owner change is missing. Either the vendor reported an unexpected previous owner, or a reconciliation check discovered this owner. In the second case, `from` is `null`. - `inferred`: no event made this account the owner, but the event `eventId` names it as the previous or final owner. For example, a change from Anna to Ben implies that Anna was the owner.
        * @enum {string}
        */
-      link: 'first' | 'continuous' | 'gap' | 'inferred'
+      link: 'gap' | 'first' | 'continuous' | 'inferred'
       /** @description Whether this change was recorded after a newer change in the same broadcast. It is also true if a reconciliation check found this change before its callback arrived. */
       late: boolean
       /** Format: date-time */
@@ -3252,11 +3380,13 @@ export interface components {
        * @enum {string}
        */
       timeSource: 'eventTime' | 'createTime' | 'received' | 'observed'
+      /** @description Present if only the vendor's OK showed this owner, and the command was probably not applied. */
+      possible?: boolean
       /**
        * @description How this entry relates to the previous entry. - `gap`: an owner change is missing. Either the vendor reported an unexpected previous owner, or a reconciliation check discovered this owner. In the second case, `from` is `null`. - `inferred`: no event made this account the owner, but the event `eventId` names it as the previous or final owner. For example, a change from Anna to Ben implies that Anna was the owner.
        * @enum {string}
        */
-      link: 'first' | 'continuous' | 'gap' | 'inferred'
+      link: 'gap' | 'first' | 'continuous' | 'inferred'
       account: string
     }
     OnAirPeriod: {
@@ -3290,8 +3420,10 @@ export interface components {
        * @enum {string}
        */
       kind: 'owner' | 'command' | 'system' | 'other' | 'unknown'
-      /** @description The operator that the destroy callback names. Without one, this is the system actor `unknown`. */
-      actor: components['schemas']['Actor']
+      /** @description The operator that the destroy callback names. Without one, this is the system actor `unknown`. For the kind `other`, the list for dashboards has it only with `include=requester`, like `requestedBy` and `reason`. */
+      actor?: components['schemas']['Actor']
+      /** @description Present if the last owner ended the broadcast, or had it ended, after someone other than the owner before had given them the room. */
+      afterTakeover?: boolean
       /** @description Present for a command. */
       operationId?: string
       requestedBy?: components['schemas']['Requester']
@@ -3303,6 +3435,8 @@ export interface components {
        * @enum {string}
        */
       attribution?: 'unique' | 'ambiguous'
+      /** @description Present if the destroy callback came from an imported file. An import is only as trustworthy as its file. */
+      imported?: boolean
     }
     /** @description A period of a broadcast with a single owner. `account` is `null` if the owner is unknown. */
     OwnerTime: {
@@ -3360,6 +3494,10 @@ export interface components {
       ownerSeconds?: number
       /** @description True if the summary of the requested owners and time range counts this broadcast's `statistics`. Present only with `owner`. */
       ownerHasTotals?: boolean
+      /** @description How long the requested owners are known to have been on air within the requested time range. It is `null` if no seat events were recorded. With `coHosted=true`, it adds up to `onAirSeconds` of their summary, unless an account was on air in two rooms at once. Present only with `owner`. */
+      ownerOnAirSeconds?: number | null
+      /** @description True if a requested owner was on air, but none owned the room. Present only with `owner` and `coHosted=true`. */
+      isCoHosted?: boolean
       roomId: string
       life: number
       /** @description The last known name of the room. */
@@ -3378,13 +3516,15 @@ export interface components {
       cause: string | null
       /** @description Who ended the broadcast. It is `null` while the broadcast is live. */
       ending: null | components['schemas']['Ending']
+      /** @description True if someone ended it in the host's place: a command that was not on the owner's behalf, another account, or an owner after a takeover. */
+      isTakedown: boolean
       /** @description The last known categories of the room, or `null` if none were reported. */
       category: number[] | null
       owners: components['schemas']['OwnerTime'][]
       statistics: null | components['schemas']['Statistics']
       /** @enum {string|null} */
       statisticsSource: 'callback' | 'command' | null
-      /** @description True if the exact time of the start, the end, or an owner change is unknown, or if the broadcast may have had a break. */
+      /** @description True if the exact time of the start, the end, or an owner change is unknown, or if some evidence does not fit the broadcast. */
       uncertain: boolean
       /**
        * Format: date-time
@@ -3519,6 +3659,11 @@ export interface components {
        * @description The number of broadcasts with `overlapsGap`. When grouping by owner, it includes those in which the account was only a co-host.
        */
       withGaps: number
+      /**
+       * Format: int64
+       * @description The number of `broadcasts` that changed hands. All statistics of such a broadcast go to the account that owned it longest.
+       */
+      withSeveralOwners: number
     }
     Summary: {
       items: components['schemas']['BroadcastSum'][]
@@ -3679,6 +3824,21 @@ export interface components {
     RefusedCallback: {
       status: number
       reason: string
+      /** @enum {string} */
+      reasonCode:
+        | 'other'
+        | 'ip-not-allowed'
+        | 'wrong-path'
+        | 'other-application'
+        | 'sign-missing'
+        | 'sign-stale'
+        | 'sign-old'
+        | 'sign-wrong'
+        | 'repeated-parameter'
+        | 'unreadable-body'
+        | 'body-too-large'
+        | 'unsupported-encoding'
+        | 'unavailable'
       /** Format: date-time */
       at: string
       command?: string
@@ -3753,6 +3913,21 @@ export interface components {
       eventId: string
       command: string
       why: string
+      /**
+       * @description The kind of `why`. It is `other` for a reason of an earlier release that has no code.
+       * @enum {string}
+       */
+      whyCode:
+        | 'access-denied'
+        | 'other'
+        | 'other-application'
+        | 'missing-command'
+        | 'command-mismatch'
+        | 'unknown-command'
+        | 'unusable-json'
+        | 'invalid-fields'
+        | 'stream-deleted'
+        | 'append-failed'
       /** Format: date-time */
       recordedAt: string
       callback: components['schemas']['CallbackEvidence']
@@ -3795,8 +3970,10 @@ export interface components {
     }
     ForwardsItem: {
       name: string
-      /** @description The target's URL. The query string is omitted because it may contain a secret. */
+      /** @description The target's URL. The query string is omitted because it may contain a secret. Empty if `removed` is true. */
       url: string
+      /** @description True if the URL is no longer in `LIVE_CALLBACK_FORWARD_URL`. The target is listed until its backlog is delivered or skipped. */
+      removed: boolean
       /** @description The next callback to forward, or null if there is none. The streams in `waiting` are retried separately. */
       next: string | null
       /** @description The streams whose next callback keeps failing, oldest failure first. A stream contains the callbacks for one room or for one callback type. A failing stream does not delay the others. */
@@ -3823,8 +4000,10 @@ export interface components {
     }
     SkipCallbackItem: {
       name: string
-      /** @description The target's URL. The query string is omitted because it may contain a secret. */
+      /** @description The target's URL. The query string is omitted because it may contain a secret. Empty if `removed` is true. */
       url: string
+      /** @description True if the URL is no longer in `LIVE_CALLBACK_FORWARD_URL`. The target is listed until its backlog is delivered or skipped. */
+      removed: boolean
       /** @description The next callback to forward, or null if there is none. The streams in `waiting` are retried separately. */
       next: string | null
       /** @description The streams whose next callback keeps failing, oldest failure first. A stream contains the callbacks for one room or for one callback type. A failing stream does not delay the others. */
@@ -3879,17 +4058,28 @@ export interface components {
       state: 'active' | 'paused' | 'failed'
       /** @description Why the service deactivated the webhook. Null if it is active or a client paused it. */
       why: string | null
+      /**
+       * @description The kind of `why`, for a client that has its own texts.
+       * @enum {string|null}
+       */
+      whyCode: 'failed' | 'gone' | 'access-lost' | 'change-lost' | null
       /** Format: date-time */
       createdAt: string
       createdBy: components['schemas']['Requester']
       /** @description Who last changed the URL. Null if the webhook was never moved. */
       movedBy: null | components['schemas']['Requester']
-      /** @description The credentials that deliveries depend on: those that created the webhook, last moved it, and last replaced its headers. A credential that resumes the webhook takes the place of those in `removedKeys`. */
+      /** @description The credentials that deliveries depend on: those that created the webhook, last moved it, and last replaced its headers. A credential that resumes the webhook takes the place of those in `removedKeys` and `absentUsers`. */
       authorizedBy: components['schemas']['Requester'][]
       /** @description True if `removedKeys` is not empty. The service then pauses the webhook, which keeps its waiting events. */
       keyRemoved: boolean
-      /** @description The IDs of the API keys in `authorizedBy` that have lost their access: they are gone, lack `events:read`, or were removed and added again. */
+      /** @description The IDs of the API keys in `authorizedBy` that have lost their access: they are gone, lack `events:read`, were rotated, or were removed and added again. */
       removedKeys: string[]
+      /** @description The OIDC users in `authorizedBy` who have not authenticated for 76 days. The service pauses the webhook at `expiresAt`, after 90 days. */
+      absentUsers: {
+        id: string
+        /** Format: date-time */
+        expiresAt: string
+      }[]
       position: string
       /**
        * Format: int64
@@ -3930,17 +4120,28 @@ export interface components {
       state: 'active' | 'paused' | 'failed'
       /** @description Why the service deactivated the webhook. Null if it is active or a client paused it. */
       why: string | null
+      /**
+       * @description The kind of `why`, for a client that has its own texts.
+       * @enum {string|null}
+       */
+      whyCode: 'failed' | 'gone' | 'access-lost' | 'change-lost' | null
       /** Format: date-time */
       createdAt: string
       createdBy: components['schemas']['Requester']
       /** @description Who last changed the URL. Null if the webhook was never moved. */
       movedBy: null | components['schemas']['Requester']
-      /** @description The credentials that deliveries depend on: those that created the webhook, last moved it, and last replaced its headers. A credential that resumes the webhook takes the place of those in `removedKeys`. */
+      /** @description The credentials that deliveries depend on: those that created the webhook, last moved it, and last replaced its headers. A credential that resumes the webhook takes the place of those in `removedKeys` and `absentUsers`. */
       authorizedBy: components['schemas']['Requester'][]
       /** @description True if `removedKeys` is not empty. The service then pauses the webhook, which keeps its waiting events. */
       keyRemoved: boolean
-      /** @description The IDs of the API keys in `authorizedBy` that have lost their access: they are gone, lack `events:read`, or were removed and added again. */
+      /** @description The IDs of the API keys in `authorizedBy` that have lost their access: they are gone, lack `events:read`, were rotated, or were removed and added again. */
       removedKeys: string[]
+      /** @description The OIDC users in `authorizedBy` who have not authenticated for 76 days. The service pauses the webhook at `expiresAt`, after 90 days. */
+      absentUsers: {
+        id: string
+        /** Format: date-time */
+        expiresAt: string
+      }[]
       position: string
       /**
        * Format: int64
@@ -3968,14 +4169,17 @@ export interface components {
     ErasureBlocker: {
       /** @enum {string} */
       cause:
+        | 'mentions-undecided'
         | 'admin-account'
         | 'decisions-unconfirmed'
         | 'owns-active-room'
         | 'admin-of-active-room'
         | 'seated-in-active-room'
         | 'renames-active-room'
+        | 'text-of-active-room'
+        | 'destroy-callback-missing'
         | 'open-operation'
-      /** @description The affected room. It is null for `admin-account` and `decisions-unconfirmed`. */
+      /** @description The affected room. It is null for `admin-account` and `decisions-unconfirmed`. For `mentions-undecided`, it is the first such room. */
       roomId: string | null
     }
     /** @description An instance whose inbox may hold callbacks that the ledger lacks. */
@@ -4013,13 +4217,13 @@ export interface components {
       requestedBy?: components['schemas']['Requester']
       /** Format: date-time */
       requestedAt?: string
+      /** @description The other instances that did not confirm an empty inbox, and may bring the account back. Omitted if there are none. */
+      silentInstances?: components['schemas']['SilentInstance'][]
       /** @description Null if the person who requested the erasure has since been erased. */
       reason?: string | null
       erasureId?: string
       /** @description The legal holds that came to cover events while the erasure was running. Those events were not erased. Omitted if there are none. */
       holdIds?: string[]
-      /** @description The other instances that did not confirm an empty inbox, and may bring the account back. Omitted if there are none. */
-      silentInstances?: components['schemas']['SilentInstance'][]
       mentions?: {
         /** Format: int64 */
         total: number
@@ -4068,6 +4272,8 @@ export interface components {
       /** Format: date-time */
       requestedAt: string
       progress?: components['schemas']['ErasureProgress']
+      /** @description The other instances that did not confirm an empty inbox, and may bring the account back. Omitted if there are none. */
+      silentInstances?: components['schemas']['SilentInstance'][]
       /** @description Null if the person who requested the erasure has since been erased. */
       reason: string | null
       /** @description The number of mentions of the account ID in text fields. Omitted if they were not counted for this erasure. */
@@ -4077,8 +4283,6 @@ export interface components {
       erasureId: string
       /** @description The legal holds that came to cover events while the erasure was running. Those events were not erased. Omitted if there are none. */
       holdIds?: string[]
-      /** @description The other instances that did not confirm an empty inbox, and may bring the account back. Omitted if there are none. */
-      silentInstances?: components['schemas']['SilentInstance'][]
       remaining: string[]
     }
     Erasure: {
@@ -4090,6 +4294,8 @@ export interface components {
       /** Format: date-time */
       requestedAt: string
       progress?: components['schemas']['ErasureProgress']
+      /** @description The other instances that did not confirm an empty inbox, and may bring the account back. Omitted if there are none. */
+      silentInstances?: components['schemas']['SilentInstance'][]
       /** @description Null if the person who requested the erasure has since been erased. */
       reason: string | null
       /** @description The number of mentions of the account ID in text fields. Omitted if they were not counted for this erasure. */
@@ -4099,8 +4305,6 @@ export interface components {
       erasureId: string
       /** @description The legal holds that came to cover events while the erasure was running. Those events were not erased. Omitted if there are none. */
       holdIds?: string[]
-      /** @description The other instances that did not confirm an empty inbox, and may bring the account back. Omitted if there are none. */
-      silentInstances?: components['schemas']['SilentInstance'][]
       remaining: string[]
     }
     /** @description The new hold. A dry run has only its subject and its extent. */
@@ -4188,6 +4392,11 @@ export interface components {
       retentionBatches: number
       /** @description The latest cutoff at which retention has emptied data. */
       expiredBefore: string | null
+      /**
+       * Format: int64
+       * @description The number of streams that the lists leave out, because an ACL denies reading them. Omitted if there are none. When it falls, read the lists again.
+       */
+      deniedStreams?: number
     }
     Consumer: {
       /** Format: date-time */
@@ -4349,6 +4558,11 @@ export interface components {
        * @enum {string}
        */
       attribution?: 'unique' | 'ambiguous'
+      /**
+       * @description Who caused an `OwnerChanged` or a `RoomDestroyed`, as known when it was recorded: the `owner` until then, a `command` through this service, an `other` account, the vendor's `system`, or an `unknown` actor. A trusted account is `other` too.
+       * @enum {string}
+       */
+      initiator?: 'owner' | 'command' | 'system' | 'other' | 'unknown'
       /** @description The ID of the most recent erasure that removed an account from this event. Omitted if the event was never erased. */
       erasureid?: string
       data:
@@ -4426,7 +4640,7 @@ export interface components {
         | {
             operationId: string
             vendor: components['schemas']['VendorAnswer']
-            /** @description Set if the ledger, rather than the vendor, marked the request as failed. The value is `not-as-requested` if the vendor's response was unclear. It is `accepted-but-not-done` if the vendor reported success, in which case `vendor` contains that response. */
+            /** @description Set if the ledger, rather than the vendor, marked the request as failed. The value is `not-as-requested` if the vendor's response was unclear. It is `accepted-but-not-done` if the vendor reported success, in which case `vendor` contains that response. In both cases, the change was probably not applied, but may have been made and undone unseen. */
             cause?: string
           }
         | {
@@ -4505,6 +4719,31 @@ export interface components {
        * @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox.
        */
       inboxBacklog?: number
+      /** @description Present if callbacks may have been missed in the requested period. `GET /v1/coverage` lists the gaps. */
+      coverageGaps?: {
+        /** Format: int64 */
+        count: number
+        /**
+         * Format: int64
+         * @description How much of the period lies in a gap, rounded up.
+         */
+        seconds: number
+        /**
+         * Format: int64
+         * @description How many of the gaps are brief restarts: clean, under a minute, and with a socket or a proxy that held the callbacks.
+         */
+        briefRestarts: number
+      }
+      /**
+       * Format: int64
+       * @description How many coverage gaps in the requested period an administrator has resolved, if any. `coverageGaps` leaves them out.
+       */
+      resolvedGaps?: number
+      /**
+       * Format: date-time
+       * @description When coverage was first recorded. Present if `from` or `at` is earlier, because the result may lack anything before this time.
+       */
+      coveredSince?: string
     }
     DriftReport: {
       /**
@@ -4592,8 +4831,8 @@ export interface components {
       facts: {
         /** Format: date-time */
         occurredAt: string
-        eventId: string
         type: string
+        eventId: string
       }[]
       /**
        * @description The result of comparing the seats. Present only with `LIVE_RECORD_ON_AIR=true`. It is `unanswered` if the vendor did not return the seats, and `skipped` if the room is not active.
@@ -4689,11 +4928,13 @@ export interface components {
        * @enum {string}
        */
       timeSource: 'eventTime' | 'createTime' | 'received' | 'observed'
+      /** @description Present if only the vendor's OK showed this owner, and the command was probably not applied. */
+      possible?: boolean
       /**
        * @description How this entry relates to the previous entry. - `gap`: an owner change is missing. Either the vendor reported an unexpected previous owner, or a reconciliation check discovered this owner. In the second case, `from` is `null`. - `inferred`: no event made this account the owner, but the event `eventId` names it as the previous or final owner. For example, a change from Anna to Ben implies that Anna was the owner.
        * @enum {string}
        */
-      link: 'first' | 'continuous' | 'gap' | 'inferred'
+      link: 'gap' | 'first' | 'continuous' | 'inferred'
       certain?: boolean
     }
     Confirmation: {
@@ -4719,7 +4960,7 @@ export interface components {
       source: 'callback' | 'command' | 'reconciliation'
     }
     Operation: {
-      /** @description Present if the status may be wrong. A confirmed operation may have had no effect: the room is as requested, but the vendor did not respond with OK, and no callback is certainly the operation's own. A destroy without an OK is always doubtful. A transfer or an edit that is rejected as `accepted-but-not-done` may have been done and undone unseen. */
+      /** @description Present if the status may be wrong. A confirmed operation may have had no effect: the room is as requested, but the vendor did not respond with OK, and no callback is certainly the operation's own. A destroy without an OK is always doubtful. An operation that only a check has rejected was probably not applied, but may have been done and undone unseen. */
       doubtful?: boolean
       operationId: string
       roomId: string
@@ -4812,7 +5053,7 @@ export interface components {
     ListedRoom: {
       position: string
       /** @description Conditions that may need attention. `gap`: an owner change is missing. `late`: an event was recorded after a newer event of the same broadcast. `uncertain`: the current state is in doubt, because a change was reported after the room was destroyed or an operation has an unknown outcome. `anomaly`: the room has an unreported owner change, a change after it was destroyed, an implausible timestamp, or an operation that was not carried out or was never confirmed by a callback. */
-      flags: ('late' | 'gap' | 'uncertain' | 'anomaly')[]
+      flags: ('gap' | 'late' | 'uncertain' | 'anomaly')[]
       /**
        * Format: date-time
        * @description When the last event from a callback or a reconciliation check was recorded. A check that finds nothing new does not update it.
@@ -4888,6 +5129,31 @@ export interface components {
        * @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox.
        */
       inboxBacklog?: number
+      /** @description Present if callbacks may have been missed in the requested period. `GET /v1/coverage` lists the gaps. */
+      coverageGaps?: {
+        /** Format: int64 */
+        count: number
+        /**
+         * Format: int64
+         * @description How much of the period lies in a gap, rounded up.
+         */
+        seconds: number
+        /**
+         * Format: int64
+         * @description How many of the gaps are brief restarts: clean, under a minute, and with a socket or a proxy that held the callbacks.
+         */
+        briefRestarts: number
+      }
+      /**
+       * Format: int64
+       * @description How many coverage gaps in the requested period an administrator has resolved, if any. `coverageGaps` leaves them out.
+       */
+      resolvedGaps?: number
+      /**
+       * Format: date-time
+       * @description When coverage was first recorded. Present if `from` or `at` is earlier, because the result may lack anything before this time.
+       */
+      coveredSince?: string
     }
     Room: {
       uncertain?: components['schemas']['Uncertain'][]
@@ -4949,6 +5215,31 @@ export interface components {
        * @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox.
        */
       inboxBacklog?: number
+      /** @description Present if callbacks may have been missed in the requested period. `GET /v1/coverage` lists the gaps. */
+      coverageGaps?: {
+        /** Format: int64 */
+        count: number
+        /**
+         * Format: int64
+         * @description How much of the period lies in a gap, rounded up.
+         */
+        seconds: number
+        /**
+         * Format: int64
+         * @description How many of the gaps are brief restarts: clean, under a minute, and with a socket or a proxy that held the callbacks.
+         */
+        briefRestarts: number
+      }
+      /**
+       * Format: int64
+       * @description How many coverage gaps in the requested period an administrator has resolved, if any. `coverageGaps` leaves them out.
+       */
+      resolvedGaps?: number
+      /**
+       * Format: date-time
+       * @description When coverage was first recorded. Present if `from` or `at` is earlier, because the result may lack anything before this time.
+       */
+      coveredSince?: string
     }
     /** @description A change that an event made to one field. Administrators count as a single field, whose value is the list of accounts. */
     Change: {
@@ -4977,6 +5268,8 @@ export interface components {
           late: boolean
           /** @description Whether the room had already been destroyed, in which case the event had no effect. */
           afterDestroy: boolean
+          /** @description Present if only the vendor's OK showed these values, and the command was probably not applied. No later `before` has them. */
+          possible?: boolean
           /**
            * Format: date-time
            * @description When the event occurred by the vendor's clock, in RFC 3339 UTC with milliseconds. For requests and outcomes, this is the moment of recording.
@@ -4987,13 +5280,8 @@ export interface components {
            * @description When the service recorded the event. Within one process, it decreases only if the clock was over an hour ahead at startup, and the vendor's clock confirms its correction.
            */
           recordedAt: string
-          eventId: string
           type: string
-          /**
-           * Format: date-time
-           * @description The last time at which the previous value was known to be current. Set only for the facts of a reconciliation check.
-           */
-          occurredAfter?: string
+          eventId: string
           /**
            * @description Where the value of `occurredAt` came from. With the source `reconciliation`, `received` is the time of the vendor's OK to a command.
            * @enum {string}
@@ -5003,6 +5291,11 @@ export interface components {
           source: 'callback' | 'command' | 'reconciliation'
           /** @description The operation that this event confirms. The link is inferred; see `attribution`. */
           operationId?: string
+          /**
+           * Format: date-time
+           * @description The last time at which the previous value was known to be current. Set only for the facts of a reconciliation check.
+           */
+          occurredAfter?: string
           /**
            * Format: date-time
            * @description The vendor's timestamp, if it was implausible and was not used for `occurredAt`. A time after the year 9999 is shown as the last millisecond of that year.
@@ -5159,6 +5452,31 @@ export interface components {
        * @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox.
        */
       inboxBacklog?: number
+      /** @description Present if callbacks may have been missed in the requested period. `GET /v1/coverage` lists the gaps. */
+      coverageGaps?: {
+        /** Format: int64 */
+        count: number
+        /**
+         * Format: int64
+         * @description How much of the period lies in a gap, rounded up.
+         */
+        seconds: number
+        /**
+         * Format: int64
+         * @description How many of the gaps are brief restarts: clean, under a minute, and with a socket or a proxy that held the callbacks.
+         */
+        briefRestarts: number
+      }
+      /**
+       * Format: int64
+       * @description How many coverage gaps in the requested period an administrator has resolved, if any. `coverageGaps` leaves them out.
+       */
+      resolvedGaps?: number
+      /**
+       * Format: date-time
+       * @description When coverage was first recorded. Present if `from` or `at` is earlier, because the result may lack anything before this time.
+       */
+      coveredSince?: string
     }
     Liveness: {
       status: string
@@ -5244,6 +5562,16 @@ export interface components {
       }
       /** @description The first rooms in which a hold or a live broadcast prevents an erasure. */
       roomIds?: string[]
+      /** @description The mentions in other people's rooms that an erasure needs a choice about. `items` has the first 100. */
+      mentions?: {
+        /** Format: int64 */
+        total: number
+        items: {
+          roomId: string
+          field: string
+          excerpt: string
+        }[]
+      }
       /** @description The legal holds that prevent an erasure. */
       holdIds?: string[]
       /** @description Present if the command was recorded as an operation before it was rejected. */
@@ -5300,7 +5628,7 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description Room ID already in use; Room stream deleted; Not permitted by the vendor; Rejected by the vendor; Change not applied; Operation removed; Throttled command is outdated */
+    /** @description Room ID already in use; Room stream deleted; Not permitted by the vendor; Rejected by the vendor; Change probably not applied; Operation removed; Throttled command is outdated */
     'room-id-taken.room-record-deleted.vendor-not-permitted.vendor-refused.not-as-requested.operation-removed.retry-outdated': {
       headers: {
         [name: string]: unknown
@@ -5337,7 +5665,7 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description Vendor application misconfigured; Unknown vendor error; No usable response from the vendor; Accepted by the vendor but not applied */
+    /** @description Vendor application misconfigured; Unknown vendor error; No usable response from the vendor; Accepted by the vendor but probably not applied */
     'vendor-configuration.vendor-refused-unknown.vendor-unclear.accepted-but-not-done': {
       headers: {
         [name: string]: unknown
@@ -5512,8 +5840,8 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description Account in use; Under legal hold; Erasures paused */
-    'account-in-use.legal-hold.decisions-unconfirmed': {
+    /** @description Account in use; Mentions need a choice; Under legal hold; Erasures paused */
+    'account-in-use.mentions-undecided.legal-hold.decisions-unconfirmed': {
       headers: {
         [name: string]: unknown
       }
@@ -5807,7 +6135,7 @@ export interface operations {
         updatedSince?: string
         /** @description Only rooms with an event recorded at or after this time, regardless of when it occurred. Unix milliseconds are also accepted. */
         recordedSince?: string
-        /** @description Part of the room's ID, name, or owner. */
+        /** @description Only rooms that have each word of this text in their ID, name, or owner. */
         q?: string
         /** @description The sort field. Prefix it with `-` for descending order. */
         sort?: 'updatedAt' | 'createdAt' | 'roomId' | '-updatedAt' | '-createdAt' | '-roomId'
@@ -5819,7 +6147,7 @@ export interface operations {
       header?: {
         /** @description One or more ETags. The response is 304 if one of them is still current. */
         'If-None-Match'?: string
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -5832,6 +6160,11 @@ export interface operations {
         headers: {
           ETag: components['headers']['ETag']
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
+          'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Resolved-Gaps': components['headers']['Ledger-Resolved-Gaps']
+          'Ledger-Coverage-Period': components['headers']['Ledger-Coverage-Period']
+          'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
         }
         content: {
@@ -5841,7 +6174,7 @@ export interface operations {
            *         {
            *           "position": "cm9vbS1saXZlLTQyQDQ",
            *           "flags": [
-           *             "late"
+           *             "gap"
            *           ],
            *           "vendorHeardAt": "2026-03-26T17:29:16.000Z",
            *           "pendingOperations": [],
@@ -5881,6 +6214,11 @@ export interface operations {
         headers: {
           ETag: components['headers']['ETag']
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
+          'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Resolved-Gaps': components['headers']['Ledger-Resolved-Gaps']
+          'Ledger-Coverage-Period': components['headers']['Ledger-Coverage-Period']
+          'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
         }
         content?: never
@@ -5899,11 +6237,11 @@ export interface operations {
       header?: {
         /** @description `wait=N` delays the response for up to N seconds (30 at most), until a callback confirms the operation. `Preference-Applied` lists the honored preferences. Others are ignored. */
         Prefer?: string
-        /** @description One or more room ETags. The command runs only if one of them matches the current revision of the room, and no other requester has an open operation on the same value that the tag does not reflect. `*` matches any known room. */
+        /** @description One or more room ETags. The command runs only if one of them matches the room, which a check that only learned unknown values has not changed, and no other requester has an open operation on the same value that the tag does not reflect. `*` matches any known room. */
         'If-Match'?: string
         /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit. After a 429, the same key sends the command again for up to an hour, unless the room or a later request has overtaken it (409). If retention or a restore has removed the operation, the response is 409 and the command is not sent again. */
         'Idempotency-Key'?: string
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -6041,7 +6379,7 @@ export interface operations {
       header?: {
         /** @description One or more ETags. The response is 304 if one of them is still current. */
         'If-None-Match'?: string
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -6058,6 +6396,11 @@ export interface operations {
           ETag: components['headers']['ETag']
           'Ledger-Position': components['headers']['Ledger-Position']
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
+          'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Resolved-Gaps': components['headers']['Ledger-Resolved-Gaps']
+          'Ledger-Coverage-Period': components['headers']['Ledger-Coverage-Period']
+          'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
         }
         content: {
@@ -6100,6 +6443,11 @@ export interface operations {
           ETag: components['headers']['ETag']
           'Ledger-Position': components['headers']['Ledger-Position']
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
+          'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Resolved-Gaps': components['headers']['Ledger-Resolved-Gaps']
+          'Ledger-Coverage-Period': components['headers']['Ledger-Coverage-Period']
+          'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
         }
         content?: never
@@ -6118,15 +6466,17 @@ export interface operations {
       query?: {
         /** @description The reason for the change. It is stored for auditing. At most 500 characters. */
         reason?: string
+        /** @description Sends the command only if the broadcast with this number is still live. Otherwise, the response is 412. */
+        life?: number
       }
       header?: {
         /** @description `wait=N` delays the response for up to N seconds (30 at most), until a callback confirms the operation. `Preference-Applied` lists the honored preferences. Others are ignored. */
         Prefer?: string
-        /** @description One or more room ETags. The command runs only if one of them matches the current revision of the room, and no other requester has an open operation on the same value that the tag does not reflect. `*` matches any known room. */
+        /** @description One or more room ETags. The command runs only if one of them matches the room, which a check that only learned unknown values has not changed, and no other requester has an open operation on the same value that the tag does not reflect. `*` matches any known room. */
         'If-Match'?: string
         /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit. After a 429, the same key sends the command again for up to an hour, unless the room or a later request has overtaken it (409). If retention or a restore has removed the operation, the response is 409 and the command is not sent again. */
         'Idempotency-Key'?: string
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -6230,15 +6580,18 @@ export interface operations {
   }
   updateRoom: {
     parameters: {
-      query?: never
+      query?: {
+        /** @description Sends the command only if the broadcast with this number is still live. Otherwise, the response is 412. */
+        life?: number
+      }
       header?: {
         /** @description `wait=N` delays the response for up to N seconds (30 at most), until a callback confirms the operation. `Preference-Applied` lists the honored preferences. Others are ignored. */
         Prefer?: string
-        /** @description One or more room ETags. The command runs only if one of them matches the current revision of the room, and no other requester has an open operation on the same value that the tag does not reflect. `*` matches any known room. */
+        /** @description One or more room ETags. The command runs only if one of them matches the room, which a check that only learned unknown values has not changed, and no other requester has an open operation on the same value that the tag does not reflect. `*` matches any known room. */
         'If-Match'?: string
         /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit. After a 429, the same key sends the command again for up to an hour, unless the room or a later request has overtaken it (409). If retention or a restore has removed the operation, the response is 409 and the command is not sent again. */
         'Idempotency-Key'?: string
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -6358,15 +6711,18 @@ export interface operations {
   }
   changeOwner: {
     parameters: {
-      query?: never
+      query?: {
+        /** @description Sends the command only if the broadcast with this number is still live. Otherwise, the response is 412. */
+        life?: number
+      }
       header?: {
         /** @description `wait=N` delays the response for up to N seconds (30 at most), until a callback confirms the operation. `Preference-Applied` lists the honored preferences. Others are ignored. */
         Prefer?: string
-        /** @description One or more room ETags. The command runs only if one of them matches the current revision of the room, and no other requester has an open operation on the same value that the tag does not reflect. `*` matches any known room. */
+        /** @description One or more room ETags. The command runs only if one of them matches the room, which a check that only learned unknown values has not changed, and no other requester has an open operation on the same value that the tag does not reflect. `*` matches any known room. */
         'If-Match'?: string
         /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. A key has no time limit. After a 429, the same key sends the command again for up to an hour, unless the room or a later request has overtaken it (409). If retention or a restore has removed the operation, the response is 409 and the command is not sent again. */
         'Idempotency-Key'?: string
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -6508,7 +6864,7 @@ export interface operations {
         include?: 'operations'
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -6523,6 +6879,11 @@ export interface operations {
       200: {
         headers: {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
+          'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Resolved-Gaps': components['headers']['Ledger-Resolved-Gaps']
+          'Ledger-Coverage-Period': components['headers']['Ledger-Coverage-Period']
+          'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
         }
         content: {
@@ -6545,8 +6906,8 @@ export interface operations {
            *           "afterDestroy": false,
            *           "occurredAt": "2026-03-26T17:29:16.000Z",
            *           "recordedAt": "2026-03-26T17:29:16.000Z",
-           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
            *           "type": "OwnerChanged",
+           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
            *           "timeSource": "eventTime",
            *           "source": "callback",
            *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
@@ -6573,6 +6934,31 @@ export interface operations {
              * @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox.
              */
             inboxBacklog?: number
+            /** @description Present if callbacks may have been missed in the requested period. `GET /v1/coverage` lists the gaps. */
+            coverageGaps?: {
+              /** Format: int64 */
+              count: number
+              /**
+               * Format: int64
+               * @description How much of the period lies in a gap, rounded up.
+               */
+              seconds: number
+              /**
+               * Format: int64
+               * @description How many of the gaps are brief restarts: clean, under a minute, and with a socket or a proxy that held the callbacks.
+               */
+              briefRestarts: number
+            }
+            /**
+             * Format: int64
+             * @description How many coverage gaps in the requested period an administrator has resolved, if any. `coverageGaps` leaves them out.
+             */
+            resolvedGaps?: number
+            /**
+             * Format: date-time
+             * @description When coverage was first recorded. Present if `from` or `at` is earlier, because the result may lack anything before this time.
+             */
+            coveredSince?: string
           }
         }
       }
@@ -6600,7 +6986,7 @@ export interface operations {
         knownAt?: string
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -6629,8 +7015,8 @@ export interface operations {
            *       "gaps": [],
            *       "items": [
            *         {
-           *           "recordedAt": "2026-03-26T17:29:16.000Z",
            *           "life": 1,
+           *           "recordedAt": "2026-03-26T17:29:16.000Z",
            *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
            *           "from": "alice",
            *           "to": "bob",
@@ -6643,7 +7029,7 @@ export interface operations {
            *           },
            *           "since": "2026-03-26T17:29:16.000Z",
            *           "reason": "Handed over for the evening",
-           *           "link": "first",
+           *           "link": "gap",
            *           "late": false,
            *           "until": null,
            *           "position": "cm9vbS1saXZlLTQyQDQ"
@@ -6705,7 +7091,7 @@ export interface operations {
         ids?: 'spreadsheet' | 'plain'
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -6822,7 +7208,7 @@ export interface operations {
         ids?: 'spreadsheet' | 'plain'
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -6902,7 +7288,7 @@ export interface operations {
         minPosition?: string
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -7005,7 +7391,7 @@ export interface operations {
         ids?: 'spreadsheet' | 'plain'
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -7093,7 +7479,7 @@ export interface operations {
         knownAt?: string
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -7107,6 +7493,11 @@ export interface operations {
       200: {
         headers: {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
+          'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Resolved-Gaps': components['headers']['Ledger-Resolved-Gaps']
+          'Ledger-Coverage-Period': components['headers']['Ledger-Coverage-Period']
+          'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
         }
         content: {
@@ -7120,7 +7511,7 @@ export interface operations {
            *           "life": 1,
            *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
            *           "timeSource": "eventTime",
-           *           "link": "first"
+           *           "link": "gap"
            *         }
            *       ],
            *       "nextCursor": null
@@ -7144,6 +7535,31 @@ export interface operations {
              * @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox.
              */
             inboxBacklog?: number
+            /** @description Present if callbacks may have been missed in the requested period. `GET /v1/coverage` lists the gaps. */
+            coverageGaps?: {
+              /** Format: int64 */
+              count: number
+              /**
+               * Format: int64
+               * @description How much of the period lies in a gap, rounded up.
+               */
+              seconds: number
+              /**
+               * Format: int64
+               * @description How many of the gaps are brief restarts: clean, under a minute, and with a socket or a proxy that held the callbacks.
+               */
+              briefRestarts: number
+            }
+            /**
+             * Format: int64
+             * @description How many coverage gaps in the requested period an administrator has resolved, if any. `coverageGaps` leaves them out.
+             */
+            resolvedGaps?: number
+            /**
+             * Format: date-time
+             * @description When coverage was first recorded. Present if `from` or `at` is earlier, because the result may lack anything before this time.
+             */
+            coveredSince?: string
           }
         }
       }
@@ -7158,13 +7574,13 @@ export interface operations {
   search: {
     parameters: {
       query: {
-        /** @description Part of a room's ID, name, or owner, or a full operation ID. */
+        /** @description Words from a room's ID, name, or owner, or a full operation ID. */
         q: string
         /** @description Maximum number of results, from 1 to 50. Applies separately to rooms and accounts. Default: 8. */
         limit?: number
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -7176,6 +7592,11 @@ export interface operations {
       200: {
         headers: {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
+          'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Resolved-Gaps': components['headers']['Ledger-Resolved-Gaps']
+          'Ledger-Coverage-Period': components['headers']['Ledger-Coverage-Period']
+          'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
         }
         content: {
@@ -7223,7 +7644,7 @@ export interface operations {
         cursor?: string
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -7277,7 +7698,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -7330,8 +7751,8 @@ export interface operations {
            *         "facts": [
            *           {
            *             "occurredAt": "2026-03-26T17:29:16.000Z",
-           *             "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
-           *             "type": "OwnerChanged"
+           *             "type": "OwnerChanged",
+           *             "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55"
            *           }
            *         ]
            *       }
@@ -7356,7 +7777,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -7393,7 +7814,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -7442,7 +7863,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -7522,7 +7943,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -7569,7 +7990,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -7627,7 +8048,7 @@ export interface operations {
         cursor?: string
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -7649,6 +8070,7 @@ export interface operations {
            *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
            *           "command": "Live.CallbackAfterChangeOwner",
            *           "why": "the command is not known",
+           *           "whyCode": "access-denied",
            *           "recordedAt": "2026-03-26T17:29:16.000Z",
            *           "callback": {
            *             "command": "Live.CallbackAfterChangeOwner",
@@ -7690,7 +8112,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -7748,18 +8170,36 @@ export interface operations {
         zone?: string
         /** @description Rounds each duration to a whole second. Spreadsheets in languages with a decimal comma misread fractions. */
         wholeSeconds?: boolean
-        /** @description Only broadcasts that ended for this reason: `DestroyByUser` or `DestroyBySystem` from the vendor, or `Superseded`. `ending` tells hosts from staff. */
+        /** @description Only broadcasts that ended for this reason: `DestroyByUser` or `DestroyBySystem` from the vendor, `Superseded`, or another one that is on record. `ending` tells hosts from staff. */
         cause?: string
+        /** @description Adds other people's broadcasts in which `owner` was on air within the range, marked with `isCoHosted`. Requires `owner`. */
+        coHosted?: boolean
         /** @description Only broadcasts with an event recorded at or after this time. Unix milliseconds are also accepted. */
         recordedSince?: string
-        /** @description The sort field. Prefix it with `-` for descending order. Default: -startedAt. */
-        sort?: 'startedAt' | 'seconds' | 'viewers' | 'coins' | '-startedAt' | '-seconds' | '-viewers' | '-coins'
-        /** @description Adds `ownerships`, `ownerChanges`, and `onAirPeriods` to each item, except in CSV. */
-        include?: 'details'
+        /** @description The sort field. `countedSeconds` is `ownerSeconds` with `owner`, and otherwise the open time within the range. Prefix it with `-` for descending order. Default: -startedAt. */
+        sort?:
+          | 'startedAt'
+          | 'endedAt'
+          | 'seconds'
+          | 'viewers'
+          | 'coins'
+          | '-startedAt'
+          | '-endedAt'
+          | '-seconds'
+          | '-viewers'
+          | '-coins'
+          | 'countedSeconds'
+          | '-countedSeconds'
+        /** @description Only the broadcast with this number. Requires `roomId`. */
+        life?: number
+        /** @description `details` adds `ownerships`, `ownerChanges`, and `onAirPeriods` to each item, except in CSV. `requester` adds who ended a broadcast in the place of its host, and why, which the audit list always has. Comma-separated: details, requester. */
+        include?: string
         /** @description Only broadcasts with this status. Default: both. */
         status?: 'live' | 'ended'
-        /** @description Only broadcasts with one of these kinds of `ending`. Takedowns are `command,other`. Comma-separated: owner, command, other, system, unknown. */
+        /** @description Only broadcasts with one of these kinds of `ending`. Comma-separated: owner, command, other, system, unknown. */
         ending?: string
+        /** @description Only broadcasts that someone did (true) or did not (false) end in the host's place. With `owner`, one that this account ended itself is no takedown. */
+        takedown?: boolean
         /** @description Only broadcasts that ended after this time. If the end is known only within bounds, the upper bound counts. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
         endedFrom?: string
         /** @description Only broadcasts that ended at or before this time. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
@@ -7774,7 +8214,7 @@ export interface operations {
         count?: boolean
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -7814,13 +8254,10 @@ export interface operations {
            *           "cause": null,
            *           "ending": {
            *             "kind": "owner",
-           *             "actor": {
-           *               "kind": "account",
-           *               "id": "alice"
-           *             },
            *             "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
            *             "reason": "Handed over for the evening"
            *           },
+           *           "isTakedown": true,
            *           "category": [
            *             7
            *           ],
@@ -7885,8 +8322,10 @@ export interface operations {
         wholeSeconds?: boolean
         /** @description Only broadcasts with this status. Default: both. */
         status?: 'live' | 'ended'
-        /** @description Only broadcasts with one of these kinds of `ending`. Takedowns are `command,other`. Comma-separated: owner, command, other, system, unknown. */
+        /** @description Only broadcasts with one of these kinds of `ending`. Comma-separated: owner, command, other, system, unknown. */
         ending?: string
+        /** @description Only broadcasts that someone did (true) or did not (false) end in the host's place. With `owner`, one that this account ended itself is no takedown. */
+        takedown?: boolean
         /** @description Only broadcasts that ended after this time. If the end is known only within bounds, the upper bound counts. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
         endedFrom?: string
         /** @description Only broadcasts that ended at or before this time. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
@@ -7922,6 +8361,7 @@ export interface operations {
           | 'stillOpen'
           | 'withOnAirWarnings'
           | 'withGaps'
+          | 'withSeveralOwners'
           | '-key'
           | '-seconds'
           | '-distinctSeconds'
@@ -7939,9 +8379,10 @@ export interface operations {
           | '-stillOpen'
           | '-withOnAirWarnings'
           | '-withGaps'
+          | '-withSeveralOwners'
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -7981,7 +8422,8 @@ export interface operations {
            *           "withoutOnAir": 1,
            *           "stillOpen": 1,
            *           "withOnAirWarnings": 1,
-           *           "withGaps": 1
+           *           "withGaps": 1,
+           *           "withSeveralOwners": 1
            *         }
            *       ],
            *       "nextCursor": null
@@ -8026,7 +8468,7 @@ export interface operations {
         step: 'minute' | 'hour' | 'day' | 'week' | 'month' | 'auto'
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -8094,18 +8536,36 @@ export interface operations {
         zone?: string
         /** @description Rounds each duration to a whole second. Spreadsheets in languages with a decimal comma misread fractions. */
         wholeSeconds?: boolean
-        /** @description Only broadcasts that ended for this reason: `DestroyByUser` or `DestroyBySystem` from the vendor, or `Superseded`. `ending` tells hosts from staff. */
+        /** @description Only broadcasts that ended for this reason: `DestroyByUser` or `DestroyBySystem` from the vendor, `Superseded`, or another one that is on record. `ending` tells hosts from staff. */
         cause?: string
+        /** @description Adds other people's broadcasts in which `owner` was on air within the range, marked with `isCoHosted`. Requires `owner`. */
+        coHosted?: boolean
         /** @description Only broadcasts with an event recorded at or after this time. Unix milliseconds are also accepted. */
         recordedSince?: string
-        /** @description The sort field. Prefix it with `-` for descending order. Default: -startedAt. */
-        sort?: 'startedAt' | 'seconds' | 'viewers' | 'coins' | '-startedAt' | '-seconds' | '-viewers' | '-coins'
-        /** @description Adds `ownerships`, `ownerChanges`, and `onAirPeriods` to each item, except in CSV. */
-        include?: 'details'
+        /** @description The sort field. `countedSeconds` is `ownerSeconds` with `owner`, and otherwise the open time within the range. Prefix it with `-` for descending order. Default: -startedAt. */
+        sort?:
+          | 'startedAt'
+          | 'endedAt'
+          | 'seconds'
+          | 'viewers'
+          | 'coins'
+          | '-startedAt'
+          | '-endedAt'
+          | '-seconds'
+          | '-viewers'
+          | '-coins'
+          | 'countedSeconds'
+          | '-countedSeconds'
+        /** @description Only the broadcast with this number. Requires `roomId`. */
+        life?: number
+        /** @description `details` adds `ownerships`, `ownerChanges`, and `onAirPeriods` to each item, except in CSV. `requester` adds who ended a broadcast in the place of its host, and why, which the audit list always has. Comma-separated: details, requester. */
+        include?: string
         /** @description Only broadcasts with this status. Default: both. */
         status?: 'live' | 'ended'
-        /** @description Only broadcasts with one of these kinds of `ending`. Takedowns are `command,other`. Comma-separated: owner, command, other, system, unknown. */
+        /** @description Only broadcasts with one of these kinds of `ending`. Comma-separated: owner, command, other, system, unknown. */
         ending?: string
+        /** @description Only broadcasts that someone did (true) or did not (false) end in the host's place. With `owner`, one that this account ended itself is no takedown. */
+        takedown?: boolean
         /** @description Only broadcasts that ended after this time. If the end is known only within bounds, the upper bound counts. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
         endedFrom?: string
         /** @description Only broadcasts that ended at or before this time. Also accepts Unix milliseconds or a date. Dates use the time zone in the `zone` parameter. */
@@ -8120,7 +8580,7 @@ export interface operations {
         count?: boolean
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -8160,13 +8620,10 @@ export interface operations {
            *           "cause": null,
            *           "ending": {
            *             "kind": "owner",
-           *             "actor": {
-           *               "kind": "account",
-           *               "id": "alice"
-           *             },
            *             "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
            *             "reason": "Handed over for the evening"
            *           },
+           *           "isTakedown": true,
            *           "category": [
            *             7
            *           ],
@@ -8227,7 +8684,7 @@ export interface operations {
         at?: string
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -8242,6 +8699,11 @@ export interface operations {
       200: {
         headers: {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
+          'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Resolved-Gaps': components['headers']['Ledger-Resolved-Gaps']
+          'Ledger-Coverage-Period': components['headers']['Ledger-Coverage-Period']
+          'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
         }
         content: {
@@ -8289,7 +8751,7 @@ export interface operations {
         briefRestarts?: boolean
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -8332,7 +8794,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -8381,7 +8843,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -8441,7 +8903,7 @@ export interface operations {
         goneAt?: string
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -8477,7 +8939,7 @@ export interface operations {
         cursor?: string
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -8523,7 +8985,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -8565,7 +9027,7 @@ export interface operations {
         size?: number
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -8614,7 +9076,7 @@ export interface operations {
         to?: number
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -8655,7 +9117,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -8716,7 +9178,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -8808,7 +9270,7 @@ export interface operations {
         after?: string
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -8857,6 +9319,8 @@ export interface operations {
         roomId?: string
         /** @description Only the broadcasts that this account owned for at least part of the time, with their commands. */
         account?: string
+        /** @description Only this broadcast of `roomId`, with its commands, its totals, and its time on air. */
+        life?: number
         /** @description The full text of an earlier checkpoint. The evidence then proves that the log grew from that checkpoint. */
         checkpoint?: string
         /** @description `owner-changes` discloses only owner changes and the requests for them. Default: `all`. */
@@ -8865,7 +9329,7 @@ export interface operations {
         script?: boolean
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -8928,11 +9392,13 @@ export interface operations {
         account?: string
         /** @description Only changes made by this vendor account, requested with the credential that has this ID or name, or requested on behalf of this person. */
         by?: string
+        /** @description Only changes with one of these initiators. Outside actions are `other`. Comma-separated: owner, command, other, system, unknown. */
+        initiator?: string
         /** @description `desc` (the default) lists the newest change first. */
         order?: 'desc' | 'asc'
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -8960,8 +9426,8 @@ export interface operations {
            *           "at": "2026-03-26T17:29:16.000Z",
            *           "roomId": "live-42",
            *           "roomName": "Evening show",
-           *           "recordedAt": "2026-03-26T17:29:16.000Z",
            *           "life": 1,
+           *           "recordedAt": "2026-03-26T17:29:16.000Z",
            *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
            *           "from": "alice",
            *           "to": "bob",
@@ -8973,8 +9439,9 @@ export interface operations {
            *             "id": "alice"
            *           },
            *           "since": "2026-03-26T17:29:16.000Z",
+           *           "initiator": "owner",
            *           "reason": "Handed over for the evening",
-           *           "link": "first",
+           *           "link": "gap",
            *           "late": false,
            *           "until": null
            *         }
@@ -9027,11 +9494,13 @@ export interface operations {
         account?: string
         /** @description Only changes made by this vendor account, requested with the credential that has this ID or name, or requested on behalf of this person. */
         by?: string
+        /** @description Only changes with one of these initiators. Outside actions are `other`. Comma-separated: owner, command, other, system, unknown. */
+        initiator?: string
         /** @description `desc` (the default) lists the newest change first. */
         order?: 'desc' | 'asc'
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -9059,8 +9528,8 @@ export interface operations {
            *           "at": "2026-03-26T17:29:16.000Z",
            *           "roomId": "live-42",
            *           "roomName": "Evening show",
-           *           "recordedAt": "2026-03-26T17:29:16.000Z",
            *           "life": 1,
+           *           "recordedAt": "2026-03-26T17:29:16.000Z",
            *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
            *           "from": "alice",
            *           "to": "bob",
@@ -9072,8 +9541,9 @@ export interface operations {
            *             "id": "alice"
            *           },
            *           "since": "2026-03-26T17:29:16.000Z",
+           *           "initiator": "owner",
            *           "reason": "Handed over for the evening",
-           *           "link": "first",
+           *           "link": "gap",
            *           "late": false,
            *           "until": null
            *         }
@@ -9124,7 +9594,7 @@ export interface operations {
         person: string
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -9182,7 +9652,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -9248,7 +9718,7 @@ export interface operations {
       header?: {
         /** @description The language of the summary text: `en` (default) or `zh`. */
         'Accept-Language'?: string
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -9278,8 +9748,8 @@ export interface operations {
            *       ],
            *       "owners": [
            *         {
-           *           "recordedAt": "2026-03-26T17:29:16.000Z",
            *           "life": 1,
+           *           "recordedAt": "2026-03-26T17:29:16.000Z",
            *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
            *           "from": "alice",
            *           "to": "bob",
@@ -9292,7 +9762,7 @@ export interface operations {
            *           },
            *           "since": "2026-03-26T17:29:16.000Z",
            *           "reason": "Handed over for the evening",
-           *           "link": "first",
+           *           "link": "gap",
            *           "late": false,
            *           "until": null,
            *           "position": "cm9vbS1saXZlLTQyQDQ"
@@ -9330,9 +9800,11 @@ export interface operations {
         roomId: string
         /** @description The time zone used to display times in the summary sentence and the report: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
         zone?: string
+        /** @description Only this broadcast, with its totals and its time on air. Without `at`, the report is for its end. */
+        life?: number
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -9373,7 +9845,7 @@ export interface operations {
         format?: 'pem' | 'vkey'
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -9414,7 +9886,7 @@ export interface operations {
         cursor?: string
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -9485,7 +9957,7 @@ export interface operations {
         cursor?: string
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -9560,7 +10032,7 @@ export interface operations {
         limit?: number
         /** @description The `nextCursor` of the previous page. */
         cursor?: string
-        /** @description The kinds of anomaly to return. Default: all. Comma-separated: owner-change-unreported, owner-gap, late-callback, changed-after-destroy, confirmed-by-reconciliation, operator-new-to-room, accepted-but-not-done, implausible-time, events-missing. */
+        /** @description The kinds of anomaly to return. Default: all. Comma-separated: outside-action, owner-change-unreported, owner-gap, late-callback, changed-after-destroy, confirmed-by-reconciliation, operator-new-to-room, accepted-but-not-done, implausible-time, events-missing. */
         kind?: string
         /** @description Return only anomalies for this room. Returns 404 if the room is not in the ledger. */
         roomId?: string
@@ -9582,7 +10054,7 @@ export interface operations {
         ids?: 'spreadsheet' | 'plain'
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -9594,6 +10066,11 @@ export interface operations {
       200: {
         headers: {
           'Ledger-Expired-Before': components['headers']['Ledger-Expired-Before']
+          'Ledger-Coverage-Gaps': components['headers']['Ledger-Coverage-Gaps']
+          'Ledger-Brief-Restarts': components['headers']['Ledger-Brief-Restarts']
+          'Ledger-Resolved-Gaps': components['headers']['Ledger-Resolved-Gaps']
+          'Ledger-Coverage-Period': components['headers']['Ledger-Coverage-Period']
+          'Ledger-Covered-Since': components['headers']['Ledger-Covered-Since']
           [name: string]: unknown
         }
         content: {
@@ -9601,21 +10078,22 @@ export interface operations {
            * @example {
            *       "items": [
            *         {
-           *           "kind": "owner-change-unreported",
+           *           "kind": "outside-action",
            *           "roomId": "live-42",
-           *           "life": 1,
-           *           "expected": "alice",
-           *           "found": "dora",
-           *           "within": {
-           *             "after": "2026-03-26T17:29:16.000Z",
-           *             "by": "2026-03-26T17:29:16.000Z"
-           *           },
            *           "eventIds": [
            *             "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55"
            *           ],
+           *           "newOwner": "bob",
+           *           "owner": "bob",
+           *           "type": "OwnerChanged",
+           *           "actor": {
+           *             "kind": "account",
+           *             "id": "alice"
+           *           },
            *           "occurredAt": "2026-03-26T17:29:16.000Z",
            *           "recordedAt": "2026-03-26T17:29:16.000Z",
-           *           "knownAt": "2026-03-26T17:29:16.000Z"
+           *           "knownAt": "2026-03-26T17:29:16.000Z",
+           *           "life": 1
            *         }
            *       ],
            *       "nextCursor": null
@@ -9626,6 +10104,8 @@ export interface operations {
             nextCursor: string | null
             /** @description The number of anomalies of each kind, across all pages. */
             total?: {
+              /** Format: int64 */
+              'outside-action'?: number
               /** Format: int64 */
               'owner-change-unreported'?: number
               /** Format: int64 */
@@ -9660,6 +10140,31 @@ export interface operations {
              * @description Present if the result may be incomplete, because this many acknowledged callbacks wait in the inbox.
              */
             inboxBacklog?: number
+            /** @description Present if callbacks may have been missed in the requested period. `GET /v1/coverage` lists the gaps. */
+            coverageGaps?: {
+              /** Format: int64 */
+              count: number
+              /**
+               * Format: int64
+               * @description How much of the period lies in a gap, rounded up.
+               */
+              seconds: number
+              /**
+               * Format: int64
+               * @description How many of the gaps are brief restarts: clean, under a minute, and with a socket or a proxy that held the callbacks.
+               */
+              briefRestarts: number
+            }
+            /**
+             * Format: int64
+             * @description How many coverage gaps in the requested period an administrator has resolved, if any. `coverageGaps` leaves them out.
+             */
+            resolvedGaps?: number
+            /**
+             * Format: date-time
+             * @description When coverage was first recorded. Present if `from` or `at` is earlier, because the result may lack anything before this time.
+             */
+            coveredSince?: string
           }
           /**
            * @example knownAt,kind,roomId
@@ -9684,7 +10189,7 @@ export interface operations {
         routine?: boolean
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -9718,7 +10223,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -9779,7 +10284,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -9886,7 +10391,7 @@ export interface operations {
         cursor?: string
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -9946,7 +10451,7 @@ export interface operations {
       header?: {
         /** @description `respond-async` returns as soon as the erasure is checked and durably registered. Poll its `Location` for `progress`. The account is gone once the status is `done`. */
         Prefer?: string
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -10009,7 +10514,7 @@ export interface operations {
       400: components['responses']['invalid-request']
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
-      409: components['responses']['account-in-use.legal-hold.decisions-unconfirmed']
+      409: components['responses']['account-in-use.mentions-undecided.legal-hold.decisions-unconfirmed']
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']
@@ -10021,7 +10526,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -10067,6 +10572,56 @@ export interface operations {
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
+  eraseAccounts: {
+    parameters: {
+      query?: {
+        /** @description Return the counts, the first 100 mentions, and anything that blocks the erasure. A dry run changes nothing and does not record the account. */
+        dryRun?: boolean
+      }
+      header?: {
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody: {
+      content: {
+        /**
+         * @example {
+         *       "reason": "Handed over for the evening",
+         *       "accounts": [
+         *         "accounts"
+         *       ]
+         *     }
+         */
+        'application/json': components['schemas']['ErasureListBody']
+      }
+    }
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {"done":0}
+           *     {"done":1,"results":[{"refused":"admin-account"}]}
+           */
+          'application/x-ndjson': string
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      413: components['responses']['payload-too-large']
+      415: components['responses']['unsupported-media-type']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
   listLegalHolds: {
     parameters: {
       query?: {
@@ -10078,7 +10633,7 @@ export interface operations {
         active?: boolean
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -10136,7 +10691,7 @@ export interface operations {
         dryRun?: boolean
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -10214,7 +10769,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -10290,7 +10845,7 @@ export interface operations {
         include?: 'hasMore'
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -10364,7 +10919,7 @@ export interface operations {
       header?: {
         /** @description The `id` of the last event received. Takes precedence over `lastEventId` and `after`. */
         'Last-Event-ID'?: string
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -10405,7 +10960,7 @@ export interface operations {
         cursor?: string
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -10461,7 +11016,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -10513,7 +11068,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -10605,7 +11160,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -10641,7 +11196,7 @@ export interface operations {
         wait?: number
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -10705,7 +11260,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -10757,7 +11312,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -10915,7 +11470,7 @@ export interface operations {
         cursor?: string
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -10946,6 +11501,7 @@ export interface operations {
            *           "from": "start",
            *           "state": "active",
            *           "why": null,
+           *           "whyCode": "failed",
            *           "createdAt": "2026-03-26T17:29:16.000Z",
            *           "createdBy": {
            *             "kind": "apiKey",
@@ -10966,6 +11522,7 @@ export interface operations {
            *           ],
            *           "keyRemoved": false,
            *           "removedKeys": [],
+           *           "absentUsers": [],
            *           "position": "cm9vbS1saXZlLTQyQDQ",
            *           "lag": 0,
            *           "oldestWaiting": null,
@@ -11003,7 +11560,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -11035,6 +11592,7 @@ export interface operations {
            *       "from": "start",
            *       "state": "active",
            *       "why": null,
+           *       "whyCode": "failed",
            *       "createdAt": "2026-03-26T17:29:16.000Z",
            *       "createdBy": {
            *         "kind": "apiKey",
@@ -11055,6 +11613,7 @@ export interface operations {
            *       ],
            *       "keyRemoved": false,
            *       "removedKeys": [],
+           *       "absentUsers": [],
            *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "lag": 0,
            *       "oldestWaiting": null,
@@ -11087,7 +11646,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -11129,6 +11688,7 @@ export interface operations {
            *       "from": "start",
            *       "state": "active",
            *       "why": null,
+           *       "whyCode": "failed",
            *       "createdAt": "2026-03-26T17:29:16.000Z",
            *       "createdBy": {
            *         "kind": "apiKey",
@@ -11149,6 +11709,7 @@ export interface operations {
            *       ],
            *       "keyRemoved": false,
            *       "removedKeys": [],
+           *       "absentUsers": [],
            *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "lag": 0,
            *       "oldestWaiting": null,
@@ -11190,6 +11751,7 @@ export interface operations {
            *       "from": "start",
            *       "state": "active",
            *       "why": null,
+           *       "whyCode": "failed",
            *       "createdAt": "2026-03-26T17:29:16.000Z",
            *       "createdBy": {
            *         "kind": "apiKey",
@@ -11210,6 +11772,7 @@ export interface operations {
            *       ],
            *       "keyRemoved": false,
            *       "removedKeys": [],
+           *       "absentUsers": [],
            *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "lag": 0,
            *       "oldestWaiting": null,
@@ -11245,7 +11808,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -11279,7 +11842,7 @@ export interface operations {
         limit?: number
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -11330,7 +11893,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -11362,6 +11925,7 @@ export interface operations {
            *       "from": "start",
            *       "state": "active",
            *       "why": null,
+           *       "whyCode": "failed",
            *       "createdAt": "2026-03-26T17:29:16.000Z",
            *       "createdBy": {
            *         "kind": "apiKey",
@@ -11382,6 +11946,7 @@ export interface operations {
            *       ],
            *       "keyRemoved": false,
            *       "removedKeys": [],
+           *       "absentUsers": [],
            *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "lag": 0,
            *       "oldestWaiting": null,
@@ -11414,7 +11979,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -11446,6 +12011,7 @@ export interface operations {
            *       "from": "start",
            *       "state": "active",
            *       "why": null,
+           *       "whyCode": "failed",
            *       "createdAt": "2026-03-26T17:29:16.000Z",
            *       "createdBy": {
            *         "kind": "apiKey",
@@ -11466,6 +12032,7 @@ export interface operations {
            *       ],
            *       "keyRemoved": false,
            *       "removedKeys": [],
+           *       "absentUsers": [],
            *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "lag": 0,
            *       "oldestWaiting": null,
@@ -11498,7 +12065,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -11539,6 +12106,7 @@ export interface operations {
            *       "from": "start",
            *       "state": "active",
            *       "why": null,
+           *       "whyCode": "failed",
            *       "createdAt": "2026-03-26T17:29:16.000Z",
            *       "createdBy": {
            *         "kind": "apiKey",
@@ -11559,6 +12127,7 @@ export interface operations {
            *       ],
            *       "keyRemoved": false,
            *       "removedKeys": [],
+           *       "absentUsers": [],
            *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "lag": 0,
            *       "oldestWaiting": null,
@@ -11594,7 +12163,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -11635,6 +12204,7 @@ export interface operations {
            *       "from": "start",
            *       "state": "active",
            *       "why": null,
+           *       "whyCode": "failed",
            *       "createdAt": "2026-03-26T17:29:16.000Z",
            *       "createdBy": {
            *         "kind": "apiKey",
@@ -11655,6 +12225,7 @@ export interface operations {
            *       ],
            *       "keyRemoved": false,
            *       "removedKeys": [],
+           *       "absentUsers": [],
            *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "lag": 0,
            *       "oldestWaiting": null,
@@ -11690,7 +12261,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -11735,7 +12306,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -11778,7 +12349,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -11819,6 +12390,7 @@ export interface operations {
            *       "from": "start",
            *       "state": "active",
            *       "why": null,
+           *       "whyCode": "failed",
            *       "createdAt": "2026-03-26T17:29:16.000Z",
            *       "createdBy": {
            *         "kind": "apiKey",
@@ -11839,6 +12411,7 @@ export interface operations {
            *       ],
            *       "keyRemoved": false,
            *       "removedKeys": [],
+           *       "absentUsers": [],
            *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "lag": 0,
            *       "oldestWaiting": null,
@@ -11874,7 +12447,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -11917,6 +12490,7 @@ export interface operations {
            *       "from": "start",
            *       "state": "active",
            *       "why": null,
+           *       "whyCode": "failed",
            *       "createdAt": "2026-03-26T17:29:16.000Z",
            *       "createdBy": {
            *         "kind": "apiKey",
@@ -11937,6 +12511,7 @@ export interface operations {
            *       ],
            *       "keyRemoved": false,
            *       "removedKeys": [],
+           *       "absentUsers": [],
            *       "position": "cm9vbS1saXZlLTQyQDQ",
            *       "lag": 0,
            *       "oldestWaiting": null,
@@ -11971,7 +12546,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -11991,6 +12566,7 @@ export interface operations {
            *         {
            *           "name": "warehouse",
            *           "url": "https://example.com/events",
+           *           "removed": true,
            *           "next": null,
            *           "waiting": [],
            *           "lastAnswers": [
@@ -12023,7 +12599,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path: {
@@ -12055,6 +12631,7 @@ export interface operations {
            *         {
            *           "name": "warehouse",
            *           "url": "https://example.com/events",
+           *           "removed": true,
            *           "next": null,
            *           "waiting": [],
            *           "lastAnswers": [
@@ -12093,7 +12670,7 @@ export interface operations {
         waitForRewrites?: boolean
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -12132,7 +12709,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -12288,7 +12865,7 @@ export interface operations {
     parameters: {
       query?: never
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -12305,6 +12882,9 @@ export interface operations {
           /**
            * @example {
            *       "version": "1.0.0",
+           *       "problems": [
+           *         "store"
+           *       ],
            *       "nodeVersion": "v26.15.1",
            *       "startedAt": "2026-03-26T17:29:16.000Z",
            *       "store": {
@@ -12388,6 +12968,9 @@ export interface operations {
            *             "since": "2026-03-26T17:29:16.000Z"
            *           }
            *         ],
+           *         "pausedByService": [
+           *           "pausedByService"
+           *         ],
            *         "active": 1,
            *         "failing": 1,
            *         "paused": 1,
@@ -12461,7 +13044,7 @@ export interface operations {
         cursor?: string
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -12514,7 +13097,7 @@ export interface operations {
         cursor?: string
       }
       header?: {
-        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded. */
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
         'On-Behalf-Of'?: string
       }
       path?: never
@@ -12551,6 +13134,40 @@ export interface operations {
             items: components['schemas']['ProjectionsItem'][]
             nextCursor: string | null
           }
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  getStatusSummary: {
+    parameters: {
+      query?: never
+      header?: {
+        /** @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded. */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "needsAction": true
+           *     }
+           */
+          'application/json': components['schemas']['StatusSummary']
         }
       }
       400: components['responses']['invalid-request']

@@ -10,6 +10,8 @@ interface ApiKey {
   readonly sha256: Buffer
   /** Changes whenever the secret does. */
   readonly fingerprint: string
+  /** The fingerprint of the previous secret, if its webhooks outlast the rotation. */
+  readonly keepsWebhooksOf?: string
 }
 
 /**
@@ -84,6 +86,8 @@ export const openApiKeys = (file: string, options?: KeysFileOptions) => {
       }
       return key
     },
+    /** Returns the keys that are in effect, without counting as their use. */
+    getCurrentVersion: (): readonly ApiKey[] => keys,
     list: (): readonly ApiKeySummary[] =>
       keys.map(({ credential: { id, scopes: granted, mayActFor } }) => {
         const usedAt = lastUsedById.get(id)
@@ -103,7 +107,7 @@ const fingerprintFile = (file: string): string => {
 }
 
 /**
- * Reads an API keys file, which has the form `[{"id", "sha256", "scopes", "mayActFor"?}]`.
+ * Reads an API keys file, which has the form `[{"id", "sha256", "scopes", "mayActFor"?, "keepsWebhooksOf"?}]`.
  * @throws ApiKeysFileError for the first invalid entry, or if users other than the owner can write to the file.
  */
 const readKeysFile = (file: string, { isSandbox = false }: KeysFileOptions = {}): readonly ApiKey[] => {
@@ -168,7 +172,10 @@ const assertOnlyOwnerCanWrite = (file: string): void => {
   }
 }
 
-const allowedFields = ['id', 'sha256', 'scopes', 'mayActFor']
+const allowedFields = ['id', 'sha256', 'scopes', 'mayActFor', 'keepsWebhooksOf']
+
+const isSha256 = (value: unknown): value is string => typeof value === 'string' && /^[0-9a-f]{64}$/i.test(value)
+const toFingerprint = (sha256: string): string => hash('sha256', Buffer.from(sha256, 'hex'))
 
 const parseKey = (entry: unknown, location: string): ApiKey => {
   if (typeof entry !== 'object' || entry === null) {
@@ -178,11 +185,11 @@ const parseKey = (entry: unknown, location: string): ApiKey => {
   if (Object.keys(entry).some((name) => !allowedFields.includes(name))) {
     throw new ApiKeysFileError(`${location} may contain only ${allowedFields.join(', ')}`)
   }
-  const { id, sha256, scopes: granted, mayActFor = false } = entry as Record<string, unknown>
+  const { id, sha256, scopes: granted, mayActFor = false, keepsWebhooksOf } = entry as Record<string, unknown>
   if (typeof id !== 'string' || id === '' || Buffer.byteLength(id) > 128 || /\p{Cc}/u.test(id)) {
     throw new ApiKeysFileError(`${location}: id must be a string of 1 to 128 bytes without control characters`)
   }
-  if (typeof sha256 !== 'string' || !/^[0-9a-f]{64}$/i.test(sha256)) {
+  if (!isSha256(sha256)) {
     throw new ApiKeysFileError(`${location}: sha256 must be the SHA-256 hash of the secret, in hex`)
   }
   if (!Array.isArray(granted) || !granted.every((scope): scope is Scope => scopes.includes(scope as Scope))) {
@@ -191,6 +198,13 @@ const parseKey = (entry: unknown, location: string): ApiKey => {
   if (typeof mayActFor !== 'boolean') {
     throw new ApiKeysFileError(`${location}: mayActFor must be true or false`)
   }
-  const secretHash = Buffer.from(sha256, 'hex')
-  return { credential: { kind: 'apiKey', id, scopes: granted, mayActFor }, sha256: secretHash, fingerprint: hash('sha256', secretHash) }
+  if (keepsWebhooksOf !== undefined && !isSha256(keepsWebhooksOf)) {
+    throw new ApiKeysFileError(`${location}: keepsWebhooksOf must be the SHA-256 hash of the previous secret, in hex`)
+  }
+  return {
+    credential: { kind: 'apiKey', id, scopes: granted, mayActFor },
+    sha256: Buffer.from(sha256, 'hex'),
+    fingerprint: toFingerprint(sha256),
+    ...(keepsWebhooksOf !== undefined && { keepsWebhooksOf: toFingerprint(keepsWebhooksOf) }),
+  }
 }

@@ -27,6 +27,8 @@ export interface GuardRoutesOptions {
   readonly limitRequest?: (request: AuthenticatedRequest, reply: FastifyReply) => Promise<void> | void
   /** Called for a request with a valid credential, after it has passed the concurrency limits. The request waits for the result. */
   readonly onIdentified?: ((request: AuthenticatedRequest) => Promise<void>) | undefined
+  /** Called for a request whose credential has the route's scopes. */
+  readonly onAuthorized?: (requester: Requester) => void
   /**
    * Logs requests to routes that require one of `scopes`, and denied writes to any route. The guard awaits `record` after `onIdentified`,
    * and passes it the 403 problem if the request is denied.
@@ -92,6 +94,7 @@ export const guardRoutes = (fastify: FastifyInstance, authenticate: Authenticato
     request.reauthenticate = () => authenticate(authentication, requiredScopes)
     try {
       request.requester = await request.reauthenticate()
+      options.onAuthorized?.(request.requester)
       return undefined
     } catch (error) {
       if (error instanceof Problem) {

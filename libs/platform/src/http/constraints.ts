@@ -1,4 +1,5 @@
 import { ValidateBy, ValidateIf } from 'class-validator'
+import { isSingleLine } from '#formats'
 
 /** Allows a field to be omitted. Unlike `@IsOptional()`, this decorator does not skip validation for `null`, so `null` is rejected. */
 export const Optional = () => ValidateIf((_, value) => value !== undefined)
@@ -17,12 +18,11 @@ export const MaxBytes = (limit: number) =>
     },
   })
 
-/** Rejects control characters and lone surrogates, which cannot safely be logged, sent in a header, or stored as UTF-8. */
 export const NoControlCharacters = () =>
   ValidateBy({
     name: 'noControlCharacters',
     validator: {
-      validate: (value) => typeof value === 'string' && value.isWellFormed() && !/\p{Cc}/u.test(value),
+      validate: (value) => typeof value === 'string' && isSingleLine(value),
       defaultMessage: () => '$property must not contain control characters',
     },
   })

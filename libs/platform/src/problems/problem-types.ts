@@ -45,8 +45,8 @@ export const problemTypes = {
   ),
   'not-as-requested': define(
     409,
-    'Change not applied',
-    "The vendor's response was inconclusive, and a later check of the room found that the change was not applied. A new request may succeed.",
+    'Change probably not applied',
+    "The vendor's response was inconclusive, and a later check of the room did not show the change. It was probably not applied. A new request may succeed.",
   ),
   'cursor-of-another-ledger': define(
     409,
@@ -73,7 +73,12 @@ export const problemTypes = {
   'account-in-use': define(
     409,
     'Account in use',
-    'The account is the owner, an admin, or in a seat of an active room, the erasure would rename an active room, or an open operation names the account. The next callback would store the account again, so it must leave those rooms first. `LIVE_ADMIN_ACCOUNT` is always in use.',
+    'The account is the owner, an admin, or in a seat of an active room, the erasure would rename an active room or change its text where that has the account, an open operation names the account, or its broadcast ended in the last five minutes without a destroy callback. The next callback would store the account again. `LIVE_ADMIN_ACCOUNT` is always in use.',
+  ),
+  'mentions-undecided': define(
+    409,
+    'Mentions need a choice',
+    "Other people's rooms have the account in their ID or text, perhaps by chance, so nothing was changed. `mentions.items` lists the first 100. Repeat the request with `mentions` set to `replace` or `keep`.",
   ),
   'legal-hold': define(
     409,
@@ -120,7 +125,7 @@ export const problemTypes = {
   'precondition-failed': define(
     412,
     'Room has changed',
-    "`If-Match` does not match the room's current revision, or another requester's open operation would change the same value.",
+    "`If-Match` does not match the room's current revision, the broadcast that `life` names is not live, or another requester's open operation would change the same value.",
   ),
   'payload-too-large': define(413, 'Request body too large', 'Request bodies are limited to 256 KiB.'),
   'unsupported-media-type': define(415, 'Unsupported media type', 'Send the body as JSON, with `Content-Type: application/json`.'),
@@ -178,8 +183,8 @@ export const problemTypes = {
   ),
   'accepted-but-not-done': define(
     502,
-    'Accepted by the vendor but not applied',
-    "The vendor accepted the command, but no callback arrived, and two checks of the room at least 5 seconds apart did not show the change. `vendor` has the vendor's response.",
+    'Accepted by the vendor but probably not applied',
+    "The vendor accepted the command, but no callback arrived, and two checks of the room at least 5 seconds apart did not show the change. It was probably not applied. `vendor` has the vendor's response.",
   ),
   'forward-target-unreachable': define(
     502,

@@ -17,6 +17,8 @@ export interface ProblemOptions {
   readonly operationId?: string | undefined
   readonly roomIds?: readonly string[] | undefined
   readonly holdIds?: readonly string[] | undefined
+  /** The mentions that an erasure needs a choice about. */
+  readonly mentions?: object | undefined
   /** The value of the `Retry-After` header, in seconds. */
   readonly retryAfter?: number | undefined
   readonly headers?: Readonly<Record<string, string>> | undefined
@@ -41,7 +43,7 @@ export class Problem extends Error {
    * @param requestId The same ID as in `X-Request-Id` and in the log.
    */
   toBody(instance: string, requestId: string): object {
-    const { type, detail, errors, violations, vendor, operationId, holdIds, roomIds } = this.options
+    const { type, detail, errors, violations, vendor, operationId, holdIds, mentions, roomIds } = this.options
     const { title, status } = problemTypes[type]
     return {
       type: `/problems/${type}`,
@@ -55,6 +57,7 @@ export class Problem extends Error {
       vendor,
       operationId,
       holdIds,
+      mentions,
       roomIds,
     }
   }

@@ -74,10 +74,20 @@ export const readLiveSettings = (reader: SettingsReader, isSandbox: boolean) => 
     report('LIVE_CALLBACK_PROBE', 'requires PUBLIC_URL, to which the test callbacks are sent')
   }
 
+  const trustedOperators = list('TRUSTED_OPERATORS')
+  if (trustedOperators.includes(string('LIVE_ADMIN_ACCOUNT') ?? '')) {
+    report(
+      'TRUSTED_OPERATORS',
+      'must not list LIVE_ADMIN_ACCOUNT, because a call in that name without a command shows that its secret is used elsewhere. Give your backend its own admin account',
+    )
+  }
+
   return {
     baseUrl: vendorUrl?.href.replace(/\/+$/, '') ?? '',
     sdkAppId: integer('LIVE_SDK_APP_ID', 0, 1, maxAppId),
     adminAccount: string('LIVE_ADMIN_ACCOUNT') ?? '',
+    /** The accounts whose outside actions are expected. */
+    trustedOperators,
     secretKey,
     timeoutMs: integer('LIVE_TIMEOUT_MS', 5000, 100, 60_000),
     /** The maximum number of calls per second to each vendor API. */
