@@ -3,7 +3,7 @@ asyncapi: 3.0.0
 id: urn:room-ledger:feed
 info:
   title: Room Ledger event feed
-  version: 0.15.0
+  version: 0.16.0
   description: >-
     Room events in recording order, as CloudEvents 1.0. You can read them in pages, stream them, or receive them at a webhook.
     Delivery is at least once, and a client that saves its last cursor does not miss any events.
@@ -290,6 +290,8 @@ components:
       name: room-ledger.RoomObserved
       title: RoomObserved
       summary: A reconciliation check read the room from the vendor. The event records the room's state, or that the room did not exist.
+        With the time source `received`, it rests only on the vendor's OK to a command, and its values are possible rather than
+        certain.
       contentType: application/cloudevents+json
       correlationId:
         location: $message.payload#/correlationid
@@ -343,7 +345,7 @@ components:
     RequestRejected:
       name: room-ledger.RequestRejected
       title: RequestRejected
-      summary: The request failed. Either the vendor rejected it, or the change did not take effect after a successful or unclear
+      summary: The request failed. Either the vendor rejected it, or the change was probably not applied after a successful or unclear
         response.
       contentType: application/cloudevents+json
       correlationId:
@@ -522,6 +524,17 @@ components:
             - unique
             - ambiguous
           description: Set on room events that are linked to an operation. It is `ambiguous` if that operation is only the probable cause.
+        initiator:
+          type: string
+          enum:
+            - owner
+            - command
+            - other
+            - system
+            - unknown
+          description: "Who caused an `OwnerChanged` or a `RoomDestroyed`, as known when it was recorded: the `owner` until then, a
+            `command` through this service, an `other` account, the vendor's `system`, or an `unknown` actor. A trusted account is
+            `other` too."
         erasureid:
           type: string
           description: The ID of the most recent erasure that removed an account from this event. Omitted if the event was never erased.
@@ -635,7 +648,9 @@ components:
               $ref: '#/components/schemas/RoomAdminsChanged'
     RoomObservedEvent:
       title: RoomObservedEvent
-      description: A reconciliation check read the room from the vendor. The event records the room's state, or that the room did not exist.
+      description: A reconciliation check read the room from the vendor. The event records the room's state, or that the room did not
+        exist. With the time source `received`, it rests only on the vendor's OK to a command, and its values are possible rather
+        than certain.
       allOf:
         - $ref: '#/components/schemas/CloudEvent'
         - properties:
@@ -707,8 +722,8 @@ components:
               $ref: '#/components/schemas/RequestAccepted'
     RequestRejectedEvent:
       title: RequestRejectedEvent
-      description: The request failed. Either the vendor rejected it, or the change did not take effect after a successful or unclear
-        response.
+      description: The request failed. Either the vendor rejected it, or the change was probably not applied after a successful or
+        unclear response.
       allOf:
         - $ref: '#/components/schemas/CloudEvent'
         - properties:
@@ -937,7 +952,9 @@ components:
       additionalProperties: false
     RoomObserved:
       title: RoomObserved
-      description: A reconciliation check read the room from the vendor. The event records the room's state, or that the room did not exist.
+      description: A reconciliation check read the room from the vendor. The event records the room's state, or that the room did not
+        exist. With the time source `received`, it rests only on the vendor's OK to a command, and its values are possible rather
+        than certain.
       type: object
       properties:
         roomId:
@@ -1065,8 +1082,8 @@ components:
       additionalProperties: false
     RequestRejected:
       title: RequestRejected
-      description: The request failed. Either the vendor rejected it, or the change did not take effect after a successful or unclear
-        response.
+      description: The request failed. Either the vendor rejected it, or the change was probably not applied after a successful or
+        unclear response.
       type: object
       properties:
         operationId:
@@ -1077,7 +1094,7 @@ components:
           type: string
           description: Set if the ledger, rather than the vendor, marked the request as failed. The value is `not-as-requested` if the
             vendor's response was unclear. It is `accepted-but-not-done` if the vendor reported success, in which case `vendor`
-            contains that response.
+            contains that response. In both cases, the change was probably not applied, but may have been made and undone unseen.
       required:
         - operationId
         - vendor

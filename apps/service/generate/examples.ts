@@ -79,6 +79,7 @@ const values: Readonly<Record<string, readonly unknown[]>> = {
   headerNames: [['authorization']],
   keyRemoved: [false],
   removedKeys: [[]],
+  absentUsers: [[]],
   dataschema: ['https://ledger.example.org/schemas/OwnerChanged/1'],
   delivered: ['AAAAAAAAAAQ'],
   destroyCause: [null],

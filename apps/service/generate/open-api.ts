@@ -149,6 +149,18 @@ const problem: JsonSchema = {
     },
     vendor: { type: 'object', properties: { errorCode: { type: 'integer' }, errorInfo: text, requestId: text } },
     roomIds: { type: 'array', items: text, description: 'The first rooms in which a hold or a live broadcast prevents an erasure.' },
+    mentions: {
+      type: 'object',
+      description: "The mentions in other people's rooms that an erasure needs a choice about. `items` has the first 100.",
+      properties: {
+        total: { type: 'integer' },
+        items: {
+          type: 'array',
+          items: { type: 'object', properties: { roomId: text, field: text, excerpt: text }, required: ['roomId', 'field', 'excerpt'] },
+        },
+      },
+      required: ['total', 'items'],
+    },
     holdIds: { type: 'array', items: text, description: 'The legal holds that prevent an erasure.' },
     operationId: { ...text, description: 'Present if the command was recorded as an operation before it was rejected.' },
   },

@@ -82,7 +82,7 @@ export const responseHeaders = {
 export const requestHeaders = {
   'On-Behalf-Of': {
     description:
-      'The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.',
+      'The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with `%` and non-ASCII characters percent-encoded.',
   },
   'If-None-Match': { description: 'One or more ETags. The response is 304 if one of them is still current.' },
   'Last-Event-ID': { description: 'The `id` of the last event received. Takes precedence over `lastEventId` and `after`.' },
@@ -221,8 +221,9 @@ export const operationDetails: { readonly [operationId: string]: OperationDetail
   replayCallback: { problems: ['not-found', 'still-not-recognised'] },
   eraseAccount: {
     responses: { 200: [], 202: ['Location', 'Preference-Applied'] },
-    problems: ['account-in-use', 'legal-hold', 'decisions-unconfirmed'],
+    problems: ['account-in-use', 'mentions-undecided', 'legal-hold', 'decisions-unconfirmed'],
   },
+  eraseAccounts: { textExamples: { 'application/x-ndjson': '{"done":0}\n{"done":1,"results":[{"refused":"admin-account"}]}\n' } },
   placeLegalHold: { responses: { 200: [], 201: [] }, schemaNames: { 201: 'LegalHold' }, problems: ['erasure-running'] },
   releaseLegalHold: notFound,
   getErasure: notFound,

@@ -8,7 +8,6 @@ import { retryDuringOutage } from '#ledger/open'
 import type { LiveEngineClient } from '#live-engine'
 import { LOGGER, type Logger } from '#platform'
 import { KeyChangeRecorder } from './audit/access-log/key-change-recorder.service.js'
-import { CHECKPOINT_SIGNER } from './audit/tokens.js'
 import { ArrivalService } from './callbacks/monitoring/arrival.service.js'
 import { CallbackGateway } from './callbacks/callback-gateway.js'
 import { CALLBACK_RECEIVER } from './callbacks/tokens.js'
@@ -23,7 +22,7 @@ import { ReadModelMonitor } from './health/read-model-monitor.js'
 import { PublicUrl } from './infrastructure/public-url.js'
 import { reportWaiting, type Resources } from './infrastructure/resources.js'
 import { ShutdownSignal } from './infrastructure/shutdown-signal.js'
-import { LIVE_ENGINE, RESOURCES, TRACING } from './infrastructure/tokens.js'
+import { CHECKPOINT_SIGNER, LIVE_ENGINE, RESOURCES, TRACING } from './infrastructure/tokens.js'
 import type { Tracing } from './infrastructure/tracing/tracing.js'
 import { RECONCILER } from './reconciliation/tokens.js'
 import { RetentionControl } from './retention/retention-control.service.js'
@@ -116,7 +115,7 @@ export class LifecycleService {
       this.readModelMonitor.start()
       this.clockMonitor.start()
       this.checkpointSigner.start()
-      this.deliveries.start(() => this.retention.waitForLossCheck())
+      this.deliveries.start()
       this.keyChanges.start()
 
       this.logger.info({ url, store: store.engine }, `listening on ${url}, store ${store.engine}`)

@@ -6,7 +6,8 @@ import { paginate, InMemoryPageDto } from '../common/dto/short-list.js'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
 import { calculateLag } from '../common/lag.js'
 import { API_KEYS, PROJECTIONS } from '../infrastructure/tokens.js'
-import { StatusService, type ServiceStatus } from './status.service.js'
+import { findHealthProblems, type ServiceStatus } from './health-problems.js'
+import { StatusService } from './status.service.js'
 
 @ApiTags('operating')
 @RequireScopes('admin')
@@ -24,8 +25,9 @@ export class AdminController {
     description:
       'Describes the instance that handled the request. `checklist` lists the production requirements that the service can check. Each failed item explains how to fix the problem.',
   })
-  getStatus(): Promise<ServiceStatus> {
-    return this.status.get()
+  async getStatus(): Promise<ServiceStatus> {
+    const report = await this.status.get()
+    return { ...report, problems: findHealthProblems(report) }
   }
 
   @Get('keys')

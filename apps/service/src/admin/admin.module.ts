@@ -7,12 +7,13 @@ import { HealthModule } from '../health/health.module.js'
 import { ReconciliationModule } from '../reconciliation/reconciliation.module.js'
 import { RetentionModule } from '../retention/retention.module.js'
 import { AdminController } from './admin.controller.js'
+import { StatusSummaryController } from './status-summary.controller.js'
 import { StatusService } from './status.service.js'
 
 /** Read-only reports for operators: the service status, the API keys, and the projections. */
 @Module({
   imports: [AuditModule, CallbacksModule, DeliveriesModule, RetentionModule, FeedModule, HealthModule, ReconciliationModule],
-  controllers: [AdminController],
+  controllers: [AdminController, StatusSummaryController],
   providers: [StatusService],
 })
 export class AdminModule {}

@@ -11,22 +11,29 @@ import { type HealthCheck, type Settings } from '#platform'
 import type { ChecklistItem, StartupSettings } from '#platform/settings'
 import type { EventStore } from '#store'
 import type { Projections } from '#store/projections'
-import { CHECKPOINT_SIGNER } from '../audit/tokens.js'
 import { CallbackMonitor } from '../callbacks/monitoring/callback-monitor.js'
 import { MissingCallbacksService } from '../callbacks/monitoring/missing-callbacks.service.js'
-import { calculateReadModelLag, calculateLag } from '../common/lag.js'
+import { applyCollectedEvents, calculateReadModelLag, calculateLag } from '../common/lag.js'
 import { version } from '../common/package-files.js'
 import { DeliveryStatusService } from '../deliveries/delivery-status.service.js'
 import { ConsumerService } from '../feed/consumer.service.js'
 import { ClockMonitor } from '../health/clock-monitor.js'
 import { StoreHealthCheck } from '../health/store.health.js'
 import { VendorHealthCheck } from '../health/vendor.health.js'
-import { AUDIT_LOG, EVENT_STORE, LIVE_ENGINE, PROJECTIONS, ROOM_INDEX, SETTINGS, STARTUP_SETTINGS } from '../infrastructure/tokens.js'
+import {
+  AUDIT_LOG,
+  CHECKPOINT_SIGNER,
+  EVENT_STORE,
+  LIVE_ENGINE,
+  PROJECTIONS,
+  ROOM_INDEX,
+  SETTINGS,
+  STARTUP_SETTINGS,
+} from '../infrastructure/tokens.js'
 import { RECONCILER } from '../reconciliation/tokens.js'
 import { RetentionControl } from '../retention/retention-control.service.js'
 
-/** The status of one instance. Counters are reset when the instance restarts. */
-export interface ServiceStatus extends Awaited<ReturnType<StatusService['load']>> {}
+export interface StatusReport extends Awaited<ReturnType<StatusService['load']>> {}
 
 const healthCheckTimeoutMs = 5_000
 const maxStreamProblems = 100
@@ -70,6 +77,7 @@ export class StatusService {
       this.deliveryStatus.webhookSummary(),
       this.deliveryStatus.forwardSummary(),
     ])
+    await Promise.all([applyCollectedEvents(this.roomIndex, head), applyCollectedEvents(this.auditLog, head)])
     const { outage, unreportedChanges } = await this.missingCallbacks.summarize()
     return {
       version,
@@ -95,7 +103,7 @@ export class StatusService {
       /**
        * The number of webhooks in each state. Deliveries to a `failing` webhook are still being retried, and deliveries to a `failed`
        * webhook are not. `notTaken` lists the webhooks in these two states, each with the time at which its oldest undelivered event
-       * started waiting.
+       * started waiting. `pausedByService` names the paused webhooks that no client paused.
        */
       deliveries,
       /** The backends that callbacks are forwarded to. `behind` counts the backends where a callback has waited for over a minute. */

@@ -1,8 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common'
 import type { AuditLog, CheckpointSigner, SigningRefusal, SigningRefusalReason } from '#audit'
 import type { HealthCheck } from '#platform'
-import { AUDIT_LOG } from '../infrastructure/tokens.js'
-import { CHECKPOINT_SIGNER } from './tokens.js'
+import { AUDIT_LOG, CHECKPOINT_SIGNER } from '../infrastructure/tokens.js'
 
 /** How long the health check waits for the checkpoint signer right after startup. It is short, because health probes time out quickly. */
 const firstCheckTimeoutMs = 300

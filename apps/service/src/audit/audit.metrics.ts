@@ -2,10 +2,9 @@ import { Inject, Injectable, type OnModuleInit } from '@nestjs/common'
 import type { AuditLog, CheckpointSigner } from '#audit'
 import { registerGauge } from '#platform'
 import type { EventStore } from '#store'
-import { calculateReadModelLag } from '../common/lag.js'
+import { applyCollectedEvents, calculateReadModelLag } from '../common/lag.js'
 import { Clock } from '../infrastructure/clock.js'
-import { AUDIT_LOG, EVENT_STORE } from '../infrastructure/tokens.js'
-import { CHECKPOINT_SIGNER } from './tokens.js'
+import { AUDIT_LOG, CHECKPOINT_SIGNER, EVENT_STORE } from '../infrastructure/tokens.js'
 
 /** Declares the `room_ledger_audit_*` gauges. Their values are read on each scrape. */
 @Injectable()
@@ -24,7 +23,11 @@ export class AuditMetrics implements OnModuleInit {
     registerGauge(
       'room_ledger_audit_lag',
       `How far the Merkle tree is behind the head of the log, in ${lagUnit}; 0 if it has caught up. Absent while the store is unavailable`,
-      async () => calculateReadModelLag(this.auditLog.status().position, await this.store.head()),
+      async () => {
+        const head = await this.store.head()
+        await applyCollectedEvents(this.auditLog, head)
+        return calculateReadModelLag(this.auditLog.status().position, head)
+      },
     )
     registerGauge(
       'room_ledger_audit_checkpoint_age_seconds',

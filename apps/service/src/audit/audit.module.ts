@@ -44,7 +44,7 @@ import { ProveInclusionHandler } from './proofs/prove-inclusion.handler.js'
 import { RecordedEventsController } from './proofs/recorded-events.controller.js'
 import { RestoresController } from './restores/restores.controller.js'
 import { RewriteWatcher } from './rewrite-watcher.service.js'
-import { ACCESS_LOG, CHECKPOINT_SIGNER } from './tokens.js'
+import { ACCESS_LOG } from './tokens.js'
 import { VerifierController } from './evidence/verifier.controller.js'
 
 /** Provides the compliance features: signed checkpoints, proofs, exports, owner reports, anomalies, and the access log. */
@@ -101,6 +101,6 @@ import { VerifierController } from './evidence/verifier.controller.js'
     ProveConsistencyHandler,
     ProveInclusionHandler,
   ],
-  exports: [ACCESS_LOG, CHECKPOINT_SIGNER, AccessRecorder, KeyChangeRecorder, AuditHealthCheck],
+  exports: [ACCESS_LOG, AccessRecorder, KeyChangeRecorder, AuditHealthCheck],
 })
 export class AuditModule {}

@@ -43,7 +43,7 @@ export class RewriteWatcher {
   }
 
   private async isOutdated(version: number, roomId: string | undefined): Promise<boolean> {
-    await this.store.syncRewrites?.()
+    await this.store.syncRewrites()
     const { invalidation } = this.store
     if (roomId === undefined) {
       return invalidation.isOutdated(version)

@@ -1,10 +1,7 @@
 // Injection tokens for the library objects that `AuditModule` provides.
-import type { CheckpointSigner, CheckpointStream } from '#audit'
+import type { CheckpointStream } from '#audit'
 import type { AccessLog, AnomalyListReader, ReviewRecorder } from '#ledger'
 import { createToken } from '#platform/injection'
-
-/** Signs checkpoints of the Merkle tree, and saves them in the store and in `AUDIT_CHECKPOINT_SINK`. */
-export const CHECKPOINT_SIGNER = createToken<CheckpointSigner>('CHECKPOINT_SIGNER')
 
 /** Reads the checkpoints that any instance has signed. */
 export const CHECKPOINT_STREAM = createToken<CheckpointStream>('CHECKPOINT_STREAM')

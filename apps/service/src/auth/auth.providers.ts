@@ -14,7 +14,6 @@ import {
   type Logger,
   type Settings,
 } from '#platform'
-import { isSharedStore } from '#store'
 import type { SigningKey } from '../infrastructure/signing-key.js'
 import { API_KEYS, EVENT_STORE, SETTINGS, SIGNING_KEY } from '../infrastructure/tokens.js'
 import { createSharedGrants } from './shared-grants.js'
@@ -72,7 +71,7 @@ export const authProviders: Provider[] = [
         renewer: new SessionRenewer({
           refresh: flow.refresh,
           verify: (await loadOidc()).createOidcVerifier(oidc.issuer, oidc.audience, oidc.permissionsClaim).verify,
-          sharedGrants: isSharedStore(store) ? createSharedGrants(store) : undefined,
+          sharedGrants: store.isShared ? createSharedGrants(store) : undefined,
           // The error's cause can contain tokens, so only its message is logged.
           onError: ({ message }) => logger.warn({ context: 'oidc' }, `Could not renew a session: ${message}`),
           onRefused: (reason) => logger.warn({ context: 'oidc' }, `A session ended, because its renewal was refused: ${reason}`),

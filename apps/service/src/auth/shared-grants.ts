@@ -45,7 +45,7 @@ export const createSharedGrants = (store: EventStore): SharedGrants => ({
     // Every save tries to set the expiry, because an earlier attempt may have failed.
     await Promise.all([
       tryStore(() => store.append(stream, [event], 'any')),
-      tryStore(async () => store.expireStream?.(stream, maxGrantAgeMs)),
+      tryStore(async () => store.expireStream(stream, maxGrantAgeMs)),
     ])
   },
 })

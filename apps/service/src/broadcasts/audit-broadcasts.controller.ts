@@ -15,13 +15,14 @@ export class AuditBroadcastsController {
   @Get()
   @ApiOperation({
     summary: 'List broadcasts with who ended them, and record the request in the access log',
-    description: "The same list as `GET /v1/broadcasts`. With `owner` and `ending=command,other`, it has every takedown of a host's rooms.",
+    description:
+      "The same list as `GET /v1/broadcasts?include=requester`. With `owner` and `takedown=true`, it has every takedown of a host's rooms.",
   })
   listAuditBroadcasts(
     @Query() options: ListBroadcastsDto,
     @Req() request: AuthenticatedRequest,
     @Res() reply: FastifyReply,
   ): Promise<void> {
-    return this.broadcastList.send(options, request, reply)
+    return this.broadcastList.send({ ...options, include: [...(options.include ?? []), 'requester'] }, request, reply)
   }
 }

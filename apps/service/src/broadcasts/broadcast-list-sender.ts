@@ -24,7 +24,9 @@ export class BroadcastListSender {
     const options = { ...selection, gaps: this.listNotableGaps() }
     if (format === 'csv') {
       const lines = unwrapOrThrow(await this.queryBus.execute(new ExportBroadcastsQuery(options, { bom, ids })))
-      return this.downloads.send(request, reply, lines, attachmentHeaders(nameCsvFile('broadcasts', options)))
+      const { owner, zone, takedown, endedFrom, endedTo, from = endedFrom, to = endedTo } = selection
+      const fileName = nameCsvFile(takedown ? 'takedowns' : 'broadcasts', { owner, from, to, zone })
+      return this.downloads.send(request, reply, lines, attachmentHeaders(fileName))
     }
     void reply.send(unwrapOrThrow(await this.queryBus.execute(new ListBroadcastsQuery(options))))
   }

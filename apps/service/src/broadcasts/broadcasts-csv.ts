@@ -32,8 +32,8 @@ const columns: CsvColumns<Broadcast> = {
   onAirWarnings: ({ onAirWarnings }) => onAirWarnings.join('; '),
   overlapsGap: ({ overlapsGap }) => overlapsGap,
   ending: ({ ending }) => ending?.kind,
-  actorKind: ({ ending }) => ending?.actor.kind,
-  actorId: ({ ending }) => ending?.actor.id,
+  actorKind: ({ ending }) => ending?.actor?.kind,
+  actorId: ({ ending }) => ending?.actor?.id,
   requestedBy: ({ ending }) => ending?.requestedBy?.id,
   requestedByName: ({ ending }) => ending?.requestedBy?.name,
   onBehalfOf: ({ ending }) => ending?.requestedBy?.onBehalfOf,
@@ -43,6 +43,11 @@ const columns: CsvColumns<Broadcast> = {
   category: ({ category }) => category?.join('; '),
   ownerSeconds: ({ ownerSeconds }) => ownerSeconds,
   ownerHasTotals: ({ ownerHasTotals }) => ownerHasTotals,
+  isTakedown: ({ isTakedown }) => isTakedown,
+  afterTakeover: ({ ending }) => ending && ending.afterTakeover === true,
+  endingImported: ({ ending }) => ending && ending.imported === true,
+  ownerOnAirSeconds: ({ ownerOnAirSeconds }) => ownerOnAirSeconds,
+  isCoHosted: ({ isCoHosted }) => isCoHosted,
 }
 
 /** Yields a header line and one line per broadcast. An unknown value is an empty cell. */

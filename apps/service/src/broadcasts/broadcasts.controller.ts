@@ -52,7 +52,8 @@ export class BroadcastsController {
         await this.queryBus.execute(new SummarizeBroadcastsQuery({ ...options, limit: options.limit ?? Infinity })),
       )
       const lines = summaryToCsv(items, options.by ?? 'owner', { bom, ids })
-      return this.downloads.send(request, reply, lines, attachmentHeaders(nameCsvFile('broadcast-summary', options)))
+      const subject = options.by === undefined ? 'broadcast-summary' : `broadcast-summary_by-${options.by}`
+      return this.downloads.send(request, reply, lines, attachmentHeaders(nameCsvFile(subject, options)))
     }
     void reply.send(unwrapOrThrow(await this.queryBus.execute(new SummarizeBroadcastsQuery(options))))
   }

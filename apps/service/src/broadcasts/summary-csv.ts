@@ -20,6 +20,7 @@ const listColumns = (by: TotalsGrouping): readonly (keyof BroadcastTotals)[] => 
   'stillOpen',
   'withOnAirWarnings',
   'withGaps',
+  'withSeveralOwners',
 ]
 
 /** Yields a header line and one line per summary item. The columns have the names of the JSON fields. */

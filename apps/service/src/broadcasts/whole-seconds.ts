@@ -1,4 +1,12 @@
-const durationFields = new Set(['seconds', 'secondsAtLeast', 'secondsInRange', 'ownerSeconds', 'distinctSeconds', 'onAirSeconds'])
+const durationFields = new Set([
+  'seconds',
+  'secondsAtLeast',
+  'secondsInRange',
+  'ownerSeconds',
+  'ownerOnAirSeconds',
+  'distinctSeconds',
+  'onAirSeconds',
+])
 const listsWithDurations = new Set(['owners', 'onAir'])
 
 /** Applies the `wholeSeconds` option to broadcasts or totals. Totals are rounded after they are added up, so errors do not accumulate. */

@@ -1,3 +1,4 @@
+import { fstatSync } from 'node:fs'
 import { join } from 'node:path'
 import { BeforeHookRelay, InboxForwarder } from '#feed/deliveries'
 import { RunTracker } from '#ledger/coverage'
@@ -13,6 +14,11 @@ import { CallbackMonitor } from './monitoring/callback-monitor.js'
 import { CallbackForwarding } from './forwarding/callback-forwarding.js'
 import { countDrainedCallback, registerInboxGauges } from './monitoring/inbox.metrics.js'
 import { ReceivedCallbackLog } from './monitoring/received-callback-log.js'
+
+const findCallbackHolder = ({ live, inheritedSockets }: Settings): { readonly hasCallbackHolder: boolean; readonly socketId?: string } =>
+  live.proxyHoldsCallbacks || inheritedSockets.length === 0
+    ? { hasCallbackHolder: live.proxyHoldsCallbacks }
+    : { hasCallbackHolder: true, socketId: inheritedSockets.map((fd) => fstatSync(fd).ino).join(' ') }
 
 /** Creates the services that accept and forward callbacks without the store. They exist before Nest starts, and the application shares them. */
 export class CallbackGateway {
@@ -63,8 +69,14 @@ export class CallbackGateway {
     const relay = new BeforeHookRelay(live.callbackForwardUrls, recordForwardingAttempt, proxy)
     this.beforeHooks = new BeforeHookService(this.read, relay, this.intake, now, logger)
     this.receivedLog = new ReceivedCallbackLog(join(dataDir, 'derived', 'callbacks.json'))
-    const hasCallbackHolder = settings.inheritedSockets.length > 0 || live.proxyHoldsCallbacks
-    this.runTracker = new RunTracker({ dataDir, inbox, now: () => Date.parse(now()), hasBuiltInSandbox, hasCallbackHolder, logger })
+    this.runTracker = new RunTracker({
+      dataDir,
+      inbox,
+      now: () => Date.parse(now()),
+      hasBuiltInSandbox,
+      ...findCallbackHolder(settings),
+      logger,
+    })
     this.monitor = new CallbackMonitor(settings, rootLogger, this.receivedLog, this.clock, inbox, this.runTracker)
     this.auth = new CallbackAuth(settings, rootLogger, this.monitor)
     registerInboxGauges(inbox, settings)

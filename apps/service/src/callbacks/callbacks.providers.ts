@@ -2,7 +2,7 @@ import type { Provider } from '@nestjs/common'
 import { createCallbackImporter, createCallbackReceiver, createImportTracker, createQuarantine } from '#ledger'
 import { Inbox } from '#ledger/inbox'
 import { createThrottledReporter, LOGGER, provide } from '#platform'
-import { canHideEvents } from '#store'
+import { createOutsideActionCounter } from '../common/outside-actions.metrics.js'
 import { Clock } from '../infrastructure/clock.js'
 import { AUDIT_LOG, EVENT_STORE, ROOM_INDEX, ROOM_LEDGER, SETTINGS } from '../infrastructure/tokens.js'
 import { createHiddenEventLookup } from '../infrastructure/hidden-events.js'
@@ -33,12 +33,13 @@ export const callbackProviders: Provider[] = [
         read,
         now: clock.now,
         sdkAppId: live.sdkAppId,
-        hiddenEvents: canHideEvents(store) ? createHiddenEventLookup(roomIndex, auditLog) : undefined,
+        hiddenEvents: store.canHideEvents ? createHiddenEventLookup(roomIndex, auditLog) : undefined,
         onAccessDenied: (stream) =>
           logger.error(
             { context: 'callbacks', stream },
             `A callback was quarantined, because EventStoreDB denies access to ${stream}. Correct the stream's ACL, then replay the callback.`,
           ),
+        onOutsideAction: createOutsideActionCounter(live),
         recordOnAir: live.recordOnAir,
         roomIndex,
         eventIndex: auditLog,

@@ -1,7 +1,8 @@
 import { hash, timingSafeEqual } from 'node:crypto'
 import type { FastifyRequest } from 'fastify'
 import { createCallbackVerifier, type CallbackVerificationFailure, type VerifiedSender } from '#live-engine'
-import { isIpInRanges, Problem, type ProblemOptions, type Settings } from '#platform'
+import { isIpInRanges, type ProblemOptions, type Settings } from '#platform'
+import { SenderProblem } from './rejection-code.js'
 
 /**
  * Authenticates a callback without reading its body. It checks the IP address, the path secret, `SdkAppid`, and `Sign`, in that order.
@@ -16,11 +17,11 @@ export const createSenderVerifier = (settings: Settings['live']): SenderVerifier
   return ({ ip, params, query }) => {
     if (callbackAllowedIps && !isIpInRanges(callbackAllowedIps, ip)) {
       // `room-ledger connect` recognizes this rejection by the words "from this address".
-      throw new Problem({ type: 'forbidden', detail: 'Callbacks from this address are not accepted.' })
+      throw new SenderProblem('ip-not-allowed', { type: 'forbidden', detail: 'Callbacks from this address are not accepted.' })
     }
     const { pathSecret = '' } = params as { readonly pathSecret?: string }
     if (!pathSecrets.some((secret) => secretsMatch(secret, pathSecret))) {
-      throw new Problem({ type: 'forbidden', detail: 'Callbacks are not accepted at this path.' })
+      throw new SenderProblem('wrong-path', { type: 'forbidden', detail: 'Callbacks are not accepted at this path.' })
     }
     const sender = verifyQuery(query as Readonly<Record<string, unknown>>, Date.now())
     if (sender.refused) {
@@ -41,12 +42,12 @@ const problemsByRefusal: Readonly<Record<Exclude<CallbackVerificationFailure['re
   'sign-wrong': { type: 'unauthorized', detail: 'Sign does not match any callback token.' },
 }
 
-const problemFor = (refusal: CallbackVerificationFailure): Problem => {
+const problemFor = (refusal: CallbackVerificationFailure): SenderProblem => {
   if (refusal.refused !== 'doubled') {
-    return new Problem(problemsByRefusal[refusal.refused])
+    return new SenderProblem(refusal.refused, problemsByRefusal[refusal.refused])
   }
   const errors = { [refusal.parameter]: ['appears more than once'] }
-  return new Problem({ type: 'invalid-request', detail: 'A query parameter appears more than once.', errors })
+  return new SenderProblem('repeated-parameter', { type: 'invalid-request', detail: 'A query parameter appears more than once.', errors })
 }
 
 /** Compares digests in constant time, so that the response time reveals neither the secret nor its length. */

@@ -25,6 +25,13 @@ export const markRoomEtag = (etag: string, { inboxBacklog }: CompletenessMarks =
   return `${etag.slice(0, -1)}${etag.includes('.p') ? '' : '.p'}${extension}"`
 }
 
+/**
+ * A gap can be found or resolved while the room stays the same. The room's `ETag` also serves `If-Match`, and does not change then, so
+ * a request for such a room never returns 304.
+ */
+export const hasCoverageDoubt = ({ coverageGaps, resolvedGaps }: CompletenessMarks = {}): boolean =>
+  resolvedGaps !== undefined || (coverageGaps !== undefined && coverageGaps.count > coverageGaps.briefRestarts)
+
 const hashPage = memoizeByObject((page: SerializedJson<unknown>) => hash('sha256', page.text))
 
 /**

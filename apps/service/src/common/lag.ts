@@ -1,3 +1,4 @@
+import type { Projector } from '#index/projectors'
 import type { ProjectionStatus } from '#store/projections'
 
 /**
@@ -12,3 +13,9 @@ export const calculateLag = ({ position, head, caughtUp }: Pick<ProjectionStatus
  * initial catch-up is done.
  */
 export const calculateReadModelLag = (position: bigint, head: bigint): number => calculateLag({ position, head, caughtUp: false })
+
+const collectedEventsWaitMs = 250
+
+/** A read model collects events while nobody queries it. That is no lag, so let it apply them before you measure. */
+export const applyCollectedEvents = (readModel: Pick<Projector, 'waitFor'>, head: bigint): Promise<boolean> =>
+  readModel.waitFor(head, collectedEventsWaitMs)

@@ -1,10 +1,10 @@
 import type { FastifyRequest } from 'fastify'
 import type { RoomLedger } from '#ledger'
-import { getTrailEnd, getTrailSpan, readCheckedLookupSpan, toTimeSpan, type Coverage } from '#ledger/coverage'
-import { isBriefRestart, isResolved, selectNotableGaps, sumGapSeconds, type TimeSpan } from '#room'
-import { checkRoomId } from '../audit/validation.js'
+import { toTimeSpan, type Coverage } from '#ledger/coverage'
+import { isBriefRestart, isResolved, selectNotableGaps, sumGapSeconds } from '#room'
 import type { CompletenessMarks } from '../common/completeness.js'
-import { readQueryTime, type CompletenessRules, type RawQuery } from './route-rules.js'
+import { readCoveragePeriod } from './coverage-period.js'
+import { readQueryTime, readSelectedPeriod, type CompletenessRules, type RawQuery } from './route-rules.js'
 
 interface CoverageMarks extends Pick<CompletenessMarks, 'coverageGaps' | 'resolvedGaps' | 'coveredSince'> {
   /** How many of the gaps are not worth mentioning to a person. */
@@ -31,25 +31,18 @@ export const findCoverageMarks = async (
     return {}
   }
   const query = request.query as RawQuery
-  const [from, to, requestedAt] = ['from', 'to', 'at'].map((name) => readQueryTime(query, name))
+  const requestedAt = readQueryTime(query, 'at')
   const requestTime = now()
   const at = requestedAt ?? requestTime
   const { since } = coverage
   const isOfOwnRecords = coveragePeriod === 'restores'
-  const coveredSince = !isOfOwnRecords && since !== null && (from ?? requestedAt ?? since) < since ? since : undefined
-  // A list of operations can also begin at its parameter `since`.
-  let period: TimeSpan = toTimeSpan({ from: from ?? readQueryTime(query, 'since'), to })
+  const earliestTime = readSelectedPeriod(query).from ?? requestedAt
+  const coveredSince = !isOfOwnRecords && since !== null && (earliestTime ?? since) < since ? since : undefined
   // A room is read only if the ledger has any gap.
-  if ((coveragePeriod === 'trail' || coveragePeriod === 'lookup') && coverage.findGaps(period).length > 0) {
-    const roomId = (request.params as RawQuery)['roomId'] ?? query['roomId']
-    if (typeof roomId !== 'string' || checkRoomId(roomId)) {
-      return {}
-    }
-    period = await ledger.queryTimeline(roomId, async (timeline) =>
-      coveragePeriod === 'trail'
-        ? getTrailSpan(timeline, requestedAt ?? getTrailEnd(timeline.room.life, at))
-        : readCheckedLookupSpan(timeline, { at: requestedAt ?? undefined, now: requestTime }, ledger.unchangedChecks),
-    )
+  const hasAnyGap = coverage.findGaps(toTimeSpan({})).length > 0
+  const period = hasAnyGap ? await readCoveragePeriod(request, coveragePeriod, ledger, requestTime) : undefined
+  if (!period) {
+    return { coveredSince }
   }
   const allGaps = coverage.findGaps(period).filter(({ cause }) => !isOfOwnRecords || cause === 'restored')
   if (allGaps.length === 0) {

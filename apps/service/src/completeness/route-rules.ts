@@ -1,6 +1,7 @@
 import { parseApiTime } from '#formats'
 import { parseTimeOrDate } from '../common/dto/parse-time.js'
 import type { ResponseContent } from '../infrastructure/read-consistency.service.js'
+import { findCoveragePeriodRule, type CoveragePeriodRule } from './coverage-rules.js'
 
 /** The reasons why the response of a GET route can be incomplete. */
 export interface CompletenessRules {
@@ -18,11 +19,8 @@ export interface CompletenessRules {
   readonly worksWithoutStore: boolean
   /** What the route returns if the request has neither `format` nor `count`. */
   readonly content: ResponseContent
-  /**
-   * Set if the response reports coverage gaps: those between `from` and `to`, of a room's trail, or of an owner lookup. `restores` is like
-   * `range`, but for the ledger's own records, which only a restore can lose.
-   */
-  readonly coveragePeriod: 'range' | 'restores' | 'trail' | 'lookup' | undefined
+  /** The period whose coverage gaps the response reports, unless the route is exempt. */
+  readonly coveragePeriod: CoveragePeriodRule | undefined
 }
 
 // Index lag, expiry, and the inbox apply to every GET route under /v1 that is not exempted here, so no new route is silently incomplete.
@@ -46,7 +44,7 @@ const unrelatedPaths = [
   '/v1/keys',
   '/v1/legal-holds/*',
   '/v1/projections',
-  '/v1/status',
+  '/v1/status/*',
   '/v1/vendor/*',
   '/v1/webhooks/*',
 ]
@@ -81,25 +79,6 @@ const contentByPath: Readonly<Record<string, ResponseContent>> = {
   '/v1/broadcasts/summary': 'totals',
 }
 
-const coveragePeriodByPath: Readonly<Record<string, CompletenessRules['coveragePeriod']>> = {
-  [accessLogPath]: 'restores',
-  '/v1/audit/activity': 'restores',
-  '/v1/audit/broadcasts': 'range',
-  '/v1/audit/evidence': 'range',
-  '/v1/audit/export': 'range',
-  '/v1/audit/operations': 'restores',
-  '/v1/audit/owner': 'lookup',
-  '/v1/audit/owner-changes': 'range',
-  '/v1/audit/report': 'trail',
-  '/v1/broadcasts': 'range',
-  '/v1/broadcasts/series': 'range',
-  '/v1/broadcasts/summary': 'range',
-  '/v1/operations': 'restores',
-  '/v1/owner-changes': 'range',
-  '/v1/rooms/{}/operations': 'restores',
-  '/v1/rooms/{}/owners': 'trail',
-}
-
 /** Returns the rules for a GET route, or undefined if it is always complete. `route` is in Fastify's or OpenAPI's notation. */
 export const findCompletenessRules = (route: string): CompletenessRules | undefined => {
   const path = route.replaceAll(/:\w+|\{\w+\}/g, '{}')
@@ -117,13 +96,27 @@ export const findCompletenessRules = (route: string): CompletenessRules | undefi
     dependsOnInbox: !isOneOf([...monitoringPaths, accessLogPath, '/v1/events/*']),
     worksWithoutStore: path === '/v1/callbacks',
     content: contentByPath[path] ?? 'records',
-    coveragePeriod: coveragePeriodByPath[path],
+    coveragePeriod: findCoveragePeriodRule(path),
   }
 }
 
 export type RawQuery = Readonly<Record<string, unknown>>
 
 export const readQueryTime = (query: RawQuery, name: string): string | null => parseTimeOrDate(String(query[name]), query['zone'])
+
+/**
+ * Returns the period that a list selects by. If it selects by two times, such as `from` and `endedFrom`, the period includes both.
+ * An open end is null.
+ */
+export const readSelectedPeriod = (query: RawQuery): { readonly from: string | null; readonly to: string | null } => {
+  const readSorted = (...names: string[]): readonly string[] => names.flatMap((name) => readQueryTime(query, name) ?? []).toSorted()
+  // A list of operations can have both `from` and `since`, and then starts at the later one.
+  const starts = [...readSorted('from', 'since', 'updatedSince').slice(-1), ...readSorted('endedFrom')]
+  const [from = null] = starts.toSorted()
+  const to = readSorted('to', 'until', 'endedTo').at(-1) ?? null
+  // Broadcasts that started before June and ended after July have no bound on either side.
+  return from !== null && to !== null && to < from ? { from: null, to: null } : { from, to }
+}
 
 export const findResponseContent = ({ content }: CompletenessRules, { format, count }: RawQuery): ResponseContent => {
   if (format === 'csv') {
@@ -149,11 +142,6 @@ export const reachesBefore = (cutoff: string, route: string, query: RawQuery, is
   }
   // A history or an owner trail lists everything up to `at`. The other routes describe only that moment.
   const moment = /\/(history|owners)$/.test(route) ? null : at
-  // A list of operations can have both `from` and `since`, and then starts at the later one.
-  const latestStart = ['from', 'since', 'updatedSince']
-    .flatMap((name) => readTime(name) ?? [])
-    .toSorted()
-    .at(-1)
-  const start = moment ?? latestStart ?? null
+  const start = moment ?? readSelectedPeriod(query).from
   return start === null ? !isCurrentByDefault : start < cutoff
 }

@@ -64,11 +64,20 @@ export class DeliveriesMetrics implements OnModuleInit {
     )
     registerSingleLabelGauge(
       'room_ledger_webhook_paused_by_service',
-      '1 if the service paused the webhook: its receiver responded with 410, its API key lost access, or a restore lost decisions',
+      '1 if the service paused the webhook: its receiver responded with 410, its credential lost access, or a restore lost decisions',
       'webhook',
       async () => {
         const webhooks = await this.status.webhookStatuses()
         return webhooks.map(({ name, isPausedByService }) => [name, Number(isPausedByService)])
+      },
+    )
+    registerSingleLabelGauge(
+      'room_ledger_webhook_expiring',
+      '1 if the webhook will pause within 14 days, because an OIDC user on whom it depends no longer authenticates',
+      'webhook',
+      async () => {
+        const webhooks = await this.status.webhookStatuses()
+        return webhooks.map(({ name, isExpiring }) => [name, Number(isExpiring)])
       },
     )
     registerSingleLabelGauge(

@@ -25,6 +25,7 @@ import { ListWebhooksHandler } from './queries/list-webhooks.handler.js'
 import { SetWebhookController } from './set-webhook.controller.js'
 import { FORWARDING } from './tokens.js'
 import { WebhookRegistry } from './webhook-registry.service.js'
+import { WebhookRenewer } from './webhook-renewer.service.js'
 
 const commandHandlers = [
   DeleteWebhookHandler,
@@ -48,6 +49,7 @@ const queryHandlers = [GetWebhookHandler, ListForwardingTargetsHandler, ListWebh
   providers: [
     ...deliveriesProviders,
     WebhookRegistry,
+    WebhookRenewer,
     DeliveriesService,
     DeliveryStatusService,
     WebhooksHealthCheck,

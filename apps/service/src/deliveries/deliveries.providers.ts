@@ -13,13 +13,13 @@ import { signForForwarding } from '#live-engine'
 import { LOGGER, provide } from '#platform'
 import { FEED } from '../feed/tokens.js'
 import { Clock } from '../infrastructure/clock.js'
-import { API_KEYS, EVENT_STORE, SETTINGS } from '../infrastructure/tokens.js'
+import { API_KEYS, CONTINUITY, EVENT_STORE, SETTINGS } from '../infrastructure/tokens.js'
 import { recordForwardingAttempt, recordWebhookAttempt } from './deliveries.metrics.js'
 import { readKeyStatus } from './key-status.js'
 import { FORWARDING, INBOX_FORWARDERS, INSTANCE_ID, WEBHOOK_CONSUMERS, WEBHOOK_HTTP_CLIENT, WEBHOOKS } from './tokens.js'
 
 export const deliveriesProviders: Provider[] = [
-  provide(INSTANCE_ID, { settings: SETTINGS }, ({ settings }) => (settings.eventStore.kind === 'sqlite' ? undefined : randomUUID())),
+  provide(INSTANCE_ID, { store: EVENT_STORE }, ({ store }) => (store.isShared ? randomUUID() : undefined)),
   provide(WEBHOOK_CONSUMERS, { store: EVENT_STORE, feed: FEED, clock: Clock }, ({ store, feed, clock }) =>
     createConsumerStore({ store, locate: feed.locate, now: clock.now, streams: webhookStreamNames }),
   ),
@@ -34,6 +34,7 @@ export const deliveriesProviders: Provider[] = [
       apiKeys: API_KEYS,
       feed: FEED,
       consumers: WEBHOOK_CONSUMERS,
+      continuity: CONTINUITY,
       httpClient: WEBHOOK_HTTP_CLIENT,
       instanceId: INSTANCE_ID,
       logger: LOGGER,

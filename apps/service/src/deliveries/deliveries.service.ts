@@ -25,9 +25,8 @@ export class DeliveriesService {
     return this.forwarding.register(history)
   }
 
-  /** @param checkForLoss Runs before a webhook begins to deliver, and pauses the webhooks if the store has lost events. */
-  start(checkForLoss: () => Promise<void>): void {
-    this.webhooks.start(checkForLoss)
+  start(): void {
+    this.webhooks.start()
     this.forwarding.start()
   }
 

@@ -20,7 +20,8 @@ export class DeliveryStatusService {
   /** Returns the `deliveries` field of `GET /v1/status`. */
   async webhookSummary() {
     const webhooks = await this.webhookStatuses()
-    return { ...countByState(webhooks), notTaken: findFailingWebhooks(webhooks) }
+    const pausedByService = webhooks.filter(({ isPausedByService }) => isPausedByService).map(({ name }) => name)
+    return { ...countByState(webhooks), notTaken: findFailingWebhooks(webhooks), pausedByService }
   }
 
   /** Returns the `forwards` field of `GET /v1/status`. */

@@ -21,7 +21,8 @@ export class ForwardingTargetsController {
   @Get()
   @ApiOperation({
     summary: 'List the backends that callbacks are forwarded to, with their backlog',
-    description: 'The backends are set in `LIVE_CALLBACK_FORWARD_URL`. URLs are shown without their query string.',
+    description:
+      'The backends are set in `LIVE_CALLBACK_FORWARD_URL`. URLs are shown without their query string. A backend that was removed with a backlog is listed too.',
   })
   async listForwards() {
     return { items: await this.queryBus.execute(new ListForwardingTargetsQuery()) }

@@ -9,7 +9,7 @@ import type { EventLog } from '#store'
  * @throws StoreUnavailableError
  */
 export const readKeyStatus = async (log: EventLog, apiKeys: ApiKeys | undefined): Promise<KeyStatus> => {
-  const { keys, removals } = await readLoggedKeys(log)
-  const isUnlogged = ({ id }: { readonly id: string }): boolean => !removals.has(id) && !keys.some((key) => key.id === id)
-  return { keys: [...keys, ...(apiKeys?.list().filter(isUnlogged) ?? [])], removals }
+  const { keys, revocations } = await readLoggedKeys(log)
+  const isUnlogged = ({ id }: { readonly id: string }): boolean => !revocations.has(id) && !keys.some((key) => key.id === id)
+  return { keys: [...keys, ...(apiKeys?.list().filter(isUnlogged) ?? [])], revocations }
 }

@@ -80,7 +80,7 @@ export class OutgoingWebhooksController {
   @HttpCode(200)
   @ApiOperation({
     summary: 'Resume a paused or failed webhook',
-    description: 'Pending events are retried immediately. Your credential takes the place of any key in `removedKeys`.',
+    description: 'Pending events are retried immediately. Your credential takes the place of those in `removedKeys` and `absentUsers`.',
   })
   async resumeWebhook(
     @NameParam('webhook') name: string,

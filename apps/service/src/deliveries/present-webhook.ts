@@ -1,5 +1,13 @@
 import { getTargetChoices } from '#feed'
-import { getHeadersFor, listFailingStreams, getWebhookSettings, getDeliveryState, type DeliveryAttempt } from '#feed/deliveries'
+import {
+  findAbsentUsers,
+  getDeactivationCode,
+  getHeadersFor,
+  listFailingStreams,
+  getWebhookSettings,
+  getDeliveryState,
+  type DeliveryAttempt,
+} from '#feed/deliveries'
 import { parseRoomStreamName, type Requester } from '#room'
 import type { ConsumerWithLag } from '../feed/subscriber-registry.js'
 import { calculateBacklog } from './webhook-status.js'
@@ -25,19 +33,28 @@ export const presentWebhook = (webhook: ConsumerWithLag, recentAttempts: readonl
     state,
     /** Why the service deactivated the webhook. Null if it is active or a client paused it. */
     why: why ?? null,
+    /** The kind of `why`, for a client that has its own texts. */
+    whyCode: getDeactivationCode(settings),
     createdAt,
     createdBy: createdBy as unknown as Requester,
     /** Who last changed the URL. Null if the webhook was never moved. */
     movedBy: (lastMove?.by ?? null) as Requester | null,
     /**
      * The credentials that deliveries depend on: those that created the webhook, last moved it, and last replaced its headers. A credential
-     * that resumes the webhook takes the place of those in `removedKeys`.
+     * that resumes the webhook takes the place of those in `removedKeys` and `absentUsers`.
      */
     authorizedBy: [...authorizers.values()],
     /** True if `removedKeys` is not empty. The service then pauses the webhook, which keeps its waiting events. */
     keyRemoved: removedKeys.length > 0,
-    /** The IDs of the API keys in `authorizedBy` that have lost their access: they are gone, lack `events:read`, or were removed and added again. */
+    /** The IDs of the API keys in `authorizedBy` that have lost their access: they are gone, lack `events:read`, were rotated, or were removed and added again. */
     removedKeys,
+    /**
+     * The OIDC users in `authorizedBy` who have not authenticated for 76 days. The service pauses the webhook at `expiresAt`, after 90 days.
+     */
+    absentUsers: findAbsentUsers(webhook.registration, Date.now()).map(({ id, expiresAt }) => ({
+      id,
+      expiresAt: new Date(expiresAt).toISOString(),
+    })),
     position: deliveryState.place,
     /**
      * The number of undelivered events, including those in `waitingRooms`. Counting stops 10,000 events after `position`. Null if

@@ -9,6 +9,6 @@ export const validateWebhookUrl = (url: string, allowlist: Settings['deliveryAll
   if (!URL.canParse(url) && !/^https?:/i.test(url)) {
     return { refused: 'bad-field', field: 'url', message: 'must be a URL such as https://example.com/events' }
   }
-  const message = validateTargetUrl(url, allowlist)
-  return message ? { refused: 'bad-address', message } : undefined
+  const problem = validateTargetUrl(url, allowlist)
+  return problem && { refused: 'bad-address', ...problem }
 }

@@ -1,6 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common'
 import { type ConsumerStore, type Feed, type ConsumerRecord, type FeedLocation, type ConsumerRegistration, type Takeover } from '#feed'
 import {
+  findAbsentUsers,
   findRemovedKeys,
   listDeliveryAttempts,
   updateDeliveryState,
@@ -31,6 +32,8 @@ const recentAttemptCount = 5
 /** The stored settings and progress of the outgoing webhooks. Every method can throw `StoreUnavailableError`. */
 @Injectable()
 export class WebhookRegistry extends SubscriberRegistry {
+  private emptyReplacedSettings: (() => Promise<void>) | undefined
+
   constructor(
     @Inject(FEED) feed: Feed,
     @Inject(WEBHOOK_CONSUMERS) consumers: ConsumerStore,
@@ -38,6 +41,17 @@ export class WebhookRegistry extends SubscriberRegistry {
     @Inject(EVENT_STORE) store: EventStore,
   ) {
     super('webhook', feed, consumers, store, apiKeys)
+  }
+
+  /** Sets the function that removes replaced and deleted settings from the store. It must not throw. */
+  onSettingsReplaced(emptyReplacedSettings: () => Promise<void>): void {
+    this.emptyReplacedSettings = emptyReplacedSettings
+  }
+
+  override async remove(name: string, requester: Requester): Promise<boolean> {
+    const existed = await super.remove(name, requester)
+    await this.emptyReplacedSettings?.()
+    return existed
   }
 
   /** Finds a webhook by name, without checking the caller's permissions. */
@@ -62,7 +76,7 @@ export class WebhookRegistry extends SubscriberRegistry {
   }
 
   async pause(name: string, requester: Requester): Promise<void> {
-    await this.consumers.updatePushSettings(name, { state: 'paused', why: null }, { ...requester })
+    await this.consumers.updatePushSettings(name, { state: 'paused', why: null, whyCode: null }, { ...requester })
   }
 
   /** Activates the webhook, and schedules its pending retries to run immediately. */
@@ -93,14 +107,16 @@ export class WebhookRegistry extends SubscriberRegistry {
 
   async replaceSecrets(name: string, secrets: WebhookSecrets, requester: Requester): Promise<void> {
     await this.consumers.updatePushSettings(name, { secrets }, { ...requester })
+    await this.emptyReplacedSettings?.()
   }
 
-  /** Returns the settings that resume a webhook. The requester takes the place of each key that has lost its access. */
+  /** Returns the settings that resume a webhook. The requester takes the place of each key that has lost its access, and of each absent user. */
   private async buildActivation(name: string, requester: Requester): Promise<JsonObject> {
     const webhook = await this.find(name)
     const keyIds = webhook ? findRemovedKeys(webhook.registration, await this.readKeyStatus()) : []
-    const takeover: Takeover = { keyIds, scope: hasScope(requester, 'events:read') ? 'events:read' : 'admin' }
-    return { state: 'active', why: null, ...(keyIds.length > 0 && { takeover }) }
+    const userIds = webhook ? findAbsentUsers(webhook.registration, Date.now()).map(({ id }) => id) : []
+    const takeover: Takeover = { keyIds, userIds, scope: hasScope(requester, 'events:read') ? 'events:read' : 'admin' }
+    return { state: 'active', why: null, whyCode: null, ...(keyIds.length + userIds.length > 0 && { takeover }) }
   }
 
   /** Changes the URL or the headers, and retries the pending deliveries at once. */
@@ -110,6 +126,7 @@ export class WebhookRegistry extends SubscriberRegistry {
     await this.consumers.updatePushSettings(name, push, { ...requester })
     // A delivery loop may still be using the former target. This write makes its next save conflict, so none of its results count.
     await this.restartRetries(name)
+    await this.emptyReplacedSettings?.()
   }
 
   private async restartRetries(name: string): Promise<void> {

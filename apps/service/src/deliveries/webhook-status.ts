@@ -1,4 +1,4 @@
-import { listFailingStreams, getWebhookSettings, getDeliveryState } from '#feed/deliveries'
+import { findAbsentUsers, listFailingStreams, getWebhookSettings, getDeliveryState } from '#feed/deliveries'
 import type { ConsumerWithLag } from '../feed/subscriber-registry.js'
 
 export interface WebhookBacklog {
@@ -14,6 +14,8 @@ export interface WebhookStatus extends WebhookBacklog {
   readonly state: 'active' | 'failing' | 'paused' | 'failed'
   /** False if the webhook is not paused, or if a client paused it. */
   readonly isPausedByService: boolean
+  /** True if the webhook is active, and will soon pause because an OIDC user no longer authenticates. */
+  readonly isExpiring: boolean
 }
 
 export const calculateBacklog = ({ progress, waiting }: ConsumerWithLag): WebhookBacklog => {
@@ -28,7 +30,14 @@ export const toWebhookStatus = (webhook: ConsumerWithLag): WebhookStatus => {
   const { state, why } = getWebhookSettings(webhook.registration)
   const isFailing = state === 'active' && listFailingStreams(getDeliveryState(webhook)).length > 0
   const isPausedByService = state === 'paused' && Boolean(why)
-  return { name: webhook.registration.name, state: isFailing ? 'failing' : state, isPausedByService, ...calculateBacklog(webhook) }
+  const isExpiring = state === 'active' && findAbsentUsers(webhook.registration, Date.now()).length > 0
+  return {
+    name: webhook.registration.name,
+    state: isFailing ? 'failing' : state,
+    isPausedByService,
+    isExpiring,
+    ...calculateBacklog(webhook),
+  }
 }
 
 export const countByState = (webhooks: readonly WebhookStatus[]) => {

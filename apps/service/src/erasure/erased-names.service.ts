@@ -11,6 +11,21 @@ const batchWaitMs = 1_000
 const isEventId = (parameter: string, value: string): boolean =>
   parameter === 'eventId' || (parameter === 'after' && uuidPattern.test(value))
 
+const canHaveName = (parameter: string): boolean => parameter === 'requestedBy' || getParameterKind(parameter) !== 'other'
+
+type ParameterTest = (parameter: string, value: string) => Promise<boolean>
+
+interface IdentifierCheck {
+  readonly mayBeErased: ParameterTest
+  /** Returns a test for the values that an erasure which has begun since `mayBeErased` may concern. */
+  readonly recheck: () => Promise<ParameterTest>
+}
+
+interface ErasureState {
+  readonly lastAlias: number
+  readonly isBeingErased: (text: string) => boolean
+}
+
 /** Detects request parameters that may contain an erased ID, so that the ID is not written to the access log again. */
 @Injectable()
 export class ErasedIdentifierDetector {
@@ -22,29 +37,35 @@ export class ErasedIdentifierDetector {
   ) {}
 
   /**
-   * Returns a test for the path and query parameters of one request. The test returns true if the value may be an erased ID, and can throw
-   * StoreUnavailableError.
+   * Returns the tests for the path and query parameters of one request. They can throw StoreUnavailableError.
+   * @param isRead A read searches for its values. The entry of a write must say what it was aimed at, such as a room that it would create.
    */
-  createCheck(accessLog: Pick<AccessLog, 'list'>): (parameter: string, value: string) => Promise<boolean> {
-    let runningErasureCheck: Promise<(text: string) => boolean> | undefined
-    return async (parameter, value) => {
-      // During an erasure, the room index still has the account, so a lookup would let its name into the access log.
-      if (parameter === 'requestedBy' || getParameterKind(parameter) !== 'other') {
-        const isBeingErased = await (runningErasureCheck ??= this.erasures.loadRunningErasureCheck())
-        if (isBeingErased(value)) {
-          return true
-        }
-      }
-      return this.mayHaveBeenErased(parameter, value, accessLog)
+  createCheck(accessLog: Pick<AccessLog, 'list'>, isRead: boolean): IdentifierCheck {
+    let start: Promise<ErasureState> | undefined
+    const readState = async (): Promise<ErasureState> => ({
+      lastAlias: await this.erasures.readLastAliasNumber(),
+      isBeingErased: await this.erasures.loadRunningErasureCheck(),
+    })
+    return {
+      mayBeErased: async (parameter, value) =>
+        // During an erasure, the room index still has the account, so a lookup would let its name into the access log.
+        (canHaveName(parameter) && (await (start ??= readState())).isBeingErased(value)) ||
+        this.mayHaveBeenErased(parameter, value, accessLog, isRead),
+      recheck: async () => {
+        const [before, now] = await Promise.all([start, start && readState()])
+        // The new erasure may have finished already, and then nothing says which account it was about.
+        return async (parameter, value) => canHaveName(parameter) && (now!.lastAlias > before!.lastAlias || now!.isBeingErased(value))
+      },
     }
   }
 
   /**
-   * Erased IDs are not stored anywhere, so they cannot be looked up. Once any account has been erased, every room, account, person, or
-   * event that is not in the ledger counts as possibly erased.
+   * Erased IDs are not stored anywhere, so every room, account, or person that is not in the ledger counts as possibly erased. That also
+   * keeps out a misspelled name, which a later erasure would not find.
    */
-  private async mayHaveBeenErased(parameter: string, value: string, accessLog: Pick<AccessLog, 'list'>): Promise<boolean> {
-    if (!this.erasures.isAnyRecorded() || !(await this.isUnknown(parameter, value, accessLog))) {
+  private async mayHaveBeenErased(parameter: string, value: string, accessLog: Pick<AccessLog, 'list'>, isRead: boolean): Promise<boolean> {
+    const isSearch = isRead && !isEventId(parameter, value)
+    if (!(isSearch || this.erasures.isAnyRecorded()) || !(await this.isUnknown(parameter, value, accessLog))) {
       return false
     }
     // The read models work in batches, so they may lack an ID that was recorded a moment ago.

@@ -4,13 +4,13 @@ import { msUntilNextSecond, PeriodicTask, singleFlight, withTimeout, type Deadli
 import type { AuditLog } from '#audit'
 import type { RoomIndex } from '#index'
 import type { Projector } from '#index/projectors'
-import { erasureJournalStream, pauseAfterLoss } from '#ledger'
+import { erasureJournalStream } from '#ledger'
+import type { Continuity } from '#ledger/continuity'
 import { Coverage } from '#ledger/coverage'
 import { LOGGER, type Logger } from '#platform'
-import { isSharedStore, markErrorAsSensitive, StoreUnavailableError, StreamPoller, type EventStore } from '#store'
+import { markErrorAsSensitive, StoreUnavailableError, StreamPoller, type EventStore } from '#store'
 import { ReceivedCallbackLog } from '../callbacks/monitoring/received-callback-log.js'
-import { Clock } from '../infrastructure/clock.js'
-import { AUDIT_LOG, EVENT_STORE, ROOM_INDEX } from '../infrastructure/tokens.js'
+import { AUDIT_LOG, CONNECTION_CONTINUITY, EVENT_STORE, ROOM_INDEX } from '../infrastructure/tokens.js'
 
 /** If the last poll for erasures is older than this, an incoming request triggers a new poll. */
 const pollValidForMs = 2_000
@@ -44,7 +44,6 @@ export class ErasureSync {
 
   /** The log position of the most recent event rewrite (caused by an erasure) that this instance has seen. */
   private lastRewrite = -1n
-  private handledRestoreCount = 0
   private lastPolledAt = performance.now()
   private isStoreUnavailable = false
   /** Shared by the waiting queries, so that polls do not pile up during an outage. */
@@ -58,8 +57,8 @@ export class ErasureSync {
     @Inject(EVENT_STORE) private readonly store: EventStore,
     @Inject(ROOM_INDEX) roomIndex: RoomIndex,
     @Inject(AUDIT_LOG) auditLog: AuditLog,
-    @Inject(LOGGER) private readonly logger: Logger,
-    private readonly clock: Clock,
+    @Inject(LOGGER) logger: Logger,
+    @Inject(CONNECTION_CONTINUITY) private readonly continuity: Continuity,
     private readonly receivedCallbacks: ReceivedCallbackLog,
     private readonly coverage: Coverage,
   ) {
@@ -79,7 +78,7 @@ export class ErasureSync {
   }
 
   get isEnabled(): boolean {
-    return isSharedStore(this.store)
+    return this.store.isShared
   }
 
   /**
@@ -107,7 +106,7 @@ export class ErasureSync {
     this.onPoll = onPoll
     this.onErasureApplied = onErasureApplied
     if (this.startedEmpty) {
-      this.lastRewrite = await this.store.syncRewrites!()
+      this.lastRewrite = await this.store.syncRewrites()
     }
     await this.poll()
     this.pollTask.start()
@@ -135,7 +134,7 @@ export class ErasureSync {
       this.isStoreUnavailable = !(await withTimeout(pollTimeoutMs, () => pollSucceeded, { fallback: false }))
     }
     // A poll also times out while it loads a backlog of rewrites, and it can fail halfway through one.
-    if (this.isStoreUnavailable && this.store.getNewestSeenRewrite!() > this.lastRewrite) {
+    if (this.isStoreUnavailable && this.store.getNewestSeenRewrite() > this.lastRewrite) {
       return false
     }
     return !this.isCatchingUp || withTimeout(deadline.remainingMs, () => this.caughtUp.then(() => true), { fallback: false })
@@ -166,23 +165,6 @@ export class ErasureSync {
     }
   }
 
-  /**
-   * Pauses everything irreversible if the server was restored while this instance was running. The next poll then drops the erasures that were lost.
-   * @throws StoreUnavailableError
-   */
-  async checkForRestore(): Promise<void> {
-    await this.store.logReplacements?.check()
-    const count = this.store.logReplacements?.count ?? 0
-    if (count > this.handledRestoreCount) {
-      await pauseAfterLoss(this.store, { cause: 'events-lost' }, this.clock.now)
-      this.handledRestoreCount = count
-      this.logger.error(
-        { context: 'erasure' },
-        'EventStoreDB has lost events, probably in a restore. Retention, erasures, and webhooks are paused. See docs/how-to/recover-from-a-disaster.md',
-      )
-    }
-  }
-
   /** True if the last poll failed, and there is no other instance that could still reach the store. */
   get isAloneInOutage(): boolean {
     return this.isStoreUnavailable && this.isOnlyInstance
@@ -197,7 +179,8 @@ export class ErasureSync {
     const startedAt = performance.now()
     try {
       await this.poller.readIfChanged(async () => {
-        await this.checkForRestore()
+        // After a restore of the server, the poll drops the erasures that were lost.
+        await this.continuity.askWitnesses()
         await this.poll()
       })
       this.recordPoll(startedAt)
@@ -211,7 +194,7 @@ export class ErasureSync {
 
   private async poll(): Promise<void> {
     const startedAt = performance.now()
-    const position = await this.store.syncRewrites!()
+    const position = await this.store.syncRewrites()
     // The position moves backward if the server was restored.
     if (position !== this.lastRewrite) {
       this.lastRewrite = position

@@ -1,7 +1,8 @@
 import type { Provider } from '@nestjs/common'
-import { AccountErasureService, createRetentionService, ErasurePlanner, HoldMeasurer, LegalHoldService, RewriteRunner } from '#ledger'
+import { createRewriteServices, ErasurePlanner, HoldMeasurer, LegalHoldService, RewriteRunner, type RewriteServices } from '#ledger'
 import { Coverage, RunTracker } from '#ledger/coverage'
 import { LOGGER, provide, type Logger, type Settings } from '#platform'
+import { createToken } from '#platform/injection'
 import { isReporting, selectLatestRuns } from '#room'
 import { markErrorAsSensitive } from '#store'
 import { CallbackGateway } from '../callbacks/callback-gateway.js'
@@ -10,101 +11,78 @@ import { DeliveriesService } from '../deliveries/deliveries.service.js'
 import { FEED } from '../feed/tokens.js'
 import { Clock } from '../infrastructure/clock.js'
 import { ShutdownSignal } from '../infrastructure/shutdown-signal.js'
-import { AUDIT_LOG, EVENT_STORE, LOG_TASK_RUNNER, ROOM_INDEX, SETTINGS } from '../infrastructure/tokens.js'
+import { AUDIT_LOG, CONTINUITY, EVENT_STORE, LOG_TASK_RUNNER, ROOM_INDEX, SETTINGS } from '../infrastructure/tokens.js'
 import { ErasureSync } from './erasure-sync.service.js'
 import { ERASURES, RETENTION } from './tokens.js'
 
+const REWRITE_SERVICES = createToken<RewriteServices>('REWRITE_SERVICES')
+
 export const erasureProviders: Provider[] = [
   provide(
-    RewriteRunner,
-    { settings: SETTINGS, store: EVENT_STORE, erasureSync: ErasureSync, clock: Clock, shutdown: ShutdownSignal, logger: LOGGER },
-    ({ settings, store, erasureSync, clock, shutdown, logger }) =>
-      new RewriteRunner({
-        store,
-        stamp: { sdkAppId: settings.live.sdkAppId, now: clock.now },
-        derivedFiles: erasureSync.readModelsToRewrite,
-        shutdownSignal: shutdown.signal,
-        logger: logger.child({ context: 'erasure' }),
-      }),
-  ),
-  provide(
-    ERASURES,
+    REWRITE_SERVICES,
     {
       settings: SETTINGS,
       store: EVENT_STORE,
-      runLogTask: LOG_TASK_RUNNER,
-      runner: RewriteRunner,
-      feed: FEED,
-      deliveries: DeliveriesService,
-      gateway: CallbackGateway,
-      coverage: Coverage,
-      receiver: CALLBACK_RECEIVER,
-      clock: Clock,
-      shutdown: ShutdownSignal,
-      logger: LOGGER,
-    },
-    ({ settings, store, runLogTask, runner, feed, deliveries, gateway, coverage, receiver, clock, shutdown, logger }) =>
-      new AccountErasureService(
-        {
-          store,
-          stamp: { sdkAppId: settings.live.sdkAppId, now: clock.now },
-          runLogTask,
-          adminAccount: settings.live.adminAccount,
-          recordsOnAir: settings.live.recordOnAir,
-          loadCursorEncoder: feed.getCursorEncoder,
-          withDeliveriesPaused: (task) => deliveries.withDeliveriesPaused(task),
-          pauseLanes: (isAffected) => deliveries.pauseLanes(isAffected),
-          flushQueuedEvents: () => gateway.flush(),
-          confirmOtherInboxes: () => coverage.confirmOtherInboxes(),
-          onErased: (account, mentions) => {
-            receiver.presence.forgetAccount(account)
-            return eraseFromSandbox(settings, account, mentions, logger)
-          },
-          shutdownSignal: shutdown.signal,
-          logger: logger.child({ context: 'erasure' }),
-        },
-        runner,
-      ),
-  ),
-  provide(
-    RETENTION,
-    {
-      settings: SETTINGS,
-      store: EVENT_STORE,
+      continuity: CONTINUITY,
       runLogTask: LOG_TASK_RUNNER,
       auditLog: AUDIT_LOG,
       roomIndex: ROOM_INDEX,
       erasureSync: ErasureSync,
-      runner: RewriteRunner,
-      clock: Clock,
-      logger: LOGGER,
+      feed: FEED,
+      deliveries: DeliveriesService,
+      gateway: CallbackGateway,
+      receiver: CALLBACK_RECEIVER,
       coverage: Coverage,
       tracker: RunTracker,
+      clock: Clock,
+      shutdown: ShutdownSignal,
+      logger: LOGGER,
     },
-    ({ settings, store, runLogTask, auditLog, roomIndex, erasureSync, runner, clock, logger, coverage, tracker: { instance } }) =>
-      createRetentionService(
+    ({ settings, store, continuity, erasureSync, deliveries, coverage, logger, ...parts }) =>
+      createRewriteServices(
+        settings,
         {
           store,
-          stamp: { sdkAppId: settings.live.sdkAppId, now: clock.now },
-          instances: {
-            ownId: instance,
-            listReporting: async () => {
-              await coverage.catchUp()
-              return selectLatestRuns(coverage.runs).flatMap((run) => (isReporting(run, Date.now()) ? [run.instance] : []))
+          continuity,
+          now: parts.clock.now,
+          derivedFiles: erasureSync.readModelsToRewrite,
+          loadCursorEncoder: parts.feed.getCursorEncoder,
+          confirmOtherInboxes: () => coverage.confirmOtherInboxes(),
+          shutdownSignal: parts.shutdown.signal,
+          logger,
+        },
+        {
+          runLogTask: parts.runLogTask,
+          erasure: {
+            withDeliveriesPaused: (task) => deliveries.withDeliveriesPaused(task),
+            pauseLanes: (isAffected) => deliveries.pauseLanes(isAffected),
+            flushQueuedEvents: () => parts.gateway.flush(),
+            onErased: (account, mentions) => {
+              parts.receiver.presence.forgetAccount(account)
+              return eraseFromSandbox(settings, account, mentions, logger)
             },
           },
-          days: settings.retentionDays,
-          scope: settings.retentionScope,
-          dataDir: settings.dataDir,
-          roomIndex,
-          runLogTask,
-          readOldEvents: auditLog.readEvents,
-          waitForOtherInstances: () => erasureSync.waitForOtherInstances(),
-          logger: logger.child({ context: 'retention' }),
+          retention: {
+            days: settings.retentionDays,
+            scope: settings.retentionScope,
+            dataDir: settings.dataDir,
+            instances: {
+              ownId: parts.tracker.instance,
+              listReporting: async () => {
+                await coverage.catchUp()
+                return selectLatestRuns(coverage.runs).flatMap((run) => (isReporting(run, Date.now()) ? [run.instance] : []))
+              },
+            },
+            roomIndex: parts.roomIndex,
+            readOldEvents: parts.auditLog.readEvents,
+            waitForOtherInstances: () => erasureSync.waitForOtherInstances(),
+          },
         },
-        runner,
       ),
   ),
+  provide(RewriteRunner, { services: REWRITE_SERVICES }, ({ services }) => services.runner),
+  provide(ERASURES, { services: REWRITE_SERVICES }, ({ services }) => services.erasures),
+  provide(RETENTION, { services: REWRITE_SERVICES }, ({ services }) => services.retention),
   provide(
     ErasurePlanner,
     { store: EVENT_STORE, runLogTask: LOG_TASK_RUNNER },

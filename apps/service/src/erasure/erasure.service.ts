@@ -1,4 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common'
+import { withTimeout } from '#async'
 import { listManualErasureSteps } from '#feed/deliveries'
 import {
   containsAccount,
@@ -20,6 +21,8 @@ import { EVENT_STORE, SETTINGS } from '../infrastructure/tokens.js'
 import { ErasureSync } from './erasure-sync.service.js'
 import { ERASURES, RETENTION } from './tokens.js'
 
+const repairWaitMs = 5_000
+
 @Injectable()
 export class ErasureService {
   constructor(
@@ -40,6 +43,8 @@ export class ErasureService {
     await this.erasureSync.start(() => void this.reloadAfterErasure(), this.retention.refresh)
     await this.erasures.resume()
     await this.retention.refresh()
+    // In a large ledger, the search continues while the service runs.
+    await withTimeout(repairWaitMs, this.retention.repairRecords, { fallback: undefined })
   }
 
   /** Returns all erasures, oldest first, each with the manual steps that remain. */
@@ -49,14 +54,13 @@ export class ErasureService {
   }
 
   /** Describes what an operator must still do after an erasure, one sentence per step. */
-  async remainingSteps(isDryRun = false, account?: string): Promise<readonly string[]> {
-    const keepsOriginals = this.settings.eventStore.kind === 'eventstoredb'
+  async remainingSteps(isDryRun = false, accounts: readonly string[] = []): Promise<readonly string[]> {
     const steps = await listManualErasureSteps({
       consumers: this.consumers,
       webhooks: this.webhooks,
-      keepsOriginals,
+      keepsOriginals: this.store.keepsOriginals,
       expiredBefore: this.retention.expiredBefore(),
-      mentionsAccount: account === undefined ? undefined : (text) => containsAccount(text, account),
+      mentionsAccount: (text) => accounts.some((account) => containsAccount(text, account)),
     })
     const replacedLedgers = await describeReplacedLedgers(this.store, this.settings.dataDir)
     return [...steps, ...replacedLedgers, ...describeInboxRemainder(this.settings.dataDir, isDryRun ? this.inbox.backlog.waiting : 0)]

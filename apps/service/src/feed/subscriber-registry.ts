@@ -62,6 +62,10 @@ export abstract class SubscriberRegistry {
     return this.consumers.list()
   }
 
+  listDeletedNames(): Promise<readonly string[]> {
+    return this.consumers.listDeletedNames()
+  }
+
   /** Returns one page of the subscribers that the requester can access, sorted by name. */
   async listAccessible(
     { limit = defaultPageSize, cursor }: InMemoryPageDto,

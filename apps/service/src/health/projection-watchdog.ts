@@ -1,4 +1,4 @@
-import { missingProjectionReason } from '#store'
+import { isProjectionStopping, missingProjectionReason } from '#store'
 import { Inject, Injectable } from '@nestjs/common'
 import { Backoff, backoffDelay, msUntilNextSecond, PeriodicTask, withTimeout } from '#async'
 import { LOGGER, type Logger } from '#platform'
@@ -12,6 +12,17 @@ const restartBackoff = { initialMs: 1_000, maxMs: 300_000 }
 const stoppedGracePeriodMs = 5_000
 /** How long startup waits for the deployment. No query depends on it. */
 const startupWaitMs = 5_000
+const stallCheckIntervalMs = 60_000
+/** How long a projection may lag without any progress. The restart affects the whole server, so it soon becomes rare if it does not help. */
+const stallBackoff = { initialMs: 120_000, maxMs: 86_400_000 }
+
+/** A projection that has events to handle, but stays at its position without a fault. */
+interface Stall {
+  readonly position: bigint
+  readonly restarts: number
+  /** When it was first seen or last restarted, as a `performance.now()` timestamp. */
+  readonly since: number
+}
 
 interface Outage {
   readonly restarts: number
@@ -20,7 +31,7 @@ interface Outage {
 }
 
 /**
- * Deploys the projections, and restarts faulted or stopped ones, with backoff. If a projection's handler takes more than 250 ms,
+ * Deploys the projections, and restarts faulted, stopped, or stalled ones, with backoff. If a projection's handler takes more than 250 ms,
  * EventStoreDB marks the projection as faulted and never restarts it. A brief overload is enough to cause this. An administrator may also
  * stop a projection by mistake. A restarted projection continues from its checkpoint, so no entries are lost or duplicated.
  */
@@ -31,6 +42,8 @@ export class ProjectionWatchdog {
   /** When the next attempt to deploy is due. It is Infinity during an attempt, and undefined if there is nothing to deploy. */
   private nextDeploymentAt: number | undefined
   private nextCheckAt = 0
+  private readonly stalls = new Map<string, Stall>()
+  private nextStallCheckAt = performance.now() + stallCheckIntervalMs
   private readonly task = new PeriodicTask({
     intervalMs: msUntilNextSecond,
     run: () => this.checkProjections(),
@@ -84,6 +97,10 @@ export class ProjectionWatchdog {
       }
       return
     }
+    if (performance.now() >= this.nextStallCheckAt) {
+      this.nextStallCheckAt = performance.now() + stallCheckIntervalMs
+      await this.restartIfStalled(await this.projections.status())
+    }
     if (performance.now() < this.nextCheckAt) {
       return
     }
@@ -99,6 +116,28 @@ export class ProjectionWatchdog {
         this.outages.delete(projection.name)
       }
     }
+  }
+
+  private async restartIfStalled(projections: readonly ProjectionStatus[]): Promise<void> {
+    const now = performance.now()
+    for (const projection of projections) {
+      const { name, status, position, caughtUp } = projection
+      const mayHang = status === 'Running' ? !caughtUp : isProjectionStopping(projection)
+      if (!mayHang) {
+        this.stalls.delete(name)
+      } else if (this.stalls.get(name)?.position !== position) {
+        this.stalls.set(name, { position, restarts: 0, since: now })
+      }
+    }
+    const [name] = this.stalls.entries().find(([, { restarts, since }]) => now - since >= backoffDelay(restarts + 1, stallBackoff)) ?? []
+    if (name === undefined) {
+      return
+    }
+    for (const [stalledName, stall] of this.stalls) {
+      this.stalls.set(stalledName, { ...stall, restarts: stall.restarts + 1, since: now })
+    }
+    this.logger.error({ context: 'projections', projection: name }, `Restarting the server's projections, because ${name} has stalled`)
+    await this.projections.restartAll()
   }
 
   private async restartIfDue({ name, status, stateReason }: ProjectionStatus): Promise<void> {

@@ -5,7 +5,7 @@ import { registerGauge, registerLabeledGauge } from '#platform'
 import type { EventStore } from '#store'
 import type { Projections, ProjectionStatus } from '#store/projections'
 import { registerSingleLabelGauge } from '../common/labeled-gauge.js'
-import { calculateReadModelLag, calculateLag } from '../common/lag.js'
+import { applyCollectedEvents, calculateReadModelLag, calculateLag } from '../common/lag.js'
 import { EVENT_STORE, PROJECTIONS, ROOM_INDEX } from '../infrastructure/tokens.js'
 import { ReadModelMonitor, readModelNames } from './read-model-monitor.js'
 
@@ -58,6 +58,7 @@ export class ReadModelMetrics implements OnModuleInit {
       `How far the room index is behind the end of the log, in ${unit}. Absent while the store is unavailable`,
       async () => {
         const head = await this.store.head()
+        await applyCollectedEvents(this.roomIndex, head)
         return calculateReadModelLag(this.roomIndex.status().position, head)
       },
     )

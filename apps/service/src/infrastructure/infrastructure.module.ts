@@ -4,6 +4,7 @@ import { LOGGER, provide, type ApiKeys, type Logger, type Settings } from '#plat
 import type { StartupSettings } from '#platform/settings'
 import { DownloadSender } from '../common/streaming/download-sender.js'
 import { Clock } from './clock.js'
+import { continuityProviders } from './continuity.providers.js'
 import { liveEngineProvider } from './live-engine.provider.js'
 import { PublicUrl } from './public-url.js'
 import { ReadConsistencyService } from './read-consistency.service.js'
@@ -56,6 +57,7 @@ const sharedProviders: Provider[] = [
       }),
   ),
   provide(ROOM_MUTEX, {}, () => new KeyedMutex()),
+  ...continuityProviders,
   liveEngineProvider,
   roomLedgerProvider,
   PublicUrl,

@@ -3,7 +3,7 @@ import { createKeyedBatcher, Deadline, withTimeout } from '#async'
 import type { RoomIndex } from '#index'
 import { createReadConsistencyBarrier, maxCatchUpWaitMs, type ReadConsistencyBarrier, type Refusal, type RoomLedger } from '#ledger'
 import { CallbackIntake, Inbox } from '#ledger/inbox'
-import { isSharedStore, type EventStore } from '#store'
+import { type EventStore } from '#store'
 import { calculateReadModelLag } from '../common/lag.js'
 import { EVENT_STORE, OWN_WRITES_WAIT_MS, ROOM_INDEX, ROOM_LEDGER } from './tokens.js'
 
@@ -94,7 +94,7 @@ export class ReadConsistencyService {
     }
     const inboxBacklog = isFile ? undefined : this.inbox.backlog.waiting || undefined
     const lastWrittenPosition = this.ledger.lastWrittenPosition()
-    const waitsForOtherInstances = readsIndex && !isFile && !isPoll && !ignoresOtherInstances && isSharedStore(this.store)
+    const waitsForOtherInstances = readsIndex && !isFile && !isPoll && !ignoresOtherInstances && this.store.isShared
     const mayLackOtherWrites = waitsForOtherInstances && !(await this.waitForEndOfLog(deadline))
     const refusal = await this.waitForPosition(
       readsIndex || looksUpInIndex ? 'roomIndex' : 'ledger',

@@ -2,14 +2,8 @@ import type { AuditLog } from '#audit'
 import type { RoomIndex } from '#index'
 import { getReadModelFilePath, moveLegacyReadModelFiles, removeReadModelFile } from '#index/projectors'
 import type { LogTaskRunner } from '#ledger'
-import {
-  addSettingNameToStoreError,
-  openLedger,
-  pauseIfEventsLost,
-  removeRestoreDirectory,
-  saveLastUsedPrefix,
-  saveOwnLedger,
-} from '#ledger/open'
+import { Continuity, createDataDirWitness } from '#ledger/continuity'
+import { addSettingNameToStoreError, openLedger, removeRestoreDirectory, saveLastUsedPrefix, saveOwnLedger } from '#ledger/open'
 import type { Logger } from '#platform/logging'
 import type { Settings } from '#platform/settings'
 import { type EventStore } from '#store'
@@ -60,9 +54,9 @@ export const openResources = async (
     moveLegacyReadModelFiles(dataDir, ['directory', 'audit'])
     removeReadModelFile(dataDir, 'projections')
     removeRestoreDirectory(dataDir)
-    await pauseIfEventsLost(opened, dataDir)
+    await Continuity.pausing(store, [createDataDirWitness(store, dataDir)], () => new Date().toISOString()).askWitnesses()
     const [readSide] = await Promise.all([
-      startReadSide({ eventStore, dataDir }, store.raw, logger.child({ context: 'read-side' })),
+      startReadSide({ eventStore, dataDir }, store.raw, logger.child({ context: 'read-side' }), settings.live.trustedOperators),
       whileWaiting(),
     ])
     await saveLastUsedPrefix(settings)

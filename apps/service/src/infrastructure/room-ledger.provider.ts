@@ -23,7 +23,7 @@ export const roomLedgerProvider = provide(
       onSnapshotMismatch: roomIndex.repairRoom,
       // On SQLite, a stream lacks its first events while an erasure renames it, and its name must then stay out of the log.
       onTruncated: (stream, revision) =>
-        store.engine !== 'sqlite' &&
+        store.canHideEvents &&
         logger.error(
           { context: 'ledger', stream, revision },
           `The events of ${stream} before revision ${revision} are missing. The stream was deleted in the event store, or has $maxAge, $maxCount, or $tb set.`,

@@ -51,8 +51,8 @@ export const openSigningKey = async (settings: SigningKeySettings, store: EventS
   const mismatch = `${file} contains key ${verifier.keyId}, but this ledger's checkpoints are signed with key ${current.keyId}`
   throw settingsError(
     problem === 'other-key'
-      ? `${mismatch}. Use that key, or rotate it with room-ledger rotate-key (see docs/how-to/rotate-the-audit-key.md)`
-      : `${mismatch}, and ${getRotationFilePath(file)} is not a valid rotation statement between these keys (see docs/how-to/rotate-the-audit-key.md)`,
+      ? `${mismatch}. Use that key, or rotate it with room-ledger rotate-key (see docs/how-to/rotate-secrets.md#rotate-the-signing-key)`
+      : `${mismatch}, and ${getRotationFilePath(file)} is not a valid rotation statement between these keys (see docs/how-to/rotate-secrets.md#rotate-the-signing-key)`,
   )
 }
 

@@ -1,9 +1,10 @@
 // Injection tokens for the library objects that `InfrastructureModule` provides. These objects are typed by interfaces, so Nest cannot
 // inject them by class. Inject one with `@Inject(ROOM_LEDGER) private readonly ledger: RoomLedger`.
 import type { KeyedMutex } from '#async'
-import type { AuditLog } from '#audit'
+import type { AuditLog, CheckpointSigner } from '#audit'
 import type { RoomIndex } from '#index'
 import type { LogTaskRunner, RoomLedger } from '#ledger'
+import type { Continuity } from '#ledger/continuity'
 import type { LiveEngineClient } from '#live-engine'
 import type { ApiKeys, Settings } from '#platform'
 import { createToken } from '#platform/injection'
@@ -49,6 +50,15 @@ export const LOG_TASK_RUNNER = createToken<LogTaskRunner>('LOG_TASK_RUNNER')
 
 /** Signs checkpoints. */
 export const SIGNING_KEY = createToken<SigningKey>('SIGNING_KEY')
+
+/** Signs checkpoints of the Merkle tree, and saves them in the store and in `AUDIT_CHECKPOINT_SINK`. */
+export const CHECKPOINT_SIGNER = createToken<CheckpointSigner>('CHECKPOINT_SIGNER')
+
+/** Decides whether the log has lost events. Whatever cannot be undone asks it first. */
+export const CONTINUITY = createToken<Continuity>('CONTINUITY')
+
+/** The part of `CONTINUITY` that is cheap enough to poll. It notices a server that is restored while the service runs. */
+export const CONNECTION_CONTINUITY = createToken<Continuity>('CONNECTION_CONTINUITY')
 
 /** The client for the vendor's REST API. */
 export const LIVE_ENGINE = createToken<LiveEngineClient>('LIVE_ENGINE')

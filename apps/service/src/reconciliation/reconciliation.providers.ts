@@ -14,10 +14,19 @@ import { RECONCILER, SEAT_CHECK } from './tokens.js'
 export const reconciliationProviders: Provider[] = [
   provide(
     SEAT_CHECK,
-    { settings: SETTINGS, receiver: CALLBACK_RECEIVER, live: LIVE_ENGINE, ledger: ROOM_LEDGER, clock: Clock },
-    ({ settings, receiver: { onAirStreams, presence }, live, ledger, clock: { now, vendor: vendorClock } }) =>
+    { settings: SETTINGS, receiver: CALLBACK_RECEIVER, live: LIVE_ENGINE, ledger: ROOM_LEDGER, coverage: Coverage, clock: Clock },
+    ({ settings, receiver: { onAirStreams, presence }, live, ledger, coverage, clock: { now, vendor: vendorClock } }) =>
       settings.live.recordOnAir
-        ? new SeatReconciler({ live, backgroundLive: live.inBackground(), streams: onAirStreams, presence, ledger, now, vendorClock })
+        ? new SeatReconciler({
+            live,
+            backgroundLive: live.inBackground(),
+            streams: onAirStreams,
+            presence,
+            ledger,
+            now,
+            vendorClock,
+            reportLoss: (period) => coverage.reopenGaps(period, Date.parse(now())),
+          })
         : undefined,
   ),
   provide(

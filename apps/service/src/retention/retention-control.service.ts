@@ -1,15 +1,13 @@
 import { Inject, Injectable } from '@nestjs/common'
-import type { CheckpointSigner } from '#audit'
-import { resumeRetention, SettledCheck, type AccountErasureService, type RetentionPause, type RetentionService } from '#ledger'
+import { resumeRetention, SettledCheck, type RetentionPause, type RetentionService } from '#ledger'
+import type { Continuity } from '#ledger/continuity'
 import { Coverage } from '#ledger/coverage'
 import { Inbox } from '#ledger/inbox'
 import { registerGauge, type Requester, type Settings } from '#platform'
 import type { EventStore } from '#store'
-import { CHECKPOINT_SIGNER } from '../audit/tokens.js'
-import { ErasureSync } from '../erasure/erasure-sync.service.js'
-import { ERASURES, RETENTION } from '../erasure/tokens.js'
+import { RETENTION } from '../erasure/tokens.js'
 import { Clock } from '../infrastructure/clock.js'
-import { EVENT_STORE, SETTINGS } from '../infrastructure/tokens.js'
+import { CONTINUITY, EVENT_STORE, SETTINGS } from '../infrastructure/tokens.js'
 import { ClockCheck } from './clock-check.service.js'
 
 export interface RetentionPauseStatus extends RetentionPause {}
@@ -24,33 +22,25 @@ export interface RetentionReport extends RetentionPauseStatus {
   readonly rooms: number
 }
 
-const sinkCheckTimeoutMs = 15_000
-
 /** Runs retention under the settled check, and reports and ends its pauses. */
 @Injectable()
 export class RetentionControl {
   private readonly settledCheck: SettledCheck
   private readonly usesDefaultScope: boolean
-  private readonly hasSink: boolean
 
   constructor(
-    @Inject(SETTINGS) { retentionDays, isRetentionScopeSet, audit }: Settings,
+    @Inject(SETTINGS) { retentionDays, isRetentionScopeSet }: Settings,
     @Inject(EVENT_STORE) private readonly store: EventStore,
     @Inject(RETENTION) private readonly retention: RetentionService,
-    @Inject(CHECKPOINT_SIGNER) private readonly signer: CheckpointSigner,
+    @Inject(CONTINUITY) private readonly continuity: Continuity,
     private readonly clockCheck: ClockCheck,
     private readonly clock: Clock,
-    private readonly erasureSync: ErasureSync,
-    @Inject(ERASURES) erasures: AccountErasureService,
     inbox: Inbox,
     coverage: Coverage,
   ) {
     this.usesDefaultScope = retentionDays > 0 && !isRetentionScopeSet
-    this.hasSink = audit.checkpointSink !== undefined
-    erasures.useLossCheck(() => this.waitForLossCheck())
-    this.settledCheck = new SettledCheck(store, {
+    this.settledCheck = new SettledCheck(store, continuity, {
       usesDefaultScope: this.usesDefaultScope,
-      checkForLoss: () => this.checkForLoss(),
       hasInboxBacklog: () => inbox.hasBacklog,
       hasSilentInstance: async () => (await coverage.listSilentInstances()).length > 0,
       isClockAhead: (time) => clockCheck.isAhead(time),
@@ -78,25 +68,8 @@ export class RetentionControl {
 
   async resume(reason: string, by: Requester): Promise<RetentionPauseStatus> {
     // A loss that has not been noticed yet would pause retention again a moment later.
-    await this.checkForLoss()
+    await this.continuity.check({ canWait: true })
     await resumeRetention(this.store, { reason, by, usesDefaultScope: this.usesDefaultScope }, this.clock.now)
     return this.settledCheck.readStatus()
-  }
-
-  /**
-   * Resolves once a loss of events would have been noticed, and its pause recorded. Unlike retention, erasures and webhooks do not wait for
-   * a sink that is down.
-   * @throws StoreUnavailableError
-   */
-  async waitForLossCheck(): Promise<void> {
-    await this.erasureSync.checkForRestore()
-    if (this.hasSink) {
-      await this.signer.waitForFirstCheck(sinkCheckTimeoutMs)
-    }
-  }
-
-  private async checkForLoss(): Promise<boolean> {
-    await this.erasureSync.checkForRestore()
-    return this.signer.checkForLoss()
   }
 }

@@ -1,5 +1,4 @@
 import { Module } from '@nestjs/common'
-import { AuditModule } from '../audit/audit.module.js'
 import { ErasureModule } from '../erasure/erasure.module.js'
 import { HealthModule } from '../health/health.module.js'
 import { ClockCheck } from './clock-check.service.js'
@@ -8,7 +7,7 @@ import { RetentionController } from './retention.controller.js'
 
 /** Decides when retention may run. `ErasureModule` provides the job that it runs. */
 @Module({
-  imports: [AuditModule, ErasureModule, HealthModule],
+  imports: [ErasureModule, HealthModule],
   controllers: [RetentionController],
   providers: [ClockCheck, RetentionControl],
   exports: [RetentionControl],

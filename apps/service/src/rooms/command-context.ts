@@ -10,6 +10,8 @@ export interface CommandContext {
   readonly idempotencyKey: string | undefined
   /** The room versions listed in the `If-Match` header. */
   readonly ifMatch: readonly (RoomTag | '*')[] | undefined
+  /** The broadcast that must still be live. It comes from the query. */
+  readonly life?: number | undefined
   /** How long the response may wait for the callback that confirms the operation. */
   readonly waitMs: number
 }

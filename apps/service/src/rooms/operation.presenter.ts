@@ -8,8 +8,8 @@ export interface PresentedOperation extends ReturnType<typeof presentOperation>,
 interface DoubtMark {
   /**
    * Present if the status may be wrong. A confirmed operation may have had no effect: the room is as requested, but the vendor did not respond
-   * with OK, and no callback is certainly the operation's own. A destroy without an OK is always doubtful. A transfer or an edit that is
-   * rejected as `accepted-but-not-done` may have been done and undone unseen.
+   * with OK, and no callback is certainly the operation's own. A destroy without an OK is always doubtful. An operation that only a check has
+   * rejected was probably not applied, but may have been done and undone unseen.
    */
   readonly doubtful?: true
 }
@@ -62,7 +62,8 @@ const describeRejection = ({ vendor, cause }: Operation): ProblemOptions => {
     const { statistics: _, ...vendorResponse } = vendor ?? {}
     return {
       type: 'accepted-but-not-done',
-      detail: 'The vendor accepted the command, but the room does not show the change. Check the room before you retry.',
+      detail:
+        'The vendor accepted the command, but the room does not show the change. It was probably not applied. Check the room before you retry.',
       vendor: vendorResponse,
     }
   }
@@ -73,7 +74,7 @@ const describeRejection = ({ vendor, cause }: Operation): ProblemOptions => {
   return {
     type: 'not-as-requested',
     detail:
-      "The vendor's response was inconclusive, and the room does not show the change. Nothing was applied. A new request may succeed.",
+      "The vendor's response was inconclusive, and the room does not show the change. It was probably not applied. A new request may succeed.",
     ...(vendor?.errorCode !== undefined && { vendor }),
   }
 }

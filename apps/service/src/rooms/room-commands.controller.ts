@@ -14,6 +14,7 @@ import { UpdateRoomCommand } from './commands/update-room.handler.js'
 import { ChangeOwnerDto } from './dto/change-owner.dto.js'
 import { CreateRoomDto } from './dto/create-room.dto.js'
 import { DestroyRoomDto } from './dto/destroy-room.dto.js'
+import { LifeDto } from './dto/life.dto.js'
 import { UpdateRoomDto } from './dto/update-room.dto.js'
 import { presentOperation, rejectedOperationProblem, type PresentedOperation } from './operation.presenter.js'
 
@@ -29,7 +30,7 @@ import { presentOperation, rejectedOperationProblem, type PresentedOperation } f
   name: 'If-Match',
   required: false,
   description:
-    'One or more room ETags. The command runs only if one of them matches the current revision of the room, and no other requester has an open operation on the same value that the tag does not reflect. `*` matches any known room.',
+    'One or more room ETags. The command runs only if one of them matches the room, which a check that only learned unknown values has not changed, and no other requester has an open operation on the same value that the tag does not reflect. `*` matches any known room.',
 })
 @ApiHeader({
   name: 'Prefer',
@@ -58,10 +59,11 @@ export class RoomCommandsController {
   async updateRoom(
     @RoomIdParam() roomId: string,
     @Body() { reason, ...info }: UpdateRoomDto,
+    @Query() { life }: LifeDto,
     @CurrentCommandContext() context: CommandContext,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<PresentedOperation> {
-    const result = await this.commandBus.execute(new UpdateRoomCommand(roomId, info, reason, context))
+    const result = await this.commandBus.execute(new UpdateRoomCommand(roomId, info, reason, { ...context, life }))
     return respondWithOperation(reply, result)
   }
 
@@ -70,10 +72,11 @@ export class RoomCommandsController {
   async changeOwner(
     @RoomIdParam() roomId: string,
     @Body() { newOwner, reason }: ChangeOwnerDto,
+    @Query() { life }: LifeDto,
     @CurrentCommandContext() context: CommandContext,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<PresentedOperation> {
-    const result = await this.commandBus.execute(new ChangeOwnerCommand(roomId, newOwner, reason, context))
+    const result = await this.commandBus.execute(new ChangeOwnerCommand(roomId, newOwner, reason, { ...context, life }))
     return respondWithOperation(reply, result)
   }
 
@@ -81,11 +84,11 @@ export class RoomCommandsController {
   @ApiOperation({ summary: 'Destroy a room' })
   async destroyRoom(
     @RoomIdParam() roomId: string,
-    @Query() { reason }: DestroyRoomDto,
+    @Query() { reason, life }: DestroyRoomDto,
     @CurrentCommandContext() context: CommandContext,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<PresentedOperation> {
-    const result = await this.commandBus.execute(new DestroyRoomCommand(roomId, reason, context))
+    const result = await this.commandBus.execute(new DestroyRoomCommand(roomId, reason, { ...context, life }))
     return respondWithOperation(reply, result)
   }
 }

@@ -13,7 +13,7 @@ import { GetRoomDto } from './dto/get-room.dto.js'
 import { ListOperationsDto } from './dto/list-operations.dto.js'
 import { ListRoomsDto } from './dto/list-rooms.dto.js'
 import { PointInTimePageDto } from './dto/page-as-of.dto.js'
-import { listEtag, markRoomEtag, roomEtag } from '../common/etags.js'
+import { listEtag, hasCoverageDoubt, markRoomEtag, roomEtag } from '../common/etags.js'
 import { OperationListSender } from './operation-list-sender.js'
 import { GetOwnerTrailQuery } from './queries/get-owner-trail.handler.js'
 import { GetRoomHistoryQuery, type HistoryPage } from './queries/get-room-history.handler.js'
@@ -63,8 +63,9 @@ export class RoomQueriesController {
       return serializeRoom(room)
     }
     const generation = await this.ledger.readGeneration(roomId, room.revision)
-    const etag = markRoomEtag(roomEtag(room, generation), reply.request.getCompletenessMarks?.())
-    return respondIfModified(reply, ifNoneMatch, etag, serializeRoom(room))
+    const marks = reply.request.getCompletenessMarks?.()
+    const etag = markRoomEtag(roomEtag(room, generation), marks)
+    return respondIfModified(reply, hasCoverageDoubt(marks) ? undefined : ifNoneMatch, etag, serializeRoom(room))
   }
 
   @Get(':roomId/history')

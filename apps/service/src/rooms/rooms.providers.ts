@@ -1,5 +1,6 @@
 import { createOperationRunner, createPageCache } from '#ledger'
 import { registerCounter, LOGGER, provide } from '#platform'
+import { createOutsideActionCounter } from '../common/outside-actions.metrics.js'
 import { Clock } from '../infrastructure/clock.js'
 import { ShutdownSignal } from '../infrastructure/shutdown-signal.js'
 import { EVENT_STORE, LIVE_ENGINE, ROOM_INDEX, ROOM_LEDGER, ROOM_MUTEX, SETTINGS } from '../infrastructure/tokens.js'
@@ -37,6 +38,7 @@ export const operationRunnerProvider = provide(
       requireReason: settings.requireReason,
       scheduleReconcile: reconciler.scheduleReconcile,
       wakeRoomIndex: () => void roomIndex.waitFor(ledger.lastWrittenPosition(), 0),
+      onOutsideAction: createOutsideActionCounter(settings.live),
       shutdownSignal: shutdown.signal,
       onOutcomeNotRecorded: ({ operationId, kind }, error) => {
         unrecordedOutcomes.inc({ kind })

@@ -28,6 +28,9 @@ import { enforceCompleteness } from '../completeness/enforce-completeness.js'
 import { QueryGate } from '../completeness/query-gate.js'
 import { rejectStalledReads } from '../completeness/reject-stalled-reads.js'
 import { createConsolePlugin, createConsoleNotFoundHook } from '../console/console.plugin.js'
+import { sendFeedEndHeader } from '../feed/feed-end-header.js'
+import { FEED } from '../feed/tokens.js'
+import { WebhookRenewer } from '../deliveries/webhook-renewer.service.js'
 import { ErasureSync } from '../erasure/erasure-sync.service.js'
 import { RETENTION } from '../erasure/tokens.js'
 import type { InfrastructureOptions } from '../infrastructure/infrastructure.module.js'
@@ -70,6 +73,7 @@ export const createApp = async (options: Omit<InfrastructureOptions, 'clock'>, p
   rejectStalledReads(fastify, app.get(ErasureSync))
   installAuthentication(app, settings, gate)
   sendVersionHeader(fastify)
+  sendFeedEndHeader(fastify, app.get(FEED))
   enforceCompleteness(fastify, {
     readConsistency: app.get(ReadConsistencyService),
     gate,
@@ -105,12 +109,14 @@ export const createApp = async (options: Omit<InfrastructureOptions, 'clock'>, p
 /** Authentication uses Fastify hooks instead of Nest guards, so that a request is rejected before its body is read. */
 const installAuthentication = (app: NestFastifyApplication, settings: Settings, gate: QueryGate): void => {
   const fastify = app.getHttpAdapter().getInstance()
+  const renewer = app.get(WebhookRenewer)
   guardRoutes(fastify, createAuthenticator(app.get<CredentialResolver>(CREDENTIAL_RESOLVER)), {
     session: app.get<SessionManager>(SESSION_MANAGER).authenticate,
     metrics: settings.metricsScope,
     docs: settings.docsScope,
     limitRequest: createRequestLimiter(),
     onIdentified: app.get(ErasureSync).isEnabled ? (request) => gate.waitForErasures(request) : undefined,
+    onAuthorized: (requester) => renewer.noteRequest(requester),
     accessLog: app.get(AccessRecorder),
   })
   app.get(CallbackAuth).install(fastify)

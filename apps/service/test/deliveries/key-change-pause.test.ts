@@ -26,7 +26,8 @@ const setUp = async () => {
       await (name === 'slow' ? slowResponse.promise : undefined)
       return { status: 204 }
     },
-    readKeyStatus: async () => ({ keys: [], removals: new Map() }),
+    continuity: { check: async () => 'intact' },
+    readKeyStatus: async () => ({ keys: [], revocations: new Map() }),
     sdkAppId: 1400000000,
     instanceId: undefined,
     logger: collectMessages([]),

@@ -15,7 +15,12 @@ it.each([
   { change: 'changes nothing', versions: [[reader]], pauses: 0 },
   { change: 'adds a key', versions: [[reader, other]], pauses: 0 },
   { change: 'adds a scope', versions: [[{ ...reader, scopes: ['events:read', 'admin'] }]], pauses: 0 },
-  { change: 'rotates a secret', versions: [[buildKeyEntry('rotated', ['events:read'], 'reader')]], pauses: 0 },
+  { change: 'rotates a secret', versions: [[buildKeyEntry('rotated', ['events:read'], 'reader')]], pauses: 1 },
+  {
+    change: 'rotates a secret and keeps its webhooks',
+    versions: [[{ ...other, id: 'reader', keepsWebhooksOf: reader.sha256 }]],
+    pauses: 0,
+  },
   { change: 'removes a key', versions: [[other]], pauses: 1 },
   { change: 'removes a scope', versions: [[{ ...reader, scopes: ['admin'] }]], pauses: 1 },
   { change: 'removes a key that was added after startup', versions: [[reader, other], [reader]], pauses: 1 },

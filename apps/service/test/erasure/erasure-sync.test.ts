@@ -12,7 +12,12 @@ it.each([
   ['accepts requests while the store is silent', -1n, true],
 ])('%s', async (_, newestSeenRewrite, isCurrent) => {
   const sync = Promise.withResolvers()
-  const store = { invalidation: new CacheInvalidation(), syncRewrites: () => sync.promise, getNewestSeenRewrite: () => newestSeenRewrite }
+  const store = {
+    isShared: true,
+    invalidation: new CacheInvalidation(),
+    syncRewrites: () => sync.promise,
+    getNewestSeenRewrite: () => newestSeenRewrite,
+  }
   const readModel = { status: () => ({ position: 0n }), waitFor: async () => true }
   const erasureSync = new ErasureSync(store, readModel, readModel, createLogger('silent'))
   await vi.advanceTimersByTimeAsync(3_000)

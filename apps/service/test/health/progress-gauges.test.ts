@@ -25,7 +25,7 @@ const scrape = async (status: () => Promise<ProjectionStatus[]>, head: () => Pro
   let statusCalls = 0
   new ReadModelMetrics(
     { engine: 'sqlite', head } as unknown as EventStore,
-    { status: () => ({ position: 7n, caughtUp: true }) } as unknown as RoomIndex,
+    { status: () => ({ position: 7n, caughtUp: true }), waitFor: async () => false } as unknown as RoomIndex,
     {
       status: () => {
         statusCalls += 1

@@ -79,6 +79,24 @@ describe('ProjectionWatchdog', () => {
     expect(enabled.length - earlyRestarts).toBeGreaterThan(10)
   })
 
+  it.each([
+    { state: 'lags at one position', restarts: [1, 4], read: () => ({ caughtUp: false }) },
+    { state: 'never stops', restarts: [1, 4], read: () => ({ status: 'Stopped', stateReason: 'the server reports the status Stopping' }) },
+    { state: 'lags, but makes progress', restarts: [0, 0], read: () => ({ caughtUp: false, position: BigInt(Date.now()) }) },
+    { state: 'has nothing to do', restarts: [0, 0], read: () => ({}) },
+    { state: 'has faulted', restarts: [0, 0], read: () => createStatus('Faulted') },
+  ])("restarts the server's projections $restarts times in 4 and 60 minutes if one $state", async ({ restarts, read }) => {
+    const restartAll = vi.fn<() => Promise<void>>()
+    const status = async () => [{ ...createStatus('Running'), ...read() }]
+    const watchdog = new ProjectionWatchdog({ ...createFaultingProjections(0).projections, status, restartAll }, createLogger('silent'))
+    watchdog.start()
+    await vi.advanceTimersByTimeAsync(4 * 60_000)
+    const earlyRestarts = restartAll.mock.calls.length
+    await vi.advanceTimersByTimeAsync(56 * 60_000)
+    await watchdog.stop()
+    expect([earlyRestarts, restartAll.mock.calls.length]).toEqual(restarts)
+  })
+
   it('retries every second until the server accepts the restart', async () => {
     const { projections, enabled } = createFaultingProjections(1)
     let remainingFailures = 8

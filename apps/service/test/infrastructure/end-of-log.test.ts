@@ -9,7 +9,7 @@ const never = () => new Promise(() => undefined)
 /** The index is at position 5 of a shared log. */
 const createService = ({ head = async () => 5n }) => {
   const service = new ReadConsistencyService(
-    { head, syncRewrites: never },
+    { head, isShared: true },
     { lastWrittenPosition: () => -1n },
     { status: () => ({ position: 5n, caughtUp: true }), position: () => 5n, readToEnd: never },
     {},

@@ -28,7 +28,7 @@ const rejectedWriteTimeoutMs = 1_000
 const withinLimit = new Problem({ type: 'forbidden', detail: 'The request was denied or rejected.' })
 
 /** These status routes are not logged, because the console polls them often enough to flood the log. */
-const unrecordedRoutes = ['/v1/status', '/v1/callbacks', '/v1/audit/anomalies/open']
+const unrecordedRoutes = ['/v1/status', '/v1/status/summary', '/v1/callbacks', '/v1/audit/anomalies/open']
 
 /** The routes that the console calls automatically when a page loads. */
 const consolePageRoutes = [
@@ -91,15 +91,15 @@ export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog
     const isDeniedWrite = rejection !== undefined && !isRead(request)
     const description = describeAccess(request, { isDeniedWrite })
     if (isDeniedWrite) {
-      return this.recordActivity(await this.buildEntry(request, description), 403)
+      return this.recordActivity(request, description, 403)
     }
     if (rejection || !isRead(request)) {
-      return this.accessLog.record(await this.buildEntry(request, description), rejection?.status)
+      return this.writeEntry(request, description, rejection?.status)
     }
     request.recordResponse = async (status) => {
       // If recording fails, the resulting error response must not try to record the access again.
       delete request.recordResponse
-      return this.accessLog.record(await this.buildEntry(request, description), status)
+      return this.writeEntry(request, description, status)
     }
   }
 
@@ -107,8 +107,17 @@ export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog
     if (status === undefined) {
       // A webhook is paused if the removal of its key follows it in the log, so an earlier removal of the same ID must get there first.
       await this.keyChanges.recordNow()
+      // A write that follows a rotation counts as made with the new secret, but this request may have begun before it.
+      const { kind, id } = await request.reauthenticate!()
+      if (kind === 'apiKey' && (await this.keyChanges.isRevokedElsewhere(id))) {
+        throw new Problem({
+          type: 'forbidden',
+          detail:
+            'Another instance has a newer secret for this API key. Use that secret, or give every instance the current keys file and restart one.',
+        })
+      }
     }
-    const record = async (): Promise<void> => this.recordActivity(await this.buildEntry(request, describeAccess(request)), status)
+    const record = async (): Promise<void> => this.recordActivity(request, describeAccess(request), status)
     if (status === undefined || status < 400) {
       return record()
     }
@@ -127,19 +136,22 @@ export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog
     return this.rejectedAttempts.recordFailure(`${kind} ${id}`, withinLimit) === withinLimit
   }
 
-  /** Call this just before the entry is written, because an erasure can begin while a request is in flight. */
-  private async buildEntry(request: AuthenticatedRequest, description: AccessDescription): Promise<AccessRecord> {
-    return {
+  /** An erasure can begin at any time until the entry is in the store, so the entry is checked again before each attempt to write it. */
+  private async writeEntry(request: AuthenticatedRequest, description: AccessDescription, status: number | undefined): Promise<void> {
+    const { mayBeErased, recheck } = this.erasedNames.createCheck(this.accessLog, isRead(request))
+    const masked = await maskErasedIdentifiers(description, mayBeErased)
+    const toEntry = (access: AccessDescription): AccessRecord => ({
       requestId: request.id,
-      ...(await maskErasedIdentifiers(description, this.erasedNames.createCheck(this.accessLog))),
+      ...access,
       ...(isAutomaticRead(request) && { automatic: true }),
       requestedBy: { ...(request.requester ?? request.identified!) },
-    }
+    })
+    await this.accessLog.record(toEntry(masked), status, async () => toEntry(await maskErasedIdentifiers(masked, await recheck())))
   }
 
   /** The room index lists this entry under its person, so the next query must wait for the index to have it. */
-  private async recordActivity(access: AccessRecord, status: number | undefined): Promise<void> {
-    await this.accessLog.record(access, status)
+  private async recordActivity(request: AuthenticatedRequest, description: AccessDescription, status: number | undefined): Promise<void> {
+    await this.writeEntry(request, description, status)
     const newestEntry = await readLastOwnEvent(this.store, accessLogStream)
     this.ledger.noteWrittenPosition(newestEntry?.position ?? -1n)
   }

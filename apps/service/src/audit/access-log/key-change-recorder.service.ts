@@ -1,8 +1,8 @@
 import { EventEmitter, once } from 'node:events'
 import { Inject, Injectable } from '@nestjs/common'
 import { msUntilNextSecond, Mutex, PeriodicTask } from '#async'
-import type { AccessLog } from '#ledger'
-import { LOGGER, type ApiKeys, type ApiKeySummary, type Logger } from '#platform'
+import { isSecretRevoked, readLoggedKeys, type AccessLog } from '#ledger'
+import { LOGGER, type ApiKeys, type Logger } from '#platform'
 import type { EventStore } from '#store'
 import { API_KEYS, EVENT_STORE } from '../../infrastructure/tokens.js'
 import { ACCESS_LOG } from '../tokens.js'
@@ -11,8 +11,11 @@ type KeysVersion = ReturnType<ApiKeys['takeNewVersions']>[number]
 
 const retryIntervalMs = 5_000
 
-const keepsAccess = ({ id, scopes }: ApiKeySummary, keys: readonly ApiKeySummary[]): boolean =>
-  keys.some((key) => key.id === id && scopes.every((scope) => key.scopes.includes(scope)))
+const keepsAccess = (previous: KeysVersion[number], keys: KeysVersion): boolean => {
+  const { id, scopes } = previous.credential
+  const key = keys.find(({ credential }) => credential.id === id)
+  return key !== undefined && !isSecretRevoked(previous, key) && scopes.every((scope) => key.credential.scopes.includes(scope))
+}
 
 /** Records the versions of `API_KEYS_FILE` in the access log. Revoking a key must not wait for the store, so they queue up during an outage. */
 @Injectable()
@@ -51,11 +54,11 @@ export class KeyChangeRecorder {
    * version is logged.
    */
   async watch(onRevocation: (logged: Promise<unknown>) => void): Promise<void> {
-    let previousKeys: readonly ApiKeySummary[] | undefined
+    let previousKeys: KeysVersion | undefined
     const recordVersion = (): Promise<void> => {
       // A flush that is already running must include this version before it emits the event.
       this.queueNewVersions()
-      const keys = this.apiKeys?.list() ?? []
+      const keys = this.apiKeys?.getCurrentVersion() ?? []
       if (!previousKeys?.every((key) => keepsAccess(key, keys))) {
         onRevocation(once(this.events, 'logged'))
       }
@@ -64,6 +67,16 @@ export class KeyChangeRecorder {
     }
     this.stopListening = this.apiKeys?.onReload(() => void recordVersion())
     await recordVersion()
+  }
+
+  /**
+   * Returns true if another instance has logged a rotation of the key that this instance's file does not have.
+   * @throws StoreUnavailableError
+   */
+  async isRevokedElsewhere(id: string): Promise<boolean> {
+    const logged = (await readLoggedKeys(this.store)).keys.find((key) => key.id === id)
+    const loaded = this.apiKeys?.findById(id)
+    return this.backlog.length === 0 && logged !== undefined && loaded !== undefined && isSecretRevoked(loaded, logged)
   }
 
   /** Starts retrying the versions that could not be logged, and watching for a restore. */
@@ -82,11 +95,12 @@ export class KeyChangeRecorder {
       this.queueNewVersions()
       this.requeueAfterRestore()
       while (this.backlog[0]) {
-        const keys = this.backlog[0].map(({ credential: { id, scopes, mayActFor }, fingerprint }) => ({
+        const keys = this.backlog[0].map(({ credential: { id, scopes, mayActFor }, fingerprint, keepsWebhooksOf }) => ({
           id,
           scopes,
           mayActFor,
           fingerprint,
+          ...(keepsWebhooksOf && { keepsWebhooksOf }),
         }))
         await this.accessLog.keyChanges.record(keys)
         this.lastRecordedVersion = this.backlog.shift()
@@ -101,7 +115,7 @@ export class KeyChangeRecorder {
 
   /** A server that was restored under this instance lists the keys of its backup, and webhooks depend on the logged keys. */
   private requeueAfterRestore(): void {
-    const restoreCount = this.store.logReplacements?.count ?? 0
+    const restoreCount = this.store.logReplacements.count
     if (restoreCount > this.handledRestoreCount && this.lastRecordedVersion) {
       this.backlog.unshift(this.lastRecordedVersion)
     }

@@ -62,6 +62,8 @@ const buildColumns = (roomIndex: RoomIndex): CsvColumns<AnomalyRow> => ({
   missing: ({ missing }) => missing,
   eventIds: ({ eventIds }) => eventIds.join(' '),
   occurredBy: (anomaly) => (hasUnknownTime(anomaly) ? anomaly.occurredAt : undefined),
+  owner: ({ owner }) => owner,
+  imported: ({ imported }) => imported,
 })
 
 const getKey = ({ kind, eventIds }: Anomaly): string => `${kind} ${eventIds.at(-1)}`

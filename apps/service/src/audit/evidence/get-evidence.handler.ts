@@ -2,18 +2,21 @@ import { Inject } from '@nestjs/common'
 import { Query, QueryBus, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import { yieldIfBusy } from '#async'
 import { parseUnverifiedCheckpoint, readRegisteredSigningKeys, verifyCheckpoint, type AuditLog, type NoteVerifier } from '#audit'
-import { readVerifierPage, readVerifierScript, type StatedOwnerChange } from '#audit/export'
+import { readVerifierPage, readVerifierScript, type StatedEnd, type StatedOwnerChange } from '#audit/export'
 import { evidenceFileNames as names, normalizeNote } from '#audit/export/verify'
 import type { IndexedOwnerChange, RoomIndex } from '#index'
 import { isRefusal, type RoomLedger } from '#ledger'
-import { listEventIdsOfLives, roomEventTypes } from '#room'
+import { getBroadcastFigures, type Broadcast, type BroadcastFigures } from '#room'
 import type { EventStore } from '#store'
 import { unwrapOrThrow, type ApiErrorResult } from '../../common/errors/refusals.js'
 import { readAllPages } from '../../common/streaming/read-all-pages.js'
+import { Clock } from '../../infrastructure/clock.js'
 import { ReadConsistencyService } from '../../infrastructure/read-consistency.service.js'
 import { AUDIT_LOG, EVENT_STORE, ROOM_INDEX, ROOM_LEDGER } from '../../infrastructure/tokens.js'
 import type { GetEvidenceDto } from './get-evidence.dto.js'
 import { writeInstructions } from './instructions.js'
+import { listEventIdsOfBroadcasts, selectTypes } from './select-events.js'
+import { findBroadcast } from '../find-broadcast.js'
 import { invalidFieldError } from '../validation.js'
 import { ExportEventsQuery, type EventExportStream } from '../exports/export-events.handler.js'
 import { CheckpointsService } from '../proofs/checkpoints.service.js'
@@ -39,10 +42,14 @@ export class GetEvidenceHandler implements IQueryHandler<GetEvidenceQuery> {
     private readonly readConsistency: ReadConsistencyService,
     private readonly checkpoints: CheckpointsService,
     private readonly queryBus: QueryBus,
+    private readonly clock: Clock,
   ) {}
 
   async execute({ options }: GetEvidenceQuery): Promise<Evidence | ApiErrorResult> {
-    const { roomId, account, from, to, zone, checkpoint, content, script: hasScript = true } = options
+    const { roomId, account, life, from, to, zone, checkpoint, content, script: hasScript = true } = options
+    if (life !== undefined && roomId === undefined) {
+      return invalidFieldError('life', 'requires roomId, because each room numbers its own broadcasts')
+    }
     const keys = await readRegisteredSigningKeys(this.store)
     const verifiers = keys.map(({ verifier }) => verifier)
     const earlierNote = checkpoint === undefined ? undefined : normalizeNote(checkpoint)
@@ -53,9 +60,15 @@ export class GetEvidenceHandler implements IQueryHandler<GetEvidenceQuery> {
 
     const listUnreportedChanges =
       content === 'owner-changes' || account !== undefined ? () => this.listUnreportedChanges(options) : undefined
-    const ownedBy = account === undefined ? undefined : { owner: account, listEventIds: () => this.listOwnedEventIds(options) }
-    const selection = { roomId, from, to, types: selectTypes(options), consistentWith: earlier?.size }
-    const exported = await this.queryBus.execute(new ExportEventsQuery(selection, { zone, listUnreportedChanges, ownedBy }))
+    const listEarlierBroadcasts =
+      from === undefined || content === 'owner-changes' ? undefined : () => this.listEarlierBroadcasts(options, from)
+    const listEventIds = () => this.listSelectedEventIds(options)
+    const broadcasts = (account ?? life) === undefined ? undefined : { owner: account, life, listEventIds }
+    const readFigures = life === undefined ? undefined : () => this.readFigures(options, life)
+    const selection = { roomId, from, to, types: await selectTypes(this.store, options), consistentWith: earlier?.size }
+    const exported = await this.queryBus.execute(
+      new ExportEventsQuery(selection, { zone, listUnreportedChanges, listEarlierBroadcasts, broadcasts, readFigures }),
+    )
     if (isRefusal(exported)) {
       return exported
     }
@@ -68,6 +81,7 @@ export class GetEvidenceHandler implements IQueryHandler<GetEvidenceQuery> {
       'README.txt': writeInstructions({
         roomId,
         account,
+        life,
         from,
         to,
         hasEarlierCheckpoint: earlier !== undefined,
@@ -88,7 +102,7 @@ export class GetEvidenceHandler implements IQueryHandler<GetEvidenceQuery> {
   private listUnreportedChanges(options: GetEvidenceDto): Promise<readonly StatedOwnerChange[] | ApiErrorResult> {
     const { roomId, account, from, to } = options
     return this.readWholeIndex(async () => {
-      const livesByRoom = account === undefined ? undefined : await this.findOwnedLives(options)
+      const livesByRoom = (account ?? options.life) === undefined ? undefined : await this.findLives(options)
       const unreported: StatedOwnerChange[] = []
       for (const room of livesByRoom?.keys() ?? [roomId]) {
         const changes = readAllPages((page) => this.roomIndex.listOwnerChanges({ roomId: room, from, to, order: 'asc', ...page }), {})
@@ -102,22 +116,50 @@ export class GetEvidenceHandler implements IQueryHandler<GetEvidenceQuery> {
     })
   }
 
-  private listOwnedEventIds(options: GetEvidenceDto): Promise<ReadonlySet<string> | ApiErrorResult> {
+  /** Lists the broadcasts that began before the period and ended in it. The export lacks the events that name their owners. */
+  private listEarlierBroadcasts(
+    { account: owner, roomId, life, to }: GetEvidenceDto,
+    from: string,
+  ): Promise<readonly StatedEnd[] | ApiErrorResult> {
+    // `endedFrom` excludes its bound, whereas an export includes it.
+    const endedFrom = new Date(Date.parse(from) - 1).toISOString()
+    const filter = { owner, roomId, life, to: from, endedFrom, endedTo: to, sort: 'endedAt' } as const
+    return this.readWholeIndex(async () => {
+      await this.roomIndex.loadBroadcasts()
+      const broadcasts = readAllPages((page) => this.roomIndex.listBroadcasts({ ...filter, ...page }), {})
+      return Array.fromAsync(unwrapOrThrow(broadcasts), toStatedEnd)
+    })
+  }
+
+  /** Figures of the whole broadcast would disclose what a narrower selection leaves out. */
+  private async readFigures(options: GetEvidenceDto, life: number): Promise<BroadcastFigures | undefined | ApiErrorResult> {
+    const { roomId, account, content, from, to } = options
+    const broadcast = await findBroadcast(this.roomIndex, roomId!, life, this.clock.vendor.now())
+    if (isRefusal(broadcast)) {
+      return broadcast
+    }
+    const isWhole = content !== 'owner-changes' && (from ?? to) === undefined
+    return isWhole && (account === undefined || (await this.findLives(options)).size > 0) ? getBroadcastFigures(broadcast) : undefined
+  }
+
+  private listSelectedEventIds(options: GetEvidenceDto): Promise<ReadonlySet<string> | ApiErrorResult> {
     return this.readWholeIndex(async () => {
       const eventIds = new Set<string>()
-      for (const [roomId, lives] of await this.findOwnedLives(options)) {
+      for (const [roomId, lives] of await this.findLives(options)) {
         await yieldIfBusy()
-        listEventIdsOfLives(await this.ledger.load(roomId), lives).forEach((id) => eventIds.add(id))
+        for (const id of await listEventIdsOfBroadcasts(this.store, this.ledger, roomId, lives)) {
+          eventIds.add(id)
+        }
       }
       return eventIds
     })
   }
 
-  /** Returns the numbers of the account's broadcasts, by room. */
-  private async findOwnedLives({ account: owner, roomId, from, to }: GetEvidenceDto): Promise<ReadonlyMap<string, ReadonlySet<number>>> {
+  /** Returns the numbers of the selected broadcasts, by room. */
+  private async findLives({ account: owner, roomId, life, from, to }: GetEvidenceDto): Promise<ReadonlyMap<string, ReadonlySet<number>>> {
     await this.roomIndex.loadBroadcasts()
     const livesByRoom = new Map<string, Set<number>>()
-    const broadcasts = readAllPages((page) => this.roomIndex.listBroadcasts({ owner, roomId, from, to, ...page }), {})
+    const broadcasts = readAllPages((page) => this.roomIndex.listBroadcasts({ owner, roomId, life, from, to, ...page }), {})
     for await (const broadcast of unwrapOrThrow(broadcasts)) {
       livesByRoom.set(broadcast.roomId, (livesByRoom.get(broadcast.roomId) ?? new Set()).add(broadcast.life))
     }
@@ -165,14 +207,11 @@ export class GetEvidenceHandler implements IQueryHandler<GetEvidenceQuery> {
 }
 
 const toStatedChange = (change: IndexedOwnerChange): StatedOwnerChange => {
-  const { roomId, at, sinceWithin, lastKnownOwner, to, eventId, operationId, attribution, imported } = change
-  return { roomId, at, sinceWithin, lastKnownOwner, to, eventId, operationId, attribution, imported }
+  const { roomId, at, sinceWithin, lastKnownOwner, to, eventId, operationId, attribution, imported, possible } = change
+  return { roomId, at, sinceWithin, lastKnownOwner, to, eventId, operationId, attribution, imported, possible }
 }
 
-const selectTypes = ({ content, roomId, from, to }: GetEvidenceDto): string[] | undefined => {
-  if (content === 'owner-changes') {
-    return ['OwnerChanged', 'OwnerChangeRequested']
-  }
-  // A period would otherwise include the access log and viewers' stored callbacks, which an audit of rooms does not need.
-  return roomId === undefined && (from ?? to) !== undefined ? [...roomEventTypes] : undefined
+const toStatedEnd = ({ roomId, endedAt, endedWithin, ending, isTakedown, owners }: Broadcast): StatedEnd => {
+  const owner = owners.findLast(({ account }) => account !== null)?.account ?? undefined
+  return { roomId, at: endedAt ?? endedWithin!.by, takedown: isTakedown ? { ...ending!, within: endedWithin, owner } : undefined }
 }

@@ -3,6 +3,7 @@ import { evidenceFileNames as names } from '#audit/export/verify'
 interface EvidenceDescription {
   readonly roomId: string | undefined
   readonly account: string | undefined
+  readonly life: number | undefined
   readonly from: string | undefined
   readonly to: string | undefined
   readonly hasEarlierCheckpoint: boolean
@@ -19,6 +20,7 @@ const enclosedCheckpointWarning = {
 export const writeInstructions = ({
   roomId,
   account,
+  life,
   from,
   to,
   hasEarlierCheckpoint,
@@ -36,7 +38,7 @@ export const writeInstructions = ({
     expiredBefore === undefined ? '' : `\nRecords from before ${expiredBefore} may have expired under the retention policy.\n`
   return `Room Ledger evidence
 
-Room:    ${roomId === undefined ? 'all rooms' : JSON.stringify(roomId)}${account === undefined ? '' : `\nOwner:   ${JSON.stringify(account)}`}
+Room:    ${roomId === undefined ? 'all rooms' : JSON.stringify(roomId)}${life === undefined ? '' : `, broadcast ${life}`}${account === undefined ? '' : `\nOwner:   ${JSON.stringify(account)}`}
 From:    ${from ?? 'the first record'}
 Before:  ${to ?? 'the time of the download'}
 ${expiryNotice}

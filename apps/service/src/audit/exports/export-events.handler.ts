@@ -1,7 +1,16 @@
 import { Inject } from '@nestjs/common'
 import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
-import { type AuditLog, readRestores, type RestoreRecord } from '#audit'
-import { LedgerAlteredError, ResumePointNotFoundError, writeCsv, writeNdjson, type RoomOwners, type StatedOwnerChange } from '#audit/export'
+import { type AuditLog, getTypeLimit, readRestores, type RestoreRecord } from '#audit'
+import {
+  LedgerAlteredError,
+  ResumePointNotFoundError,
+  writeCsv,
+  writeNdjson,
+  type ExportFilter,
+  type RoomOwners,
+  type StatedEnd,
+  type StatedOwnerChange,
+} from '#audit/export'
 import {
   accessLogStream,
   ErasurePlanner,
@@ -12,7 +21,7 @@ import {
   type RoomLedger,
   type RoomTimeline,
 } from '#ledger'
-import { toRoomStreamName, type OwnershipGapNote } from '#room'
+import { toRoomStreamName, type BroadcastFigures, type OwnershipGapNote } from '#room'
 import { bisectStream, readLastOwnEvent, type EventStore, type RecordedEvent } from '#store'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import type { SigningKey } from '../../infrastructure/signing-key.js'
@@ -40,8 +49,14 @@ interface EvidenceOptions {
   readonly zone: string | undefined
   /** Called while rewrites are being watched, so that the list cannot name an account that was erased in the meantime. */
   readonly listUnreportedChanges: (() => Promise<readonly StatedOwnerChange[] | ApiErrorResult>) | undefined
-  /** Selects the broadcasts of one account. The function is called like `listUnreportedChanges`. */
-  readonly ownedBy: { readonly owner: string; readonly listEventIds: () => Promise<ReadonlySet<string> | ApiErrorResult> } | undefined
+  /** Selects the broadcasts of one account, or one broadcast of a room. The function is called like `listUnreportedChanges`. */
+  readonly broadcasts:
+    | (Pick<ExportFilter, 'owner' | 'life'> & { readonly listEventIds: () => Promise<ReadonlySet<string> | ApiErrorResult> })
+    | undefined
+  /** Called like `listUnreportedChanges`. */
+  readonly listEarlierBroadcasts: (() => Promise<readonly StatedEnd[] | ApiErrorResult>) | undefined
+  /** Called like `listUnreportedChanges`. */
+  readonly readFigures: (() => Promise<BroadcastFigures | undefined | ApiErrorResult>) | undefined
 }
 
 export class ExportEventsQuery extends Query<EventExportStream | ApiErrorResult> {
@@ -114,25 +129,49 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
     if (unreportedChanges && isRefusal(unreportedChanges)) {
       return unreportedChanges
     }
-    const ownedEventIds = await evidence?.ownedBy?.listEventIds()
-    if (ownedEventIds && isRefusal(ownedEventIds)) {
-      return ownedEventIds
+    const broadcastEventIds = await evidence?.broadcasts?.listEventIds()
+    if (broadcastEventIds && isRefusal(broadcastEventIds)) {
+      return broadcastEventIds
+    }
+    const earlierBroadcasts = await evidence?.listEarlierBroadcasts?.()
+    if (earlierBroadcasts && isRefusal(earlierBroadcasts)) {
+      return earlierBroadcasts
+    }
+    const broadcast = await evidence?.readFigures?.()
+    if (broadcast && isRefusal(broadcast)) {
+      return broadcast
     }
     const startedAt = firstRequest && String(firstRequest.metadata['recordedAt'])
     const knownAt = after !== undefined && firstRequest ? await this.findStartOfDownload(firstRequest, size) : undefined
-    // The owners and the notes of a room cover all its broadcasts, so evidence about one account has neither.
-    const owners = evidence && !ownedEventIds ? await this.readStatedOwners(options, size) : undefined
+    // The owners and the notes of a room cover all its broadcasts, so evidence about some of them has neither.
+    const owners = evidence && !broadcastEventIds ? await this.readStatedOwners(options, size) : undefined
     const statement = {
       ...(await this.statements.describePeriod({ from, to }, { startedAt, knownAt, relevantSince: owners?.from })),
-      ...(evidence && { zone: evidence.zone, createdAt: new Date().toISOString(), unreportedChanges, owners }),
+      ...(evidence && {
+        zone: evidence.zone,
+        createdAt: new Date().toISOString(),
+        unreportedChanges,
+        owners,
+        earlierBroadcasts,
+        broadcast,
+      }),
     }
 
     const origin = this.signingKey.verifier.name
     const source = { store: this.store, log: this.auditLog }
     const selection = {
-      selectedEventIds: subject === undefined ? ownedEventIds : await this.erasurePlanner.listEventIds(subject),
-      filter: { roomId, account, subject, owner: evidence?.ownedBy?.owner, from, to, types: types && [...new Set(types)].toSorted() },
-      notes: roomId === undefined || ownedEventIds ? [] : await this.readOwnerNotes(roomId, size),
+      selectedEventIds: subject === undefined ? broadcastEventIds : await this.erasurePlanner.listEventIds(subject),
+      filter: {
+        roomId,
+        account,
+        subject,
+        owner: evidence?.broadcasts?.owner,
+        life: evidence?.broadcasts?.life,
+        from,
+        to,
+        types: types && [...new Set(types)].toSorted(),
+      },
+      notes: roomId === undefined || broadcastEventIds ? [] : await this.readOwnerNotes(roomId, size),
       missingEvents: this.checkpoints.listMissingEvents(),
       isOvertaken: watch.isOvertaken,
     }
@@ -207,7 +246,7 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
 
   /** The events of a whole room prove its owners, so only a part of one needs the statement. */
   private async readStatedOwners({ roomId, from, to, types }: ExportEventsDto, treeSize: number): Promise<RoomOwners | undefined> {
-    if (roomId === undefined || (from ?? to ?? types) === undefined) {
+    if (roomId === undefined || (from ?? to ?? getTypeLimit({ types })) === undefined) {
       return undefined
     }
     return this.queryTimeline(roomId, treeSize, (timeline) => readRoomOwners(timeline, { from, to }))

@@ -8,13 +8,14 @@ type Period = Pick<ExportFilter, 'from' | 'to'>
 /** States who owned a room in a period. Released verifiers reject an event outside the filter, so the export cannot include that fact. */
 export const readRoomOwners = async (timeline: RoomTimeline, period: Period): Promise<RoomOwners> => {
   const ownerships = await readOwnershipsOfPeriod(timeline, period)
-  const items = ownerships.map(({ to: account, since, sinceWithin, until, untilWithin, eventId }) => ({
+  const items = ownerships.map(({ to: account, since, sinceWithin, until, untilWithin, eventId, possible }) => ({
     account,
     since,
     sinceWithin,
     until,
     untilWithin,
     eventId,
+    possible,
   }))
   return items.length === 0 ? { items } : { items, ...(await readRelevantPeriod(timeline, period)) }
 }

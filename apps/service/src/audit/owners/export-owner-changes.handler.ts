@@ -39,6 +39,8 @@ const columns: CsvColumns<IndexedOwnerChange> = {
   eventId: ({ eventId }) => eventId,
   lastKnownOwner: ({ lastKnownOwner }) => lastKnownOwner,
   requestedByName: ({ requestedBy }) => requestedBy?.name,
+  initiator: ({ initiator }) => initiator,
+  possible: ({ possible }) => possible ?? false,
 }
 
 /** Returns the lines of a CSV file with all matching owner changes. */

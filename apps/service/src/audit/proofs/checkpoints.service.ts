@@ -10,8 +10,8 @@ import {
 } from '#audit'
 import { isRefusal } from '#ledger'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
-import { AUDIT_LOG } from '../../infrastructure/tokens.js'
-import { CHECKPOINT_SIGNER, CHECKPOINT_STREAM } from '../tokens.js'
+import { AUDIT_LOG, CHECKPOINT_SIGNER } from '../../infrastructure/tokens.js'
+import { CHECKPOINT_STREAM } from '../tokens.js'
 
 /** How long to wait for the Merkle tree to reach the size of a checkpoint. */
 const catchUpTimeoutMs = 10_000

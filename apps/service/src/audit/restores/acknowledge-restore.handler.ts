@@ -7,10 +7,9 @@ import type { Requester, Settings } from '#platform'
 import type { EventStore } from '#store'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { Clock } from '../../infrastructure/clock.js'
-import { EVENT_STORE, SETTINGS } from '../../infrastructure/tokens.js'
+import { CHECKPOINT_SIGNER, EVENT_STORE, SETTINGS } from '../../infrastructure/tokens.js'
 import { toSigningError } from '../proofs/checkpoints.service.js'
 import { type PresentedRestore, presentRestore } from './restore.presenter.js'
-import { CHECKPOINT_SIGNER } from '../tokens.js'
 
 export class AcknowledgeRestoreCommand extends Command<PresentedRestore | ApiErrorResult> {
   constructor(

@@ -1,4 +1,4 @@
-import { endingKinds, type EndingKind } from '#room'
+import { initiators, type Initiator } from '#room'
 import { OptionalEnum } from '../../common/dto/optional-field.js'
 import {
   OptionalTimeOrDate,
@@ -39,8 +39,13 @@ export class EndingFilterDto {
   @OptionalEnum(['live', 'ended'], 'Only broadcasts with this status. Default: both.')
   status?: 'live' | 'ended'
 
-  @QueryEnumList(endingKinds, 'Only broadcasts with one of these kinds of `ending`. Takedowns are `command,other`')
-  ending?: EndingKind[]
+  @QueryEnumList(initiators, 'Only broadcasts with one of these kinds of `ending`')
+  ending?: Initiator[]
+
+  @QueryBoolean(
+    "Only broadcasts that someone did (true) or did not (false) end in the host's place. With `owner`, one that this account ended itself is no takedown.",
+  )
+  takedown?: boolean
 
   @OptionalTimeOrDate('Only broadcasts that ended after this time. If the end is known only within bounds, the upper bound counts.')
   endedFrom?: string

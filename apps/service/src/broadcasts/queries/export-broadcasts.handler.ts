@@ -4,14 +4,14 @@ import type { CsvOptions } from '#formats'
 import type { RoomIndex } from '#index'
 import { isRefusal, type Refusal } from '#ledger'
 import { maxTimestamp, type Broadcast } from '#room'
-import { validateTimeRange } from '../../common/dto/time-range.js'
 import { unwrapOrThrow, type ApiErrorResult } from '../../common/errors/refusals.js'
 import { includeMoved } from '../../common/streaming/include-moved.js'
 import { readAllPages } from '../../common/streaming/read-all-pages.js'
 import { Clock } from '../../infrastructure/clock.js'
 import { ROOM_INDEX } from '../../infrastructure/tokens.js'
 import { broadcastsToCsv } from '../broadcasts-csv.js'
-import { roundDurations } from '../whole-seconds.js'
+import { checkBroadcastFilter } from '../broadcast-filter-check.js'
+import { presentBroadcasts } from '../present-broadcasts.js'
 import type { BroadcastListOptions } from './list-broadcasts.handler.js'
 
 /** Returns the lines of a CSV file with all matching broadcasts, or with the first `limit` of them. */
@@ -32,11 +32,11 @@ export class ExportBroadcastsHandler implements IQueryHandler<ExportBroadcastsQu
   ) {}
 
   async execute({ options, csvOptions }: ExportBroadcastsQuery): Promise<AsyncGenerator<string> | ApiErrorResult> {
-    const refusal = validateTimeRange(options)
+    await this.roomIndex.loadBroadcasts()
+    const refusal = checkBroadcastFilter(this.roomIndex, options)
     if (refusal) {
       return refusal
     }
-    await this.roomIndex.loadBroadcasts()
     const recordedSince = maxTimestamp(this.roomIndex.recordedUntil() ?? '', options.recordedSince ?? '') || undefined
     const broadcasts = this.readAll(options)
     if (isRefusal(broadcasts)) {
@@ -53,7 +53,7 @@ export class ExportBroadcastsHandler implements IQueryHandler<ExportBroadcastsQu
   private readAll(options: BroadcastListOptions): AsyncGenerator<Broadcast> | Refusal {
     return readAllPages((pageRequest) => {
       const page = this.roomIndex.listBroadcasts({ ...options, ...pageRequest, count: false }, this.clock.vendor.now())
-      return isRefusal(page) ? page : { ...page, items: roundDurations(page.items, options.wholeSeconds) }
+      return isRefusal(page) ? page : { ...page, items: presentBroadcasts(page.items, options) }
     }, options)
   }
 }

@@ -5,7 +5,6 @@ import type { GapOptions, MatchCount, RoomIndex, RoomOnAirPeriod } from '#index'
 import { isRefusal, type Page } from '#ledger'
 import type { AccountOwnership, Broadcast } from '#room'
 import { defaultPageSize } from '../../common/dto/read.dto.js'
-import { validateTimeRange } from '../../common/dto/time-range.js'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { explainEmptyResult, type FilterHint } from '../../common/filter-hint.js'
 import { presentOwnerChange, type OwnerChangesItem } from '../../common/owner-change.presenter.js'
@@ -13,7 +12,8 @@ import { Clock } from '../../infrastructure/clock.js'
 import { ReadConsistencyService, type IndexLag, type RecordedUntil } from '../../infrastructure/read-consistency.service.js'
 import { ROOM_INDEX } from '../../infrastructure/tokens.js'
 import type { ListBroadcastsDto } from '../dto/list-broadcasts.dto.js'
-import { roundDurations } from '../whole-seconds.js'
+import { checkBroadcastFilter } from '../broadcast-filter-check.js'
+import { presentBroadcasts } from '../present-broadcasts.js'
 
 /** @schemaName Broadcast */
 export interface ListedBroadcast extends Broadcast {
@@ -45,18 +45,17 @@ export class ListBroadcastsHandler implements IQueryHandler<ListBroadcastsQuery>
 
   async execute({ options }: ListBroadcastsQuery): Promise<BroadcastsPage | ApiErrorResult> {
     const { limit = defaultPageSize, include, ...filter } = options
-    const refusal = validateTimeRange(filter)
-    if (refusal) {
-      return refusal
-    }
     const recordedUntil = this.readConsistency.recordedUntil(filter.recordedSince)
     await this.roomIndex.loadBroadcasts()
-    const page = this.roomIndex.listBroadcasts({ limit, ...filter }, this.clock.vendor.now())
+    const page =
+      checkBroadcastFilter(this.roomIndex, filter) ?? this.roomIndex.listBroadcasts({ limit, ...filter }, this.clock.vendor.now())
     if (isRefusal(page)) {
       return page
     }
-    const broadcasts = roundDurations(page.items, options.wholeSeconds)
-    const items = include ? await mapWithoutBlocking(broadcasts, (broadcast) => this.addDetails(broadcast)) : broadcasts
+    const broadcasts = presentBroadcasts(page.items, options)
+    const items = include?.includes('details')
+      ? await mapWithoutBlocking(broadcasts, (broadcast) => this.addDetails(broadcast))
+      : broadcasts
     return { ...page, items, ...recordedUntil, ...explainEmptyResult(filter, items.length === 0) }
   }
 

@@ -9,7 +9,7 @@ import { explainEmptyResult, type FilterHint } from '../../common/filter-hint.js
 import type { IndexLag } from '../../infrastructure/read-consistency.service.js'
 import { Clock } from '../../infrastructure/clock.js'
 import { ROOM_INDEX } from '../../infrastructure/tokens.js'
-import { splitIntoDays } from '../days.js'
+import { splitByCalendar } from '../days.js'
 import type { SummarizeBroadcastsDto } from '../dto/summarize-broadcasts.dto.js'
 import { roundDurations } from '../whole-seconds.js'
 
@@ -58,7 +58,7 @@ export class SummarizeBroadcastsHandler implements IQueryHandler<SummarizeBroadc
       // Subtract 1 ms, because a broadcast that ends exactly at `from` would otherwise not be counted.
       from = Math.max(from, (this.roomIndex.firstBroadcastStart() ?? now) - 1)
     }
-    const periods = isGroupedByDay(by) ? splitIntoDays(from, to, zone, maxDays) : [{ key: '', from, to }]
+    const periods = isGroupedByDay(by) ? splitByCalendar(from, to, 'day', zone, maxDays) : [{ key: '', from, to }]
     if (!periods) {
       return { refused: 'bad-field', field: 'from', message: `must be at most ${maxDays} days before the end of the period` }
     }

@@ -49,9 +49,13 @@ export class CallbackAdminController {
     description: 'Returns one result per input line, after all callbacks have been stored.',
   })
   async importCallbacks(
-    @Body() { lines, lineNumbers, erased }: ImportCallbacksDto,
+    @Body() { lines, lineNumbers, erased, mentions }: ImportCallbacksDto,
     @CurrentRequester() requester: Requester,
   ): Promise<{ readonly results: readonly ImportResult[] }> {
-    return { results: await this.commandBus.execute(new ImportCallbacksCommand(lines, { lineNumbers, erased, importedBy: requester.id })) }
+    return {
+      results: await this.commandBus.execute(
+        new ImportCallbacksCommand(lines, { lineNumbers, erased, mentions, importedBy: requester.id }),
+      ),
+    }
   }
 }

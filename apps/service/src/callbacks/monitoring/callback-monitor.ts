@@ -4,6 +4,7 @@ import type { Inbox } from '#ledger/inbox'
 import { buildCallbackUrl, toCanonicalCommand, listRequiredCommands, testCallbackCommand, verifyCallbackSignature } from '#live-engine'
 import { registerCounter, registerHistogram, createThrottledReporter, type Logger, type Problem, type Settings } from '#platform'
 import type { Clock } from '../../infrastructure/clock.js'
+import { getRejectionCode, type RejectionCode } from '../rejection-code.js'
 import type { ReceivedCallbackLog } from './received-callback-log.js'
 import { probeUserAgent } from './send-probe.js'
 
@@ -34,6 +35,7 @@ export interface ReceivedCallback {
 interface RejectedCallback extends ReceivedCallback {
   readonly status: number
   readonly reason: string
+  readonly reasonCode: RejectionCode
 }
 
 interface CallbackResult {
@@ -119,7 +121,8 @@ export class CallbackMonitor {
   }
 
   /** Records a rejected callback. The error message is safe to log and show to administrators, because it never contains a secret. */
-  recordRejected({ status, message: reason }: Problem, request: FastifyRequest): void {
+  recordRejected(problem: Problem, request: FastifyRequest): void {
+    const { status, message: reason } = problem
     const { ip: sender, headers } = request
     const command = readParameter(request, 'callbackcommand').slice(0, maxCommandLength) || undefined
     const isTest = command === testCallbackCommand
@@ -140,7 +143,7 @@ export class CallbackMonitor {
     if (status >= 500) {
       this.runTracker.recordRejection()
     }
-    this.rejections.push({ at: new Date().toISOString(), status, reason, command, sender })
+    this.rejections.push({ at: new Date().toISOString(), status, reason, reasonCode: getRejectionCode(problem), command, sender })
     if (this.rejections.length > maxRejections) {
       this.rejections.shift()
     }

@@ -16,6 +16,8 @@ interface LossPeriod extends TimeSpan {
   readonly dueAt: number
 }
 
+/** A change that another instance found can reach the index this much after its `foundAt`. */
+const maxIndexDelayMs = 60_000
 const maxExamined = 100
 const indexWaitMs = 1_000
 /** The vendor reports the creation time of a room in whole seconds. */
@@ -28,6 +30,8 @@ const toMs = (time: string | null): number => (time === null ? -Infinity : Date.
 export class UnreportedChangeFinder implements LossSource {
   /** When each change happened, by event ID. Null for an attribute, and for a change that may be older than the coverage. */
   private periods = new Map<string, LossPeriod | null>()
+  /** The changes that were found before this time have been compared with the resolved gaps. */
+  private comparedUntil = -Infinity
 
   constructor(
     @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
@@ -59,6 +63,26 @@ export class UnreportedChangeFinder implements LossSource {
     const { overdue } = await this.examineRecentChanges(Date.now())
     const { lostCreate } = this.coverage.evidence
     return lostCreate === undefined ? overdue : [...overdue, { from: lostCreate, to: lostCreate + createTimePrecisionMs }]
+  }
+
+  async reopenResolvedGaps(): Promise<void> {
+    const now = Date.now()
+    const gaps = this.coverage.findGaps({ from: -Infinity, to: Infinity })
+    const firstResolvedAt = gaps.reduce((first, { resolvedAt = Infinity }) => Math.min(first, resolvedAt), Infinity)
+    if (firstResolvedAt === Infinity || !(await this.roomIndex.catchUp(indexWaitMs))) {
+      return
+    }
+    const foundAfter = new Date(Math.max(firstResolvedAt, this.comparedUntil) - 1).toISOString()
+    let comparedUntil = now - maxIndexDelayMs
+    for (const change of this.roomIndex.listUnreported(foundAfter, Number.MAX_SAFE_INTEGER)) {
+      const period = await this.findPeriod(change)
+      if (period !== null && period.dueAt <= now) {
+        await this.coverage.reopenGaps(period, toMs(change.foundAt))
+      } else if (period !== null) {
+        comparedUntil = Math.min(comparedUntil, toMs(change.foundAt))
+      }
+    }
+    this.comparedUntil = comparedUntil
   }
 
   async findOutages(): Promise<readonly OutageFinding[]> {

@@ -4,7 +4,7 @@ import { applyDecorators } from '@nestjs/common'
 import { ApiProperty } from '@nestjs/swagger'
 import { Transform } from 'class-transformer'
 import { ArrayMaxSize, IsBoolean, IsIn, IsInt, IsString, Max, MaxLength, Min, ValidateBy } from 'class-validator'
-import { parseApiTime } from '#formats'
+import { apiTimeFormats, parseApiTime } from '#formats'
 import { maxVendorClockLeadMs } from '#room'
 import { OptionalField } from './optional-field.js'
 import { isUnambiguousTimeZone, parseTimeOrDate, restorePlusSign } from './parse-time.js'
@@ -54,8 +54,6 @@ export const QueryBoolean = (description: string): PropertyDecorator =>
     IsBoolean(),
   )
 
-const timeFormats = 'a timestamp with a time zone, such as 2026-03-26T17:29:16Z, or Unix milliseconds'
-
 /** An RFC 3339 timestamp or Unix milliseconds. It is converted to a UTC timestamp with milliseconds. */
 export const OptionalTime = (description: string): PropertyDecorator => OptionalField(describeTime(description), IsTime())
 
@@ -68,7 +66,8 @@ const describeTime = (description: string) => ({
 })
 
 /** `parseApiTime` turns an invalid time into null, which the first rule rejects. */
-const IsTime = (): PropertyDecorator => applyDecorators(IsString({ message: `$property must be ${timeFormats}` }), ParseWith(parseApiTime))
+const IsTime = (): PropertyDecorator =>
+  applyDecorators(IsString({ message: `$property must be ${apiTimeFormats}` }), ParseWith(parseApiTime))
 
 /**
  * Like `OptionalTime`, for a request that has a `zone` parameter. It also accepts a date, which means the start of that day in the zone.
@@ -86,7 +85,7 @@ const describeTimeOrDate = (description: string) => ({
 
 const IsTimeOrDate = (): PropertyDecorator =>
   applyDecorators(
-    IsString({ message: `$property must be a date such as 2026-03-26, ${timeFormats}` }),
+    IsString({ message: `$property must be a date such as 2026-03-26, ${apiTimeFormats}` }),
     Transform(({ value, obj }: { value: unknown; obj: { zone?: unknown } }) =>
       typeof value === 'string' ? parseTimeOrDate(value, obj.zone) : value,
     ),

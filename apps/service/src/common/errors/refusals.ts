@@ -20,7 +20,7 @@ interface ServiceRefusals {
   'headers-required': object
   'unknown-forward': { readonly name: string }
   'not-skipped': { readonly field: string; readonly problem: SkipFailureReason }
-  'bad-address': { readonly message: string }
+  'bad-address': { readonly code: string; readonly message: string }
   'ack-backwards': object
   'ack-beyond-delivery': object
   'no-checkpoint': { readonly kind: SigningRefusalReason; readonly reason: string; readonly remedy: string }
@@ -89,6 +89,10 @@ const describeTimes = (at: string | undefined, knownAt: string | undefined): str
 const problems: {
   readonly [Kind in ApiErrorResult['refused']]: (refusal: Extract<ApiErrorResult, { refused: Kind }>) => ProblemOptions | Problem
 } = {
+  'unknown-broadcast': ({ roomId, life }) => ({
+    type: 'not-found',
+    detail: `The ledger has no broadcast ${life} of room ${JSON.stringify(roomId)}.`,
+  }),
   'unknown-room': ({ roomId, isDeleted }) => ({
     type: 'not-found',
     detail: isDeleted
@@ -146,6 +150,11 @@ const problems: {
         : `The room is at revision ${revision}, and its ETag does not match If-Match. Fetch the room again, then retry with its ETag.`,
     ...(revision >= 0 && { headers: { ETag: `"${revision}"` } }),
   }),
+  'other-life': ({ revision }) => ({
+    type: 'precondition-failed',
+    detail:
+      revision < 0 ? 'The room was not found in the ledger.' : 'The broadcast that `life` names is not live, so the command was not sent.',
+  }),
   'conflicting-operation': ({ revision }) => ({
     type: 'precondition-failed',
     detail:
@@ -155,9 +164,15 @@ const problems: {
   'by-vendor': ({ failure }) => toVendorFailureProblem(failure),
   'account-in-use': ({ roomIds }) => ({
     type: 'account-in-use',
-    detail: `The account is in use in ${roomIds.length} room(s): ${roomIds.slice(0, maxListedRooms).join(', ')}${roomIds.length > maxListedRooms ? ' …' : ''}. Transfer or destroy those rooms first, or remove the account from their seats and admins. If it has already left, run a reconciliation check with POST /v1/rooms/{roomId}/reconcile.`,
+    detail: `The account is in use in ${roomIds.length} room(s): ${roomIds.slice(0, maxListedRooms).join(', ')}${roomIds.length > maxListedRooms ? ' …' : ''}. Transfer or destroy those rooms first, or remove the account from their seats, admins, and text. If it has already left, run a reconciliation check with POST /v1/rooms/{roomId}/reconcile. If a room has just ended without its destroy callback, wait five minutes. A dry run gives each room's cause.`,
     roomIds: roomIds.slice(0, maxListedRooms),
     errors: { account: roomIds.slice(0, maxListedRooms).map((roomId) => `is in use in room ${roomId}`) },
+  }),
+  'mentions-undecided': ({ mentions }) => ({
+    type: 'mentions-undecided',
+    detail: `Other people's rooms mention the account ${mentions.total} time(s), perhaps by chance, so nothing was erased. Review the mentions, and repeat the request with "mentions": "replace" or "keep".`,
+    mentions,
+    errors: { mentions: ['must be replace or keep, because other rooms mention the account'] },
   }),
   'admin-account': () => ({
     type: 'account-in-use',
@@ -248,7 +263,7 @@ const problems: {
   }),
   'unknown-forward': ({ name }) => ({ type: 'not-found', detail: `The backend ${JSON.stringify(name)} was not found.` }),
   'not-skipped': ({ field, problem }) => invalidField(field, skipProblems[problem]),
-  'bad-address': ({ message }) => ({ ...invalidField('url', message), type: 'address-not-allowed' }),
+  'bad-address': ({ code, message }) => ({ ...violatedRule('url', code, message), type: 'address-not-allowed' }),
   'ack-backwards': () => ({ type: 'ack-backwards', detail: 'cursor is before the last event that the consumer acknowledged.' }),
   'ack-beyond-delivery': () => ({ type: 'ack-beyond-delivery', detail: 'cursor is after the last event that the consumer received.' }),
 

@@ -60,6 +60,6 @@ export class EraseAccountHandler implements ICommandHandler<EraseAccountCommand>
     if ('refused' in result) {
       return result
     }
-    return withRemainingSteps(result, await this.erasureService.remainingSteps(isDryRun, request.account))
+    return withRemainingSteps(result, await this.erasureService.remainingSteps(isDryRun, [request.account]))
   }
 }

@@ -1,21 +1,24 @@
 import { ApiSchema } from '@nestjs/swagger'
-import { mentionPolicies, type MentionPolicy } from '#ledger'
+import { erasureLimits, mentionPolicies, type MentionPolicy } from '#ledger'
 import { NotBlank, RequiredIdentifier } from '../../common/dto/body-fields.js'
 import { OptionalEnum } from '../../common/dto/optional-field.js'
 import { QueryBoolean } from '../../common/dto/query-fields.js'
 
 @ApiSchema({ name: 'ErasureBody' })
 export class EraseAccountDto {
-  @RequiredIdentifier(1024, 'The vendor account to erase')
+  @RequiredIdentifier(erasureLimits.accountBytes, 'The vendor account to erase')
   account: string
 
   @NotBlank()
-  @RequiredIdentifier(1024, 'The reason for the erasure. It is stored permanently, so it must not contain the account ID')
+  @RequiredIdentifier(
+    erasureLimits.reasonBytes,
+    'The reason for the erasure. It is stored permanently, so it must not contain the account ID',
+  )
   reason: string
 
   @OptionalEnum(
     mentionPolicies,
-    'Whether to replace or keep the account ID where it appears as a word in a room ID or in free text. Such a match may be a coincidence. The default is `replace` if the ID is at least 8 bytes long in UTF-8, and `keep` otherwise.',
+    'Whether to replace or keep the account ID where it appears as a word in a room ID or in free text. Such a match may be a coincidence. Without a choice, the mentions in the account’s own rooms and in the access log are replaced, and one in another room returns 409.',
   )
   mentions?: MentionPolicy
 }

@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto'
 import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
+import type { RoomIndex } from '#index'
 import {
   erasureJournalStream,
   finishedBatchesStream,
@@ -12,7 +13,7 @@ import { ledgerStreamName, readFirstOwnEvent, readLastOwnEvent, type EventStore 
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { version } from '../../common/package-files.js'
 import { ERASURES, RETENTION } from '../../erasure/tokens.js'
-import { EVENT_STORE } from '../../infrastructure/tokens.js'
+import { EVENT_STORE, ROOM_INDEX } from '../../infrastructure/tokens.js'
 import type { GetFeedStatusDto } from '../dto/get-feed-status.dto.js'
 
 const maxWaitMs = 5_000
@@ -36,6 +37,12 @@ export interface FeedStatus {
   readonly retentionBatches: number
   /** The latest cutoff at which retention has emptied data. */
   readonly expiredBefore: string | null
+  /**
+   * The number of streams that the lists leave out, because an ACL denies reading them. Omitted if there are none. When it falls, read the
+   * lists again.
+   * @asType integer
+   */
+  readonly deniedStreams?: number | undefined
 }
 
 export class GetFeedStatusQuery extends Query<FeedStatus | ApiErrorResult> {
@@ -50,6 +57,7 @@ export class GetFeedStatusHandler implements IQueryHandler<GetFeedStatusQuery> {
     @Inject(EVENT_STORE) private readonly store: EventStore,
     @Inject(ERASURES) private readonly erasures: AccountErasureService,
     @Inject(RETENTION) private readonly retention: RetentionService,
+    @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
   ) {}
 
   async execute({ options }: GetFeedStatusQuery): Promise<FeedStatus | ApiErrorResult> {
@@ -72,6 +80,16 @@ export class GetFeedStatusHandler implements IQueryHandler<GetFeedStatusQuery> {
       rewrites,
       retentionBatches,
       expiredBefore: this.retention.expiredBefore() ?? null,
+      deniedStreams: this.countDeniedStreams(),
+    }
+  }
+
+  /** The feed works without the room index. A client that reads the lists again too early only waits for the index. */
+  private countDeniedStreams(): number | undefined {
+    try {
+      return this.roomIndex.countStreamProblems()['access-denied']
+    } catch {
+      return undefined
     }
   }
 

@@ -12,10 +12,15 @@ import { getReadModelFileOptions, createProjectorFactory, type ReadSideSettings 
  * @throws StoreUnavailableError
  * @throws Error if another process has a read-model database open, or if the directory is not writable.
  */
-export const startReadSide = async (settings: ReadSideSettings, store: RawEventLog, logger: Logger) => {
+export const startReadSide = async (
+  settings: ReadSideSettings,
+  store: RawEventLog,
+  logger: Logger,
+  trustedOperators?: readonly string[],
+) => {
   const { getProjector, runTask, stop } = await startProjectorThread(() => spawn(settings), logger, store.invalidation)
   return {
-    roomIndex: openIndexReader(getProjector('directory'), getReadModelFileOptions('directory', settings, store, logger)),
+    roomIndex: openIndexReader(getProjector('directory'), getReadModelFileOptions('directory', settings, store, logger), trustedOperators),
     auditLog: openAuditLogReader(getProjector('audit'), {
       ...getReadModelFileOptions('audit', settings, store, logger),
       streams: merkleTreeStreams,

@@ -1,7 +1,8 @@
 import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import type { OperationRunner } from '#ledger'
-import type { LiveEngineClient } from '#live-engine'
+import { isUnlimitedByDefault, type LiveEngineClient } from '#live-engine'
+import { LOGGER, type Logger } from '#platform'
 import type { Operation } from '#room'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { LIVE_ENGINE } from '../../infrastructure/tokens.js'
@@ -23,13 +24,22 @@ export class CreateRoomCommand extends Command<Operation | ApiErrorResult> {
 /** Asks the vendor to create the room. The vendor's callback is then recorded as `RoomCreated`. */
 @CommandHandler(CreateRoomCommand)
 export class CreateRoomHandler implements ICommandHandler<CreateRoomCommand> {
+  private hasReportedMixingDefault = false
+
   constructor(
     @Inject(OPERATION_RUNNER) private readonly operationRunner: OperationRunner,
     @Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngineClient,
+    @Inject(LOGGER) private readonly logger: Logger,
   ) {}
 
   async execute({ roomId, settings, reason, context }: CreateRoomCommand): Promise<Operation | ApiErrorResult> {
     const { seatTemplate, owner, ...info } = settings
+    if (!this.hasReportedMixingDefault && info.isUnlimitedRoomEnabled === undefined && !isUnlimitedByDefault(info, seatTemplate)) {
+      this.hasReportedMixingDefault = true
+      this.logger.info(
+        `isUnlimitedRoomEnabled defaults to false for ${seatTemplate} rooms, so the vendor neither mixes nor automatically records them. If you need either, set it to true when you create a room`,
+      )
+    }
     return this.operationRunner.run({
       ...context,
       kind: 'create-room',

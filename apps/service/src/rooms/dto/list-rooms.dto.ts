@@ -30,7 +30,7 @@ class RoomFiltersDto {
   @OptionalTime('Only rooms with an event recorded at or after this time, regardless of when it occurred.')
   recordedSince?: string
 
-  @OptionalString(200, "Part of the room's ID, name, or owner.")
+  @OptionalString(200, 'Only rooms that have each word of this text in their ID, name, or owner.')
   q?: string
 
   @OptionalEnum(

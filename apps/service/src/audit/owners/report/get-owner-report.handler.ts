@@ -2,6 +2,7 @@ import { Inject } from '@nestjs/common'
 import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
 import { mapWithoutBlocking } from '#async'
 import { type AuditLog, readRestores } from '#audit'
+import type { RoomIndex } from '#index'
 import {
   getTimelineKnownAt,
   isRefusal,
@@ -16,11 +17,14 @@ import {
 import { Coverage, getTrailEnd, getTrailSpan, readCheckedLookupSpan } from '#ledger/coverage'
 import type { Requester } from '#platform'
 import {
+  addMilliseconds,
   formatCredential,
+  getBroadcastFigures,
   isImported,
   isNotableGap,
   isResolved,
   maxTimestamp,
+  type Broadcast,
   type GapSpan,
   type Life,
   type PointInTimeFilter,
@@ -28,10 +32,11 @@ import {
 import type { EventStore } from '#store'
 import type { ApiErrorResult } from '../../../common/errors/refusals.js'
 import { Clock } from '../../../infrastructure/clock.js'
-import { AUDIT_LOG, EVENT_STORE, ROOM_LEDGER } from '../../../infrastructure/tokens.js'
+import { AUDIT_LOG, EVENT_STORE, ROOM_INDEX, ROOM_LEDGER } from '../../../infrastructure/tokens.js'
 import { presentRoomAsOf } from '../../../common/room.presenter.js'
 import { CheckpointsService, isSigningSuspended } from '../../proofs/checkpoints.service.js'
-import type { OwnerLookupDto } from '../owner-lookup.dto.js'
+import { findBroadcast } from '../../find-broadcast.js'
+import type { OwnerReportDto } from './owner-report.dto.js'
 import { describeOwner } from '../owner-sentence.js'
 import { getPresentTime } from '../present-time.js'
 import { renderOwnerReport, type ReportPage } from './owner-report.js'
@@ -40,7 +45,7 @@ import { checkRoomId } from '../../validation.js'
 
 export class GetOwnerReportQuery extends Query<ReportPage | ApiErrorResult> {
   constructor(
-    readonly lookup: OwnerLookupDto,
+    readonly lookup: OwnerReportDto,
     readonly requester: Requester,
     /** The retention cutoff, if the report covers time before it. */
     readonly expiredBefore?: string,
@@ -58,14 +63,21 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
     private readonly checkpoints: CheckpointsService,
     private readonly coverage: Coverage,
     private readonly clock: Clock,
+    @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
   ) {}
 
   async execute({ lookup, requester, expiredBefore }: GetOwnerReportQuery): Promise<ReportPage | ApiErrorResult> {
-    const { roomId, zone = 'UTC', ...asOf } = lookup
+    const { roomId, zone = 'UTC', life, ...standpoint } = lookup
     const refusal = checkRoomId(roomId)
     if (refusal) {
       return refusal
     }
+    const broadcast = life === undefined ? undefined : await findBroadcast(this.roomIndex, roomId, life, this.clock.vendor.now())
+    if (broadcast && isRefusal(broadcast)) {
+      return broadcast
+    }
+    const at = standpoint.at ?? (broadcast && findLastMoment(broadcast))
+    const asOf = { ...standpoint, ...(at !== undefined && { at }) }
     const content = await this.ledger.queryTimeline(roomId, (timeline) => readReportContent(timeline, asOf, this.ledger, this.clock))
     if (isRefusal(content)) {
       return content
@@ -85,6 +97,8 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
       ...asOf,
       ...trail,
       room,
+      life,
+      figures: broadcast && getBroadcastFigures(broadcast),
       evidence: ownership.evidence,
       expiredBefore,
       coverageGaps: await this.coverage.describeGaps(trailGaps),
@@ -105,6 +119,12 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
     return { ...row, index: this.auditLog.indexOf(row.eventId) }
   }
 }
+
+/** Returns the last millisecond in which an ended broadcast is known to have been live. */
+const findLastMoment = ({ status, startedAt, startedWithin, endedAt, endedWithin }: Broadcast): string | undefined =>
+  status === 'live'
+    ? undefined
+    : maxTimestamp(startedAt ?? startedWithin!.by, endedAt ? addMilliseconds(endedAt, -1) : (endedWithin!.after ?? ''))
 
 /** Reads everything that the report shows about a room. Events recorded after `knownAt` are ignored. */
 const readReportContent = async (current: RoomTimeline, asOf: PointInTimeFilter, { unchangedChecks }: RoomLedger, clock: Clock) => {

@@ -4,7 +4,7 @@ import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { FastifyReply } from 'fastify'
 import { type AuthenticatedRequest, RequireScopes } from '#platform'
 import { unwrapOrThrow } from '../../../common/errors/refusals.js'
-import { OwnerLookupDto } from '../owner-lookup.dto.js'
+import { OwnerReportDto } from './owner-report.dto.js'
 import { GetOwnerReportQuery } from './get-owner-report.handler.js'
 
 @ApiTags('audit')
@@ -16,9 +16,9 @@ export class OwnerReportController {
   @Get()
   @ApiOperation({
     summary: "Get a room's owner trail as a printable report with a signed checkpoint",
-    description: 'With `at`, the report shows only the broadcast of that time.',
+    description: 'With `at` or `life`, the report shows only that broadcast.',
   })
-  async getReport(@Query() query: OwnerLookupDto, @Req() request: AuthenticatedRequest, @Res() reply: FastifyReply): Promise<void> {
+  async getReport(@Query() query: OwnerReportDto, @Req() request: AuthenticatedRequest, @Res() reply: FastifyReply): Promise<void> {
     const { expiredBefore } = request.getCompletenessMarks?.() ?? {}
     const { page, contentSecurityPolicy } = unwrapOrThrow(
       await this.queryBus.execute(new GetOwnerReportQuery(query, request.requester!, expiredBefore)),

@@ -2,8 +2,9 @@ import { createHash, hash } from 'node:crypto'
 import { mapWithoutBlocking } from '#async'
 import type { OwnersPage } from '#ledger'
 import { toTimeSpan, type DescribedGap } from '#ledger/coverage'
-import { formatCredential, describeOwnerGaps, type PointInTimeFilter } from '#room'
+import { formatCredential, describeOwnerGaps, type BroadcastFigures, type PointInTimeFilter } from '#room'
 import { type RestoreRecord, toCanonicalJson } from '#audit'
+import { createWording, describeBroadcast } from '#audit/export/verify'
 import type { PresentedRoom } from '../../../common/room.presenter.js'
 import { html, Html } from '../../../common/html.js'
 import { describeCoverageGap, describeResolvedGap } from '../coverage-sentence.js'
@@ -13,6 +14,9 @@ import { buildStylesheet } from './report-style.js'
 
 interface OwnerReport extends Pick<OwnersPage, 'gaps'>, PointInTimeFilter {
   readonly room: PresentedRoom
+  /** Set if the report was requested for one broadcast. */
+  readonly life: number | undefined
+  readonly figures: BroadcastFigures | undefined
   /** A sentence that says who owned the room at the requested time. `GET /v1/audit/owner` returns the same sentence. */
   readonly sentence: string
   /** The IDs of the events that the sentence is based on. */
@@ -41,10 +45,18 @@ export interface ReportPage {
   readonly contentSecurityPolicy: string
 }
 
+const unhashedOwnerFields = {
+  imported: undefined,
+  reasonErased: undefined,
+  clockOffsetMs: undefined,
+  initiator: undefined,
+  possible: undefined,
+}
+
 /**
  * Computes the report's verification code. It depends only on the recorded events, so the same report always has the same code. Printed
  * codes must stay valid across releases, so the hash covers all of the room's broadcasts and omits `imported`, `reasonErased`, and
- * the `clockOffsetMs` of owners.
+ * the `unhashedOwnerFields`.
  */
 const computeVerificationCode = async ({ room: { roomId, status, info }, owners, ends, gaps }: OwnerReport): Promise<string> => {
   // This hashes the canonical JSON of all these fields, with sorted keys. The lists can be long, so they are hashed one item at a time.
@@ -61,7 +73,7 @@ const computeVerificationCode = async ({ room: { roomId, status, info }, owners,
   await addList(',"gaps":', gaps)
   await addList(
     `${info.roomName === undefined ? '' : `,"name":${toCanonicalJson(info.roomName)}`},"owners":`,
-    owners.map((row) => ({ ...row, imported: undefined, reasonErased: undefined, clockOffsetMs: undefined })),
+    owners.map((row) => ({ ...row, ...unhashedOwnerFields })),
   )
   digest.update(`,"roomId":${toCanonicalJson(roomId)},"status":${toCanonicalJson(status)}}`)
   return digest
@@ -87,9 +99,10 @@ const importedTerm = {
 }
 
 /** A report for one moment shows only that broadcast. If the moment lies between two broadcasts, the evidence may add the next one. */
-const selectShownRows = ({ at, room, evidence, owners, ends, gaps }: OwnerReport) => {
+const selectShownRows = ({ at, life: requestedLife, room, evidence, owners, ends, gaps }: OwnerReport) => {
   const lives = new Set([room.life, ...owners.filter(({ eventId }) => evidence.includes(eventId)).map(({ life }) => life)])
-  const isShown = ({ life }: { readonly life: number }): boolean => at === undefined || lives.has(life)
+  const isShown = ({ life }: { readonly life: number }): boolean =>
+    requestedLife === undefined ? at === undefined || lives.has(life) : life === requestedLife
   return { owners: owners.filter(isShown), ends: ends.filter(isShown), gaps: gaps.filter(isShown) }
 }
 
@@ -102,7 +115,7 @@ const selectShownCoverageGaps = ({ at, coverageGaps }: OwnerReport, shownOwners:
 
 /** Renders a room's owner trail as a printable page. The page has no scripts and loads no other resources. */
 export const renderOwnerReport = async (report: OwnerReport): Promise<ReportPage> => {
-  const { room, sentence, expiredBefore, at, knownAt, lastRecordedAt, zone, checkpoint, generatedAt, generatedFor } = report
+  const { room, life, figures, sentence, expiredBefore, at, knownAt, lastRecordedAt, zone, checkpoint, generatedAt, generatedFor } = report
   const { owners, ends, gaps } = selectShownRows(report)
   const notes = describeOwnerGaps(owners).map(({ text }) => text.replace(/^Life/, 'Broadcast'))
   const coverageGaps = selectShownCoverageGaps(report, owners)
@@ -123,7 +136,12 @@ export const renderOwnerReport = async (report: OwnerReport): Promise<ReportPage
     }
     return value === '' ? 'none' : String(value ?? 'unknown')
   }
-  const reproduceQuery = new URLSearchParams({ roomId, ...(at !== undefined && { at }), knownAt: lastRecordedAt })
+  const reproduceQuery = new URLSearchParams({
+    roomId,
+    ...(life !== undefined && { life: String(life) }),
+    ...(at !== undefined && { at }),
+    knownAt: lastRecordedAt,
+  })
   const tableBodies = await renderTableBodies([...owners, ...ends], formatTimes)
   const page = html`<!DOCTYPE html>
 <html lang="en">
@@ -140,7 +158,7 @@ ${checkpoint === undefined && uncoveredWarning}
 <p class="answer"><bdi>${sentence}</bdi></p>
 ${renderDefinitions({
   'Room ID': roomId,
-  Covers: at === undefined ? 'All recorded broadcasts' : `Broadcast ${room.life}`,
+  Covers: (life ?? at) === undefined ? 'All recorded broadcasts' : `Broadcast ${life ?? room.life}`,
   Name: describeField('roomName', info.roomName),
   Status: describeField('status', status),
   [status === 'destroyed' ? 'Last owner' : 'Owner']: describeField('owner', owner),
@@ -159,6 +177,7 @@ ${notes.length > 0 && html`<ul>${notes.map((note) => html`<li><bdi>${formatTimes
 <table>
 <thead><tr><th scope="col">Owner</th><th scope="col">When</th><th scope="col">Changed by, and why</th><th scope="col">Recorded</th></tr></thead>
 ${tableBodies}</table>
+${figures && renderFigures(figures)}
 <section><h2>Glossary</h2>${renderDefinitions(hasImports ? { ...glossary, ...importedTerm } : glossary)}</section>
 <section>
 <h2>How to verify this report</h2>
@@ -190,6 +209,11 @@ ${lifeRows.map(({ markup }) => markup)}</tbody>
 `,
   )
 }
+
+const renderFigures = (figures: BroadcastFigures): Html =>
+  html`<section><h2>Totals and time on air</h2>
+<ul>${describeBroadcast(figures, createWording('en')).map((line) => html`<li><bdi>${line}</bdi></li>`)}</ul>
+<p>These figures are as known when the report was generated. The verification code does not cover them.</p></section>`
 
 const renderDefinitions = (terms: Readonly<Record<string, string>>): Html =>
   html`<dl>${Object.entries(terms).map(([term, meaning]) => html`<div><dt>${term}</dt><dd><bdi>${meaning}</bdi></dd></div>\n`)}</dl>`

@@ -24,14 +24,14 @@ export interface RoomDestroyedRow {
 }
 
 export const renderOwnerRow = (item: OwnerRow, formatTimes: TimeFormatter): Html => {
-  const { to, from, link, since, sinceWithin, until, untilWithin } = item
+  const { to, from, link, since, sinceWithin, until, untilWithin, possible } = item
   const isInferred = link === 'inferred'
   const startText = since ?? (sinceWithin ? describeTimeBounds(sinceWithin) : 'unknown')
   const endText = until ?? (untilWithin && describeTimeBounds(untilWithin))
   return html`<tr>
 <th scope="row"><bdi>${to}</bdi>
 ${(from !== null || link === 'first') && html`<small>${from === null ? 'first known owner' : html`after <bdi>${from}</bdi>`}</small>`}
-${(link === 'gap' || isInferred) && html`<mark>${link}</mark>`}</th>
+${(link === 'gap' || isInferred) && html`<mark>${link}</mark>`}${possible && html` <mark>only possible: probably not applied</mark>`}</th>
 <td>from: ${markUpTimes(formatTimes(startText))}<br>${endText === undefined ? 'still owner' : html`until: ${markUpTimes(formatTimes(endText))}`}</td>
 <td>${isInferred ? 'Not reported. A later event names this account as the previous owner.' : renderAttribution(item)}</td>
 <td>${renderEvidence(item, since, formatTimes)}</td>

@@ -1,6 +1,8 @@
 import { ApiProperty, ApiPropertyOptional, ApiSchema } from '@nestjs/swagger'
 import { ArrayMaxSize, ArrayMinSize, IsArray, IsInt, IsNotEmpty, IsString, Min } from 'class-validator'
+import { mentionPolicies, type MentionPolicy } from '#ledger'
 import { Optional } from '#platform'
+import { OptionalEnum } from '../../../common/dto/optional-field.js'
 
 /** Limits the batch size, because other writes must wait while a batch is being stored. */
 const maxLines = 500
@@ -37,11 +39,17 @@ export class ImportCallbacksDto {
     type: [String],
     example: [],
     description:
-      'The accounts that have been erased, which can be none. Lines that name them are skipped, and the list is not stored. Without it, each new line that is dated before an erasure is rejected.',
+      'The accounts that have been erased, which can be none. Their lines are recorded with the accounts erased, and the list is not stored. Send the requests of one file in order, to one instance. Without it, each new line that is dated before an erasure is rejected.',
   })
   @Optional()
   @IsArray()
   @IsString({ each: true })
   @IsNotEmpty({ each: true })
   erased?: string[]
+
+  @OptionalEnum(
+    mentionPolicies,
+    'Whether to replace or keep the accounts of `erased` in other people’s room IDs and text. Default: replace an ID of at least 8 bytes, except for a number in a room ID.',
+  )
+  mentions?: MentionPolicy
 }
