@@ -1,6 +1,6 @@
 import { escapeIdentifier, escapeLiteral } from 'pg'
 import type { Database } from './database.js'
-import { roomLogComments } from './room-log-comments.js'
+import { peopleComments, possibleComment, roomLogComments } from './room-log-comments.js'
 
 interface TableComments {
   readonly table: string
@@ -27,6 +27,7 @@ const ownership = {
   ...period,
   link: 'How this owner follows the previous one: first, continuous, gap (a change is missing), or inferred (named only by a later event).',
   time_source: timeSource,
+  possible: possibleComment,
   event_id: 'The event that names this owner. Joins events.id.',
 }
 const statistics = {
@@ -37,6 +38,7 @@ const roomName = 'The last known name of the room in this broadcast.'
 const origin = 'How the ledger learned of the event: callback, command, or reconciliation.'
 const imported = 'True if the event came from an imported file, otherwise NULL.'
 const attribution = 'ambiguous if the operation is only the probable cause, otherwise unique.'
+const initiators = 'owner, command, other (another account), system, or unknown'
 const notBefore = 'If a reconciliation check found the change, the last time at which the room was known to be unchanged.'
 const recordedAt = 'When the ledger recorded the event.'
 
@@ -61,6 +63,7 @@ const comments: Readonly<Record<string, TableComments>> = {
       causationid: 'The ID of the event that caused this event.',
       operationid: 'The operation that the event belongs to or confirms.',
       attribution,
+      initiator: `Who caused an owner change or a destroy, as known when it was recorded: ${initiators}.`,
       erasureid: 'The latest erasure that removed an account from the event.',
       source: 'The vendor application, as /sdk-apps/{sdkAppId}.',
       cursor: 'The opaque position of the event in the feed.',
@@ -105,8 +108,10 @@ const comments: Readonly<Record<string, TableComments>> = {
       seconds: 'How long the room was open. NULL unless both the start and the end are exact, so add up seconds_at_least instead.',
       seconds_at_least: 'How long the room is known to have been open, under all its owners. NULL while it is live.',
       cause: "The vendor's reason for the end, or Superseded if the destroy was lost and the room ID was reused.",
-      ending:
-        'Who ended the broadcast: {kind, actor, operationId, requestedBy, reason, attribution}. Takedowns have the kind command or other.',
+      ending: 'Who ended the broadcast: {kind, actor, operationId, requestedBy, reason, attribution, afterTakeover, imported}.',
+      ending_kind: `Who ended the broadcast: ${initiators}. NULL while it is live.`,
+      is_takedown: "True if someone ended the broadcast in the host's place.",
+      ...peopleComments,
       category: "The room's last known categories, as a list of numbers.",
       owners: 'The periods of the owners, in order. A period without a known owner has a null account.',
       uncertain: 'True if the exact time of the start, the end, or an owner change is unknown.',
@@ -141,9 +146,14 @@ const comments: Readonly<Record<string, TableComments>> = {
       at: 'When the owner changed. If the time is known only within bounds, this is the upper bound.',
       from: 'The previous owner. NULL if no callback reported the change.',
       to: 'The new owner.',
+      from_owner: 'The same as "from", under a name that needs no quotes.',
+      to_owner: 'The same as "to", under a name that needs no quotes.',
+      initiator: `Who changed the owner: ${initiators}.`,
+      ...peopleComments,
       last_known_owner: 'The previous known owner, if no callback reported the change. Others may have owned the room in between.',
       occurred_after: notBefore,
       claimed_at: "The vendor's timestamp, if it was implausible and was not used.",
+      clock_offset_ms: "The vendor's time minus the service's, if the clocks differed.",
       source: origin,
       imported,
       actor: 'Who caused the change: a vendor account, an API client, or the system.',
@@ -151,6 +161,7 @@ const comments: Readonly<Record<string, TableComments>> = {
       attribution,
       requested_by: 'Who requested the change through the ledger.',
       reason: 'The reason that the request gave.',
+      reason_erased: 'True if an erasure has removed the reason.',
       late: 'True if the change was recorded after a newer one, or after a reconciliation check had found it.',
       recorded_at: recordedAt,
       position: 'The position of the event in the ledger.',

@@ -1,6 +1,7 @@
 import { userInfo } from 'node:os'
 import { getCACertificates } from 'node:tls'
 import { Client } from 'pg'
+import readPasswordFile from 'pgpass'
 import { withTimeout } from '#async'
 import { UserError } from '../common/run-command.js'
 
@@ -60,6 +61,10 @@ export const connectToPostgres = async (url: string, timeoutMs?: number): Promis
       keepAlive: true,
       keepAliveInitialDelayMillis: 30_000,
     })
+    // The driver's own use of the password file is deprecated. The connection string would replace this option of the constructor.
+    if (!client.password) {
+      Object.assign(client, { password: (connection: object) => new Promise((resolve) => readPasswordFile(connection, resolve)) })
+    }
     if (usesSystemRoots) {
       // The connection string would replace an `ssl` option of the constructor.
       Object.assign(client.ssl, { ca: [...getCACertificates('default'), ...getCACertificates('system')] })

@@ -106,9 +106,12 @@ export class Copier {
     }
     // Another version can derive other rows from the same events.
     const isOtherVersion = status.version !== known.version
-    const pollFromStart = isOtherVersion ? { changedSince: beginningOfTime, unfinishedPoll: null } : {}
+    // A poll returns the rows of a stream that has become readable, but not if the service has rebuilt its index since.
+    const hasReadableStream = (status.deniedStreams ?? 0) < (known.deniedStreams ?? 0)
+    const pollFromStart = isOtherVersion || hasReadableStream ? { changedSince: beginningOfTime, unfinishedPoll: null } : {}
     await this.#commit({ ...pollFromStart, status }, async () => {
       if (isOtherVersion) {
+        await this.#tables.markRoomsWithoutInitiatorStale()
         await this.#logs.markAllChanged()
       }
       await this.#tables.markRoomsWithoutEventsStale()
@@ -285,6 +288,19 @@ export class Copier {
     })
   }
 
+  /** Returns a cursor that covers every page that has been read, which it cannot if the ledger has lost events since. */
+  async #readEndOfPages(): Promise<string> {
+    const { source } = this.#deps
+    const pageEnds = source.takePageEnds()
+    const feedEnd = await source.readFeedEnd()
+    for (const pageEnd of pageEnds.filter((cursor) => cursor !== feedEnd)) {
+      if (!(await source.hasEventAt(pageEnd))) {
+        throw new LedgerChangedError()
+      }
+    }
+    return feedEnd
+  }
+
   async #commit(change: Partial<SyncPosition>, write?: () => Promise<void>): Promise<void> {
     const { source, lease } = this.#deps
     const position = { ...this.#position, ...change }
@@ -299,7 +315,7 @@ export class Copier {
         throw new LedgerChangedError()
       }
       // A page of the feed ends at its own cursor. Other rows can reflect any event that the ledger had when they were read.
-      const feedEnd = change.feedCursor === undefined ? await source.readFeedEnd() : position.feedEnd
+      const feedEnd = change.feedCursor === undefined ? await this.#readEndOfPages() : position.feedEnd
       // If the ledger has lost the event at the stored `feedEnd`, the tables may have rows of lost events. Storing a new end would hide that.
       if (feedEnd !== position.feedEnd && (await this.#hasRowsOfLostEvents(position))) {
         throw new LedgerChangedError()

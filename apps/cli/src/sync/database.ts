@@ -103,12 +103,14 @@ export class Database implements AsyncDisposable {
 
   /**
    * Locks the schema. The idle timeout frees the lock if this machine disappears, and `pg_temp` comes last, so that another client's
-   * temporary table cannot hide one of ours.
+   * temporary table cannot hide one of ours. Other date styles print zone abbreviations, which do not read back as the same time.
    */
   async #begin(): Promise<void> {
     const [transaction] = await this.query<ServerTransaction>(`
       BEGIN ISOLATION LEVEL READ COMMITTED;
       SET LOCAL search_path = ${escapeIdentifier(this.schema)}, pg_temp;
+      SET LOCAL DateStyle = ISO;
+      SET LOCAL jit = off;
       SET LOCAL idle_in_transaction_session_timeout = '2min';
       ${selectTransaction}`)
     // The transaction is identified before it takes the lock, so that it can be ended if a response is lost.

@@ -1,15 +1,53 @@
+const parameters = 'zone text, first_day date = NULL, last_day date = NULL, min_seconds double precision = 0'
+const signature = '(text, date, date, double precision)'
+const formerColumns = `
+  key text, account text, day date, broadcasts bigint, seconds double precision, distinct_seconds double precision,
+  on_air_seconds double precision, viewers bigint, gifts_sent bigint, gift_coins bigint, gift_senders bigint, likes bigint,
+  without_statistics bigint, uncertain bigint, with_idle_time bigint, without_on_air bigint, still_open bigint,
+  with_on_air_warnings bigint, with_gaps bigint`
+const columns = `${formerColumns}, with_several_owners bigint`
+
+/**
+ * PostgreSQL cannot add a column to a function's result, and does not drop a function that a view uses. The function of formats 2 to 5
+ * therefore gives its name, comment, and grants to a new one, and stays only to pass on the rows to such views.
+ */
+const makeRoomForColumn = `
+  DO $$
+  DECLARE
+    former pg_proc := (SELECT pg_proc FROM pg_proc WHERE oid = to_regprocedure('host_days${signature}'));
+    role_name text;
+  BEGIN
+    IF former.oid IS NULL OR 'with_several_owners' = ANY (former.proargnames) THEN
+      RETURN;
+    END IF;
+    ALTER FUNCTION host_days${signature} RENAME TO sync_former_host_days;
+    CREATE FUNCTION host_days(${parameters}) RETURNS TABLE (${columns}) LANGUAGE plpgsql AS 'BEGIN END';
+    EXECUTE format('COMMENT ON FUNCTION host_days${signature} IS %L', obj_description(former.oid, 'pg_proc'));
+    REVOKE EXECUTE ON FUNCTION host_days${signature} FROM PUBLIC;
+    FOR role_name IN
+      SELECT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END
+      FROM aclexplode(coalesce(former.proacl, acldefault('f', former.proowner)))
+    LOOP
+      EXECUTE format('GRANT EXECUTE ON FUNCTION host_days${signature} TO %s', role_name);
+    END LOOP;
+    BEGIN
+      DROP FUNCTION sync_former_host_days;
+    EXCEPTION WHEN dependent_objects_still_exist THEN
+      CREATE OR REPLACE FUNCTION sync_former_host_days(${parameters}) RETURNS TABLE (${formerColumns})
+      LANGUAGE sql STABLE SET search_path FROM CURRENT
+      AS 'SELECT ${formerColumns.replaceAll(/ (text|date|bigint|double precision)\b/g, '')} FROM host_days($1, $2, $3, $4)';
+    END;
+  END
+  $$;
+`
+
 /**
  * Creates `host_days`, which follows the rules of the summary `by=owner-day` in libs/index/src/broadcasts/totals. After a change, add a migration
  * that runs it again. It needs only `broadcasts` and `on_air`, and reads them with the caller's privileges.
  */
 export const createHostDays = String.raw`
-  CREATE OR REPLACE FUNCTION host_days(zone text, first_day date = NULL, last_day date = NULL, min_seconds double precision = 0)
-  RETURNS TABLE (
-    key text, account text, day date, broadcasts bigint, seconds double precision, distinct_seconds double precision,
-    on_air_seconds double precision, viewers bigint, gifts_sent bigint, gift_coins bigint, gift_senders bigint, likes bigint,
-    without_statistics bigint, uncertain bigint, with_idle_time bigint, without_on_air bigint, still_open bigint,
-    with_on_air_warnings bigint, with_gaps bigint
-  )
+  ${makeRoomForColumn}
+  CREATE OR REPLACE FUNCTION host_days(${parameters}) RETURNS TABLE (${columns})
   -- The planner expects many days in each period, and would spend longer on compiling the query than on running it.
   LANGUAGE plpgsql STABLE SET search_path FROM CURRENT SET jit = off AS $$
   #variable_conflict use_column
@@ -31,12 +69,13 @@ export const createHostDays = String.raw`
     IF EXISTS (SELECT FROM broadcasts WHERE seats_recorded IS NULL) THEN
       RAISE 'The tables are being migrated. Let room-ledger sync finish, and try again.';
     END IF;
-    -- The API says this in a header. A new result column would mean dropping the function, with its grants and the views that use it.
-    IF has_table_privilege('sync_state', 'SELECT') THEN
-      SELECT expired_before INTO cutoff FROM sync_state;
-    END IF;
+    -- BI tools show neither a warning nor the API's header, so the figures would pass for complete.
+    cutoff := sync_expired_before();
     IF coalesce(sync_day_start(first_day, zone), '-infinity') < cutoff THEN
-      RAISE WARNING 'Broadcasts from before % may have expired under the retention policy, so the figures may be too low.', cutoff;
+      RAISE invalid_parameter_value USING MESSAGE = format(
+        'first_day must be %s or later, because retention has emptied earlier broadcasts',
+        to_char((cutoff - interval '1 ms') AT TIME ZONE zone + interval '1 day', 'YYYY-MM-DD')
+      );
     END IF;
     -- A host's first seat can be dated a second before the broadcast.
     searched_span := tstzrange(sync_day_start(first_day, zone), sync_day_start(last_day + 1, zone) + interval '1 second', '[]');
@@ -46,6 +85,7 @@ export const createHostDays = String.raw`
       SELECT row_number() OVER () AS broadcast, room_id, life, status, owners, credited_owner, uncertain, includes_idle_time,
         seats_recorded, overlaps_gap, on_air_warnings <> '{}' AS has_warnings, coalesce(statistics, '{}') = '{}' AS lacks_statistics,
         total_viewers, total_gifts_sent, total_gift_coins, total_unique_gift_senders, total_likes_received,
+        (SELECT count(DISTINCT owner ->> 'account') > 1 FROM jsonb_array_elements(owners) AS owner) AS has_several_owners,
         known_start, known_end, is_counted, latest_end > known_end AS may_have_continued,
         ((latest_end - interval '1 ms') AT TIME ZONE zone)::date AS end_day
       FROM broadcasts, LATERAL (SELECT coalesce(started_at, (started_within ->> 'by')::timestamptz) AS known_start) AS start, LATERAL (
@@ -60,7 +100,7 @@ export const createHostDays = String.raw`
     ),
     -- The periods in which an account certainly owned the room or was on air. A broadcast without any owner gets an unknown one.
     periods AS NOT MATERIALIZED (
-      SELECT broadcast, status, uncertain, includes_idle_time, seats_recorded, has_warnings, overlaps_gap, is_counted,
+      SELECT broadcast, status, uncertain, includes_idle_time, seats_recorded, has_warnings, overlaps_gap, is_counted, has_several_owners,
         CASE WHEN may_have_continued AND until >= known_end THEN end_day END AS last_possible_day,
         is_owner, account COLLATE "C", since, coalesce(until, greatest(since, date_trunc('milliseconds', now()))) AS until
       FROM selected, LATERAL (
@@ -98,7 +138,8 @@ export const createHostDays = String.raw`
         count(DISTINCT broadcast) FILTER (WHERE is_owner AND NOT seats_recorded) AS without_on_air,
         count(DISTINCT broadcast) FILTER (WHERE is_owner AND status = 'live') AS still_open,
         count(DISTINCT broadcast) FILTER (WHERE has_warnings) AS with_on_air_warnings,
-        count(DISTINCT broadcast) FILTER (WHERE overlaps_gap) AS with_gaps
+        count(DISTINCT broadcast) FILTER (WHERE overlaps_gap) AS with_gaps,
+        count(DISTINCT broadcast) FILTER (WHERE is_owner AND has_several_owners) AS with_several_owners
       FROM measured_periods GROUP BY day, account
     ),
     totals AS (
@@ -106,19 +147,21 @@ export const createHostDays = String.raw`
         sum(total_gifts_sent)::bigint AS gifts_sent, sum(total_gift_coins)::bigint AS gift_coins,
         sum(total_unique_gift_senders)::bigint AS gift_senders, sum(total_likes_received)::bigint AS likes,
         count(*) FILTER (WHERE lacks_statistics) AS without_statistics
-      FROM selected WHERE is_counted AND end_day <@ daterange(first_day, last_day, '[]') GROUP BY 1, 2
+      FROM selected WHERE is_counted AND end_day BETWEEN coalesce(first_day, '-infinity') AND coalesce(last_day, 'infinity') GROUP BY 1, 2
     ),
     doubts AS (
       SELECT day, ARRAY[account] AS accounts, count(*) AS uncertain FROM (
         SELECT broadcast, day, account FROM daily_periods WHERE uncertain
         UNION
-        SELECT broadcast, last_possible_day, account FROM periods WHERE uncertain AND last_possible_day <@ daterange(first_day, last_day, '[]')
+        SELECT broadcast, last_possible_day, account FROM periods
+        WHERE uncertain AND last_possible_day BETWEEN coalesce(first_day, '-infinity') AND coalesce(last_day, 'infinity')
       ) AS marks GROUP BY day, account
     )
     SELECT concat(to_char(day::timestamp, 'YYYY-MM-DD/'), accounts[1]), accounts[1], day, coalesce(broadcasts, 0), coalesce(seconds, 0),
       coalesce(distinct_seconds, 0), coalesce(on_air_seconds, 0), coalesce(viewers, 0), coalesce(gifts_sent, 0), coalesce(gift_coins, 0),
       coalesce(gift_senders, 0), coalesce(likes, 0), coalesce(without_statistics, 0), coalesce(uncertain, 0), coalesce(with_idle_time, 0),
-      coalesce(without_on_air, 0), coalesce(still_open, 0), coalesce(with_on_air_warnings, 0), coalesce(with_gaps, 0)
+      coalesce(without_on_air, 0), coalesce(still_open, 0), coalesce(with_on_air_warnings, 0), coalesce(with_gaps, 0),
+      coalesce(with_several_owners, 0)
     -- Arrays are equal even if their element is NULL, which stands for an unknown owner.
     FROM times FULL JOIN totals USING (day, accounts) FULL JOIN doubts USING (day, accounts)
     ORDER BY 1;

@@ -43,6 +43,7 @@ export class LedgerSource {
   readonly #client: LedgerClient
   readonly #stopSignal: AbortSignal
   readonly #versionFilter = new VersionFilter()
+  readonly #pageEnds = new Set<string>()
 
   /** @throws UserError if the URL or the key file is invalid */
   constructor(service: string, keyFile: string, stopSignal: AbortSignal) {
@@ -50,9 +51,15 @@ export class LedgerSource {
     this.#keyFile = keyFile
     this.#stopSignal = stopSignal
     assertValidProxySettings()
-    // Redirects are not followed, so that the key never reaches another URL.
-    const send = (request: Request): Promise<Response> => this.#versionFilter.send(() => fetch(request, { redirect: 'manual' }))
-    this.#client = createLedgerClient({ url: this.#url, apiKey: readSecret(['--key-file', keyFile]), fetch: send })
+    const apiKey = readSecret(['--key-file', keyFile])
+    this.#client = createLedgerClient({ url: this.#url, apiKey, fetch: (request: Request) => this.#fetch(request) })
+  }
+
+  /** Returns where the feed ended when the pages of lists were read, since the last call. A page can reflect any event up to its end. */
+  takePageEnds(): readonly string[] {
+    const cursors = [...this.#pageEnds]
+    this.#pageEnds.clear()
+    return cursors
   }
 
   /** Until the result is disposed, all responses come from one version of the service. */
@@ -116,7 +123,7 @@ export class LedgerSource {
   /** A broadcast that moves between pages has changed since the poll began, so the next poll returns it. */
   readBroadcasts(filter: ListFilter): AsyncGenerator<Schemas['BroadcastsPage']> {
     return this.#readList(filter.cursor, (cursor, options) =>
-      this.#client.listBroadcasts({ ...filter, sort: 'startedAt', include: 'details', limit, cursor }, options),
+      this.#client.listBroadcasts({ ...filter, sort: 'startedAt', include: 'details,requester', limit, cursor }, options),
     )
   }
 
@@ -160,6 +167,19 @@ export class LedgerSource {
   async readCoverage(): Promise<Pick<Schemas['CoveragePage'], 'since' | 'items'>> {
     const pages = await this.#send('rooms:read', (options) => Array.fromAsync(this.#client.pages('listCoverageGaps', { limit }, options)))
     return { since: pages[0]!.since, items: pages.flatMap(({ items }) => items) }
+  }
+
+  async #fetch(request: Request): Promise<Response> {
+    if (!request.url.startsWith(`${this.#url}/v1/events`)) {
+      request.headers.set('Prefer', 'feed-end')
+    }
+    // Redirects are not followed, so that the key never reaches another URL.
+    const response = await this.#versionFilter.send(() => fetch(request, { redirect: 'manual' }))
+    const pageEnd = response.headers.get('Ledger-Feed-End')
+    if (pageEnd) {
+      this.#pageEnds.add(pageEnd)
+    }
+    return response
   }
 
   #readFeedPage(after: string, roomId: string | undefined): Promise<EventsPage> {

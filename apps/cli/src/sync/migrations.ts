@@ -136,4 +136,31 @@ export const migrations: readonly string[] = [
   INSERT INTO sync_changed_rooms SELECT DISTINCT subject, '-infinity'::timestamptz, true FROM events;
   UPDATE sync_state SET position = position || '{"changedSince": "${beginningOfTime}", "unfinishedPoll": null}';
   `,
+  `
+  ALTER TABLE events ADD initiator text;
+  ALTER TABLE broadcasts ADD ending_kind text, ADD is_takedown boolean, ADD actor_id text, ADD requested_by_id text, ADD on_behalf_of text;
+  ALTER TABLE ownerships ADD possible boolean;
+  ALTER TABLE owner_changes
+    ADD from_owner text, ADD to_owner text, ADD initiator text, ADD actor_id text, ADD requested_by_id text, ADD on_behalf_of text,
+    ADD possible boolean, ADD clock_offset_ms double precision, ADD reason_erased boolean;
+  ALTER TABLE operations ADD requested_by_id text, ADD on_behalf_of text, ADD is_room_name_erased boolean;
+  ALTER TABLE room_history ADD actor_id text, ADD requested_by_id text, ADD on_behalf_of text, ADD possible boolean;
+
+  ALTER TABLE sync_changed_rooms ADD names_owner boolean NOT NULL DEFAULT true, ADD names_title boolean NOT NULL DEFAULT true;
+  CREATE INDEX ON events (subject) WHERE origin = 'command';
+  CREATE INDEX ON events (subject, time) WHERE type IN ('room-ledger.RoomCreated', 'room-ledger.OwnerChanged');
+  CREATE INDEX ON room_history (room_id, occurred_at) WHERE changes @> '[{"field": "owner"}]';
+  CREATE INDEX ON room_history (room_id, occurred_at) WHERE changes @> '[{"field": "roomName"}]';
+  CREATE INDEX ON room_history (room_id, occurred_at) WHERE source = 'reconciliation' OR type IN ('RoomCreated', 'RoomDestroyed');
+
+  -- It runs with its owner's privileges, so that a caller of host_days needs no grant on sync_state.
+  CREATE OR REPLACE FUNCTION sync_expired_before() RETURNS timestamptz LANGUAGE sql STABLE SECURITY DEFINER SET search_path FROM CURRENT AS $$
+    SELECT expired_before FROM sync_state
+  $$;
+  GRANT EXECUTE ON FUNCTION sync_expired_before TO PUBLIC;
+  ${createHostDays}
+  -- As after an upgrade of the service, the next pass reads everything again. That fills the new columns, and corrects overlaps_gap,
+  -- which earlier versions could leave wrong with another DateStyle than ISO.
+  UPDATE sync_state SET position = jsonb_set(position, '{status,version}', '""');
+  `,
 ]

@@ -8,16 +8,24 @@ const reason = {
 }
 const position = "The position of the row's last event in the ledger."
 
+const requesterComments = {
+  requested_by_id: 'The credential that sent the command. NULL without a command.',
+  on_behalf_of: 'The person or account that the command was sent for.',
+}
+export const peopleComments = { actor_id: 'The account or API client that acted at the vendor.', ...requesterComments }
+export const possibleComment = "True if this rests only on the vendor's OK to a command that was probably not applied. Otherwise NULL."
+
 export const roomLogComments = {
   operations: {
     table: 'One row per command that was sent through the ledger, with its result.',
     columns: {
       ...reason,
+      ...requesterComments,
       operation_id: 'The ID of the operation.',
       room_id: roomId,
       kind: 'create-room, update-room, change-owner, or destroy-room.',
       status: 'requested, accepted, confirmed, rejected, or unresolved.',
-      doubtful: "True if the status may be wrong: confirmed without the vendor's OK, or rejected despite it. Otherwise NULL.",
+      doubtful: "True if the status may be wrong: confirmed without the vendor's OK, or rejected only by a check. Otherwise NULL.",
       requested_by: requester,
       requested_at: "When the request was recorded, by the service's clock.",
       parameters: 'The requested values.',
@@ -26,6 +34,7 @@ export const roomLogComments = {
       cause: 'Why the ledger rejected the command, or has not resolved it.',
       owner: "The room's owner just before the command. NULL if it is uncertain, or if the room did not exist yet.",
       room_name: "The room's title just before the command. NULL if it is uncertain or erased, or did not exist yet.",
+      is_room_name_erased: 'True if room_name is NULL because an erasure has removed the title.',
       position,
     },
   },
@@ -34,6 +43,8 @@ export const roomLogComments = {
     columns: {
       ...reason,
       room_id: roomId,
+      ...peopleComments,
+      possible: possibleComment,
       revision: "The number of the event in the room's stream.",
       life: 'The number of the broadcast in its room. A late callback can renumber broadcasts.',
       event_id: 'The ID of the event. Joins events.id.',
@@ -68,6 +79,8 @@ export const roomLogComments = {
       room_id: roomId,
       since: 'The earliest time that the new events can affect.',
       changes_life: 'True if they can affect the whole broadcast of that time.',
+      names_owner: 'True if one of them reports an owner change.',
+      names_title: 'True if one of them reports a title.',
     },
   },
 }

@@ -1,6 +1,8 @@
 import type { FeedEvent, Schemas } from '#client'
-import { maxEarlyFindingMs, ownerFactTypes, roomEventTypes } from '#room'
+import { maxShiftMs, ownerFactTypes, roomEventTypes } from '#room'
 import type { Database } from './database.js'
+import { toFlatColumns } from './flat-columns.js'
+import { isPlainChange } from './plain-changes.js'
 import { serializeRows } from './serialize-rows.js'
 
 /** Names the rows of a room that must be read again. A time is undefined if all rows must. */
@@ -16,7 +18,31 @@ export type HistoryRow = Schemas['RoomHistoryItem'] & { readonly roomId: string 
 /** A request's time is on the service's clock, which can differ from the vendor's by a minute. */
 const clockAllowance = `interval '2 minutes'`
 
+/** A command's row shows the room just before its callback, which can come long after the request. */
+const firstAffectedRequest = `least(judged.since, (
+  SELECT min((SELECT requested_at FROM operations WHERE operation_id = entry.operation_id)) FROM room_history AS entry
+  WHERE room_id = judged.room_id AND occurred_at >= judged.since
+))`
+
+const previousLifeStart = `(
+  SELECT min(occurred_at) FROM room_history WHERE room_id = judged.room_id AND life >= (
+    SELECT life - 1 FROM room_history WHERE room_id = judged.room_id AND occurred_at < judged.since ORDER BY occurred_at DESC, life LIMIT 1
+  )
+)`
+
 const toEventType = ({ type }: FeedEvent): string => type.replace('room-ledger.', '')
+
+/** Says which parts of the past an event may change. */
+const describeReach = (event: FeedEvent) => {
+  const type = toEventType(event)
+  const namesOwner = type === 'OwnerChanged'
+  const { info } = event.data as { readonly info?: { readonly roomName?: unknown } }
+  return {
+    changesLife: event.origin === 'reconciliation' || (ownerFactTypes.has(type) && !namesOwner),
+    namesOwner,
+    namesTitle: info?.roomName !== undefined,
+  }
+}
 
 /** Returns a time as RFC 3339, or NULL if it is before any plausible event. */
 const formatTime = (time: string): string =>
@@ -26,7 +52,8 @@ const formatTime = (time: string): string =>
  * The statements that maintain `room_history` and `operations`. Call them inside a transaction.
  *
  * A new event can change the history from just before its own time. If it names an owner, or begins or ends a life, it can change any entry
- * of that life and of the one before it. Any fact can show that the room before a command of that life is uncertain.
+ * of that life and of the one before it. Any fact can show that the room before a command of that life is uncertain. `isPlainChange` finds
+ * the common case in which neither happens.
  */
 export class RoomLogs {
   readonly #database: Database
@@ -43,14 +70,18 @@ export class RoomLogs {
         time: event.time,
         recordedtime: event.recordedtime,
         operationId: event.operationid,
-        changesLife: ownerFactTypes.has(toEventType(event)),
+        ...describeReach(event),
       }))
     await this.#database.query(
       `INSERT INTO sync_changed_rooms AS marked
-       SELECT event.room_id, min(least(time, recordedtime, requested_at)) - interval '${maxEarlyFindingMs} ms', bool_or(changes_life)
-       FROM json_to_recordset($1) AS event (room_id text, time timestamptz, recordedtime timestamptz, operation_id text, changes_life boolean)
+       SELECT event.room_id, min(least(time, recordedtime, requested_at)) - interval '${maxShiftMs} ms',
+         bool_or(changes_life), bool_or(names_owner), bool_or(names_title)
+       FROM json_to_recordset($1) AS event (
+         room_id text, time timestamptz, recordedtime timestamptz, operation_id text, changes_life boolean, names_owner boolean, names_title boolean
+       )
        LEFT JOIN operations USING (operation_id) GROUP BY event.room_id
-       ON CONFLICT (room_id) DO UPDATE SET since = least(marked.since, excluded.since), changes_life = marked.changes_life OR excluded.changes_life`,
+       ON CONFLICT (room_id) DO UPDATE SET since = least(marked.since, excluded.since), changes_life = marked.changes_life OR excluded.changes_life,
+         names_owner = marked.names_owner OR excluded.names_owner, names_title = marked.names_title OR excluded.names_title`,
       serializeRows(changes),
     )
   }
@@ -73,15 +104,13 @@ export class RoomLogs {
     const rooms = await this.#database.query<
       Record<'room_id' | 'history_from' | 'operations_from', string | null> & { has_operations: boolean }
     >(
-      `WITH taken AS (DELETE FROM sync_changed_rooms WHERE room_id IN (SELECT room_id FROM sync_changed_rooms ${condition}) RETURNING *)
-       SELECT room_id, ${formatTime('CASE WHEN changes_life THEN life_start ELSE since END')} AS history_from,
-         ${formatTime(`life_start - ${clockAllowance}`)} AS operations_from,
+      `WITH taken AS (DELETE FROM sync_changed_rooms WHERE room_id IN (SELECT room_id FROM sync_changed_rooms ${condition}) RETURNING *),
+         judged AS MATERIALIZED (SELECT *, ${isPlainChange} AS is_plain FROM taken),
+         dated AS MATERIALIZED (SELECT *, CASE WHEN is_plain THEN ${firstAffectedRequest} ELSE ${previousLifeStart} END AS start FROM judged)
+       SELECT room_id, ${formatTime('CASE WHEN NOT is_plain AND (changes_life OR names_owner) THEN start ELSE since END')} AS history_from,
+         ${formatTime(`start - ${clockAllowance}`)} AS operations_from,
          EXISTS (SELECT FROM events WHERE subject = room_id AND origin = 'command') AS has_operations
-       FROM taken, LATERAL (
-         SELECT min(occurred_at) AS life_start FROM room_history WHERE room_id = taken.room_id AND life >= (
-           SELECT life - 1 FROM room_history WHERE room_id = taken.room_id AND occurred_at < since ORDER BY occurred_at DESC, life LIMIT 1
-         )
-       ) AS life`,
+       FROM dated`,
       value,
     )
     const parameters = [
@@ -109,7 +138,11 @@ export class RoomLogs {
 
   /** A newer event than those in `events` may have moved an entry into the period that was read. That event marks the room again. */
   async addHistory(entries: readonly HistoryRow[]): Promise<void> {
-    await this.#database.insert('room_history', entries, 'ON CONFLICT DO NOTHING')
+    await this.#database.insert(
+      'room_history',
+      entries.map((entry) => ({ ...entry, ...toFlatColumns(entry) })),
+      'ON CONFLICT DO NOTHING',
+    )
   }
 
   /** An erasure can rename an operation's room before the row under the former ID is deleted. */
@@ -119,7 +152,10 @@ export class RoomLogs {
         'DELETE FROM operations WHERE operation_id = ANY ($1)',
         operations.map(({ operationId }) => operationId),
       )
-      await this.#database.insert('operations', operations)
+      await this.#database.insert(
+        'operations',
+        operations.map((operation) => ({ ...operation, ...toFlatColumns(operation) })),
+      )
     }
   }
 

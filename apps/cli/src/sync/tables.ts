@@ -1,6 +1,7 @@
 import type { FeedEvent, Schemas } from '#client'
 import { findLongestServingOwner, getKnownOwnerPeriods } from '#room'
 import type { Database } from './database.js'
+import { toFlatColumns } from './flat-columns.js'
 import { serializeRows } from './serialize-rows.js'
 
 /** The tables whose rows each belong to one broadcast. */
@@ -24,12 +25,14 @@ const toBroadcastRow = ({
   ...broadcast,
   ...broadcast.statistics,
   ...(broadcast.status === 'live' && growingDurations),
+  ...toFlatColumns(broadcast.ending ?? {}),
+  endingKind: broadcast.ending?.kind,
   seatsRecorded: broadcast.onAir !== null,
   creditedOwner: findLongestServingOwner(getKnownOwnerPeriods(broadcast)),
 })
 
 /** Identifies the content of an event. An erasure changes its `erasureid`, and an event that is recorded again has a new cursor. */
-export const getEventVersion = ({ cursor, erasureid = '' }: FeedEvent): string => cursor + erasureid
+export const getEventVersion = ({ cursor, erasureid, initiator }: FeedEvent): string => [cursor, erasureid, initiator].join('')
 
 /** The statements that change the warehouse. Call them inside a transaction. */
 export class Tables {
@@ -50,7 +53,7 @@ export class Tables {
 
   /** Returns what `getEventVersion` returned for each stored event of the room, by event ID. */
   async readEventVersions(roomId: string): Promise<Map<string, string>> {
-    const sql = 'SELECT id, concat(cursor, erasureid) AS version FROM events WHERE subject = $1'
+    const sql = 'SELECT id, concat(cursor, erasureid, initiator) AS version FROM events WHERE subject = $1'
     const rows = await this.#database.query<{ id: string; version: string }>(sql, roomId)
     return new Map(rows.map(({ id, version }) => [id, version]))
   }
@@ -68,7 +71,9 @@ export class Tables {
     const rowsByTable = {
       broadcasts: broadcasts.map(toBroadcastRow),
       ownerships: broadcasts.flatMap(({ ownerships }) => ownerships!),
-      owner_changes: broadcasts.flatMap(({ ownerChanges }) => ownerChanges!),
+      owner_changes: broadcasts
+        .flatMap(({ ownerChanges }) => ownerChanges!)
+        .map((change) => ({ ...change, ...toFlatColumns(change), fromOwner: change.from, toOwner: change.to })),
       on_air: broadcasts.flatMap(({ roomId, onAirPeriods }) => onAirPeriods!.map((period) => ({ roomId, ...period }))),
     }
     await this.#deleteBroadcasts(broadcasts, '=')
@@ -106,6 +111,13 @@ export class Tables {
 
   markAllRoomsStale(): Promise<void> {
     return this.#markStale('SELECT subject FROM events UNION SELECT room_id FROM rooms UNION SELECT room_id FROM broadcasts')
+  }
+
+  /** Versions before 0.16.0 neither sent nor stored the `initiator` of an event. */
+  markRoomsWithoutInitiatorStale(): Promise<void> {
+    return this.#markStale(
+      `SELECT DISTINCT subject FROM events WHERE type IN ('room-ledger.OwnerChanged', 'room-ledger.RoomDestroyed') AND initiator IS NULL`,
+    )
   }
 
   /** Marks the rooms that `SubjectErased` events report, also under the IDs that they had before the erasure. */
