@@ -101,6 +101,7 @@ export const createProgram = (): Command => {
     .command('adopt')
     .description('Add rooms that were created before the ledger was set up. See docs/how-to/complete-the-record.md')
     .argument('[file]', 'a file of room IDs: one per line, a column of a table, or a JSON array')
+    .option('--encoding <name>', 'the encoding of the file, such as gbk (default: UTF-8, or UTF-16 with a byte order mark)')
     .option('--public', "adopt the vendor's public rooms instead of reading a file")
     .option('--service <url>', 'go through the running service at this URL instead of opening the store')
     .option('--key-file <file>', 'a file that contains an API key with the admin scope, for use with --service')
@@ -117,25 +118,35 @@ export const createProgram = (): Command => {
     .option('--key-file <file>', 'a file that contains an API key with the admin scope, for use with --service')
     .option(
       '--erased <file>',
-      'skip the lines that name these erased accounts (required for new lines from before an erasure; can be empty)',
+      'record the lines without these erased accounts (required for new lines from before an erasure; can be empty)',
     )
     .option('--column <name>', 'the column or JSON field of --erased that has the accounts (required if several could)')
+    .option('--encoding <name>', 'the encoding of --erased, such as gbk (default: UTF-8, or UTF-16 with a byte order mark)')
+    .addOption(
+      new Option(
+        '--mentions <policy>',
+        "how to handle those accounts in other people's room IDs and text (default: replace an ID of at least 8 bytes, except for a number in a room ID)",
+      ).choices(['replace', 'keep']),
+    )
     .action(lazy(async () => (await import('./import/import.js')).importCallbacks))
 
   program
     .command('erase')
-    .description('Erase an account from the ledger while the service is stopped. See docs/how-to/erase-a-person.md')
+    .description('Erase an account or a list of accounts from the ledger. See docs/how-to/erase-a-person.md')
     .argument('[account]', 'the account ID at the vendor')
     .option('--file <file>', 'erase every account in a file with one account per line, a table with an "account" column, or a JSON array')
     .option('--column <name>', 'the column or JSON field of --file that has the accounts (required if several could)')
+    .option('--encoding <name>', 'the encoding of --file, such as gbk (default: UTF-8, or UTF-16 with a byte order mark)')
     .requiredOption('--reason <text>', 'the reason for the erasure (stored permanently; do not include the account name)')
     .addOption(
       new Option(
         '--mentions <policy>',
-        'how to handle the account ID in room IDs and free text (default: replace if the ID is at least 8 bytes long, otherwise keep)',
+        'how to handle the account ID in room IDs and free text (required if other rooms mention it)',
       ).choices(['replace', 'keep']),
     )
     .option('--dry-run', 'show the counts, mentions, and blockers without erasing anything')
+    .option('--service <url>', 'go through the running service at this URL (without it, the service must be stopped)')
+    .option('--key-file <file>', 'a file that contains an API key with the admin scope, for use with --service')
     .action(lazy(async () => (await import('./erase/erase.js')).eraseAccounts))
 
   program
@@ -161,11 +172,11 @@ export const createProgram = (): Command => {
       'on EventStoreDB, an empty prefix to restore to, which retires the configured ledger (default: EVENT_STORE_PREFIX)',
     )
     .option('--dry-run', 'only verify the backup. The service can keep running')
-    .action(lazy(async () => (await import('./backup/restore.js')).restoreLedger))
+    .action(lazy(async () => (await import('./restore/restore.js')).restoreLedger))
 
   program
     .command('rotate-key')
-    .description('Replace the key that signs checkpoints. The old key signs the new one. See docs/how-to/rotate-the-audit-key.md')
+    .description('Replace the key that signs checkpoints. The old key signs the new one. See docs/how-to/rotate-secrets.md')
     .option('--key <file>', 'the key file (default: AUDIT_SIGNING_KEY_FILE)')
     .option('--remove-old', 'delete the old private key and keep only its public key')
     .action(lazy(async () => (await import('./rotate-key.js')).rotateKey))
@@ -180,9 +191,9 @@ export const createProgram = (): Command => {
   addKeysCommand('list', 'List the ID and scopes of each API key')
     .option('--json', 'print JSON')
     .action(lazy(async () => (await import('./keys/keys.js')).listKeys))
-  addKeysCommand('rotate <id>', 'Replace the secret of an API key, and print the new secret').action(
-    lazy(async () => (await import('./keys/keys.js')).rotateApiKey),
-  )
+  addKeysCommand('rotate <id>', 'Replace the secret of an API key, pause its webhooks, and print the new secret')
+    .option('--keep-webhooks', "keep delivering to the key's webhooks, if the old secret has not leaked")
+    .action(lazy(async () => (await import('./keys/keys.js')).rotateApiKey))
   addKeysCommand('remove <id>', 'Revoke an API key').action(lazy(async () => (await import('./keys/keys.js')).removeKey))
 
   /** The exit code of `export` and `verify` for invalid input. For `verify`, exit code 1 means that verification failed. */

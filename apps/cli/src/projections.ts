@@ -24,8 +24,8 @@ export const rebuildProjection = async (name: string): Promise<void> => {
   if (!projectionNames.includes(name)) {
     throw new UserError(`Unknown projection "${name}". Available projections: ${projectionNames.join(', ')}`)
   }
-  await withProjections(async (projections, { engine }) => {
-    const where = engine === 'sqlite' ? 'locally' : 'on the server'
+  await withProjections(async (projections, { isShared }) => {
+    const where = isShared ? 'on the server' : 'locally'
     print(`Rebuilding ${name} ${where}: its old output is discarded, and the log is read from the beginning.\n`)
     const startedAt = performance.now()
     await projections.rebuild(name)
@@ -83,7 +83,7 @@ const withProjections = async <Result>(work: (projections: Projections, store: E
   )
   try {
     const projections = createProjections(logger)
-    if (store.engine === 'sqlite') {
+    if (!store.isShared) {
       await projections.start().catch(createStoreErrorHandler(inUseHint, 'DATA_DIR'))
     }
     return await work(projections, store).finally(() => projections.stop())

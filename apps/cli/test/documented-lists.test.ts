@@ -43,13 +43,24 @@ it.each(adoptFiles)('adopt reads %j', async (content) => {
 const gbk = { roomNumber: '\xB7\xBF\xBC\xE4\xBA\xC5', subject: '\xD6\xF7\xCC\xE5', note: '\xB1\xB8\xD7\xA2', morning: '\xD4\xE7\xBC\xE4' }
 const writeBytes = (bytes: string): string => writeList(Buffer.from(bytes, 'latin1'))
 
+it.each([`room id,${gbk.note}\nshow-1,ok\nshow-2,${gbk.morning}\n`, `room,${gbk.note}\nshow-1,2026-03-01\nshow-2,\n`])(
+  'adopt reads the ASCII IDs of a table in a Windows code page (case %#)',
+  async (bytes) => {
+    expect(await readRoomIds(writeBytes(bytes))).toEqual(['show-1', 'show-2'])
+  },
+)
+
 it.each([
-  `room id,${gbk.note}\nshow-1,ok\nshow-2,ok\n`,
-  `room,${gbk.note}\nshow-1,${gbk.morning}\nshow-2,\n`,
-  `show-1,${gbk.morning}\nshow-2,${gbk.morning}\n`,
-  `${gbk.note},${gbk.roomNumber},${gbk.note}\n1,show-1,${gbk.morning}\n2,show-2,2026-03-01\n`,
-])('adopt reads the ASCII IDs of a table in a Windows code page (case %#)', async (bytes) => {
-  expect(await readRoomIds(writeBytes(bytes))).toEqual(['show-1', 'show-2'])
+  [`room,${gbk.note}\nshow-1,${gbk.morning}\nshow-2,\n`, ['show-1', 'show-2']],
+  [`show-1,${gbk.morning}\nshow-2,${gbk.morning}\n`, ['show-1', 'show-2']],
+  [`${gbk.note},${gbk.roomNumber},${gbk.note}\n1,show-1,${gbk.morning}\n2,show-2,2026-03-01\n`, ['show-1', 'show-2']],
+  [`${gbk.note},${gbk.roomNumber}\nanna,${gbk.morning}\n`, ['早间']],
+  [`${gbk.roomNumber},${gbk.note}\n${gbk.morning},anna\n`, ['早间']],
+  [`id,${gbk.roomNumber}\n1,${gbk.morning}\n`, ['早间']],
+  [`id,room${gbk.roomNumber.slice(-2)}\n1,show-1\n`, ['show-1']],
+])('adopt needs --encoding if unreadable text could be the IDs or the name of their column (case %#)', async (bytes, roomIds) => {
+  await expect(readRoomIds(writeBytes(bytes))).rejects.toThrow(/cannot be read.*--encoding/)
+  expect(await readRoomIds(writeBytes(bytes), 'gbk')).toEqual(roomIds)
 })
 
 it.each([
@@ -61,20 +72,22 @@ it.each([
   expect(readRoomIds(writeBytes(bytes))).rejects.toThrow(/of line 1 cannot be read.*"CSV UTF-8"/),
 )
 
-it.each([
-  'account;Begr\xFCndung\nanna;Art. 17\nben;Art. 17\n',
-  `account,${gbk.note}\nanna,${gbk.morning}\nben,\n`,
-  `account,${gbk.note}\nanna,2026-03-01\nben,2026-03-02 10:00\n`,
-])('erase reads the ASCII accounts of a table in a Windows code page (case %#)', async (bytes) => {
-  expect(await readAccounts(writeBytes(bytes))).toMatchObject([{ account: 'anna' }, { account: 'ben' }])
-})
+it.each(['account;Begr\xFCndung\nanna;Art. 17\nben;Art. 17\n', `account,${gbk.note}\nanna,2026-03-01\nben,2026-03-02 10:00\n`])(
+  'erase reads the ASCII accounts of a table in a Windows code page (case %#)',
+  async (bytes) => {
+    expect(await readAccounts(writeBytes(bytes))).toMatchObject([{ account: 'anna' }, { account: 'ben' }])
+  },
+)
 
-it('erase needs --column if a column with an unreadable name could have the data subjects', async () => {
-  const file = writeBytes(`account,${gbk.subject}\nmia,anna\n`)
+it.each(['anna', gbk.morning])(
+  'erase needs --column if a column with an unreadable name could have the data subjects (case %#)',
+  async (subject) => {
+    const file = writeBytes(`account,${gbk.subject}\nmia,${subject}\n`)
 
-  await expect(readAccounts(file)).rejects.toThrow(/Column 2 of line 1 cannot be read.*--column.*"CSV UTF-8"/)
-  expect(await readAccounts(file, 'account')).toMatchObject([{ account: 'mia' }])
-})
+    await expect(readAccounts(file)).rejects.toThrow(/Column 2 of line 1 cannot be read.*--column.*"CSV UTF-8"/)
+    expect(await readAccounts(file, { column: 'account' })).toMatchObject([{ account: 'mia' }])
+  },
+)
 
 it('reads the accounts of a UTF-8 table that has a replacement character in another column', async () => {
   expect(await readAccounts(writeList('account,note\n安娜,Caf\uFFFD\n'))).toMatchObject([{ account: '安娜' }])

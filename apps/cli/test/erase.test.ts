@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { Inbox } from '#ledger/inbox'
 import { openSqliteEventStore } from '#store/sqlite'
-import { ErasureJournal } from '../../../libs/ledger/src/rewrite/erasure-journal.js'
+import { RewriteJournal } from '../../../libs/ledger/src/rewrite/rewrite-journal.js'
 import { callProgram } from '../../../test/support/programs/call-program.js'
 import { buildCreateCallback, buildDestroyCallback } from '../../../test/support/steps/on-air-steps.js'
 import { silentLogger } from '../../../test/support/service/test-logger.js'
@@ -63,7 +63,7 @@ it('finishes an interrupted erasure before it drains the inbox, so that a new br
   await run('import', 'callbacks.ndjson')
   const receivedAt = new Date(time + 9_000).toISOString()
   const store = withRawView(await openSqliteEventStore(join(directory, 'room-ledger.db')))
-  await new ErasureJournal(store, () => receivedAt).begin('e1', { account, reason: 'Asked for', by: { kind: 'apiKey', id: 'admin' } })
+  await new RewriteJournal(store, () => receivedAt).begin('e1', { account, reason: 'Asked for', by: { kind: 'apiKey', id: 'admin' } })
   await store.close()
   const inbox = new Inbox({ dataDir: directory, maxBytes: 1e6, logger: silentLogger })
   const body = JSON.stringify(buildCreateCallback(roomId, account, time + 9_000))
@@ -89,7 +89,7 @@ it('erases the accounts listed in a file, skips an account in use, and prevents 
   writeFileSync(join(directory, 'list.txt'), '\uFEFF张三\r\n\r\n ben \r\nauth0|7\r\n张三\r\n', 'utf16le')
 
   expect(await run('erase', '--file', 'list.txt', '--reason', 'For auth0|7')).toMatchObject({ code: 1, stdout: '' })
-  const { code, stdout, stderr } = await run('erase', '--file', 'list.txt', '--reason', 'Restored a backup')
+  const { code, stdout, stderr } = await run('erase', '--file', 'list.txt', '--reason', 'Restored a backup', '--mentions', 'keep')
   expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringContaining('The account on line 3 was not erased.') })
   expect(JSON.parse(stdout)).toMatchObject([
     { line: 1, status: 'done', events: 1, mentions: { total: 1, kept: 1 } },
@@ -204,7 +204,7 @@ it('warns about the entries that matched nothing', async () => {
 const readAccountsFrom = async (content: string, column?: string) => {
   const file = join(createLedger().directory, 'list')
   writeFileSync(file, content)
-  return (await readAccounts(file, column)).map(({ account }) => account)
+  return (await readAccounts(file, { column })).map(({ account }) => account)
 }
 
 it.each([

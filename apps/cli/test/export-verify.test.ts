@@ -118,10 +118,17 @@ describe('the CLI, when exporting or verifying a ledger', () => {
     expect(JSON.parse(header!).filter).toEqual({ from: '2026-03-01T00:00:00.000Z', to: '2126-03-01T00:00:00.000Z' })
   })
 
-  it('rejects an invalid --from before it downloads anything', async () => {
-    expect(await runExport('none.ndjson', '--from', 'yesterday')).toMatchObject({
+  it.each([
+    ['--from', 'yesterday', 'must be a timestamp with a time zone'],
+    ['--to', '2026-03-02T00:00:00', 'must be a timestamp with a time zone'],
+    ['--to', '2026-03-02', 'must be a timestamp with a time zone'],
+    ['--from', '2026-02-30T00:00:00Z', 'must be a timestamp with a time zone'],
+    ['--subject', '', 'must not be blank'],
+    ['--room', ' ', 'must not be blank'],
+  ])('rejects %s "%s" before it downloads anything', async (option, value, problem) => {
+    expect(await runExport('none.ndjson', option, value)).toMatchObject({
       code: 2,
-      stderr: expect.stringContaining('--from must be a time'),
+      stderr: expect.stringContaining(`${option} ${problem}`),
     })
     expect(existsSync(pathTo('none.ndjson.part'))).toBe(false)
   })

@@ -43,7 +43,16 @@ const openAudit = async (store: EventStore, name: string) => {
   openResources.push(auditLog)
   await auditLog.start()
   expect(await auditLog.catchUp(10_000)).toBe(true)
-  const auditor = createCheckpointSigner({ auditLog, store, privateKey, verifier, intervalMs: 60_000, now, logger: silentLogger })
+  const auditor = createCheckpointSigner({
+    auditLog,
+    store,
+    privateKey,
+    verifier,
+    intervalMs: 60_000,
+    now,
+    onLoss: async () => undefined,
+    logger: silentLogger,
+  })
   return { auditLog, auditor }
 }
 const listRoots = (auditLog: AuditLog): string[] =>

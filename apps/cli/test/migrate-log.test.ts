@@ -2,6 +2,7 @@ import { setImmediate as nextRound } from 'node:timers/promises'
 import { beforeEach, describe, expect, it } from 'vitest'
 import type { EventStore, RecordedEvent } from '#store'
 import { createMemoryStore } from '../../../libs/store/test/support/memory-store.js'
+import { findCopyObstacle } from '../../../libs/store/src/eventstoredb/appending/copy-obstacle.js'
 import { batchByStream, migrateLog } from '../src/migrate/migrate-log.js'
 import { createTestEvent, readLogContent, withoutProgress, appendToStreams } from './migrate-fixture.js'
 import { withRawView } from '../../../test/support/fixtures/raw-view.js'
@@ -201,7 +202,7 @@ describe('migrateLog', () => {
     ['an uppercase UUID', 'room-x', createTestEvent(0, { id: 'AAAAAAAA-0000-4000-8000-000000000000' }), /lowercase UUIDs/],
   ])('rejects %s before writing anything to EventStoreDB', async (_, stream, event, message) => {
     await source.append(stream, [event], 'any')
-    await expect(migrateLog(source, { ...target, engine: 'eventstoredb' }, withoutProgress)).rejects.toThrow(message)
+    await expect(migrateLog(source, { ...target, findCopyObstacle }, withoutProgress)).rejects.toThrow(message)
     expect(await readLogContent(target)).toEqual([])
   })
 

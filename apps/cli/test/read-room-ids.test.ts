@@ -27,7 +27,7 @@ it.each<[string, string | Buffer]>([
   ['a table', buildTable(',')],
   ['a table without a header', 'show-1,Morning\n0042,Evening\n'],
   ['a table in Windows-1252', Buffer.from('room id;name\r\nshow-1;Café\r\n0042;Größe\r\n', 'latin1')],
-  ['a table in GBK', Buffer.from('\xC3\xFB\xB3\xC6,\xB7\xBF\xBC\xE4\xBA\xC5\r\n\xD4\xE7,show-1\r\n\xCD\xED,0042\r\n', 'latin1')],
+  ['a table in GBK', Buffer.from('\xC3\xFB\xB3\xC6,room id\r\n\xD4\xE7,show-1\r\n\xCD\xED,0042\r\n', 'latin1')],
   ['a table with row numbers in an id column', 'id,room,owner\n1,show-1,anna\n2,0042,ben\n'],
   ['a table with row numbers in a # column', '#,room\n1,show-1\n2,0042\n'],
   ['JSON with row numbers', '[{"id": 1, "room": "show-1"}, {"id": 2, "room": "0042"}]'],

@@ -2,7 +2,7 @@ import fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { chooseOldDataDestination } from '../src/backup/move-aside.js'
+import { chooseOldDataDestination } from '../src/restore/move-aside.js'
 
 /** A test cannot mount volumes, so they are recognized by name. */
 const isVolume = (directory: string): boolean => directory.endsWith('-volume')

@@ -11,12 +11,15 @@ import { readRoomIds } from './read-room-ids.js'
  * Runs `room-ledger adopt`, which adds the vendor's existing rooms to the ledger. Returns exit code 0 if every room was added, already in
  * the ledger, or not found at the vendor. Returns 1 if any room could not be added, or if none of the rooms were found.
  */
-export const adoptRooms = async (file: string | undefined, options: ServiceOptions & { readonly public?: boolean }): Promise<number> => {
+export const adoptRooms = async (
+  file: string | undefined,
+  options: ServiceOptions & { readonly public?: boolean; readonly encoding?: string },
+): Promise<number> => {
   const hasOneSource = (file !== undefined) !== Boolean(options.public)
   if (!hasOneSource) {
     throw new UserError('Specify either a file of room IDs or --public, but not both.')
   }
-  const idsFromFile = file === undefined ? undefined : await readRoomIds(file)
+  const idsFromFile = file === undefined ? undefined : await readRoomIds(file, options.encoding)
   const service = await connectToService(options)
   const adopter = service ? createRemoteAdopter(service) : await createLocalAdopter(readEnv())
   const runWithProgress = createProgressReporter(process.stderr, 'rooms')

@@ -1,7 +1,7 @@
 import { dirname } from 'node:path'
 import { isBackedUpStream, openStore } from '#ledger/open'
 import type { Settings } from '#platform/settings'
-import { LogReplacedError, type EventLog, type EventStore, type RecordedEvent } from '#store'
+import { LogReplacedError, readLastRevision, type EventLog, type EventStore, type RecordedEvent } from '#store'
 import { groupIntoBatches } from '../common/batches.js'
 import { selectEvents } from '../migrate/migrate-log.js'
 import { runWithTerminalProgress } from '../common/progress.js'
@@ -23,9 +23,9 @@ const pageLimits = {
 export const downloadLedger = async (server: EventLog, path: string, settings: Settings): Promise<bigint> => {
   // Reads reflect every rewrite up to the last sync, so the copy must not end before the last of them.
   const head = await server.head()
-  const lastRewrite = await server.syncRewrites!()
+  const lastRewrite = await server.syncRewrites()
   const end = lastRewrite > head ? lastRewrite : head
-  await server.logReplacements!.check()
+  await server.logReplacements.check()
 
   const { store: file } = await openStore({ kind: 'sqlite', path })
   await runWithTerminalProgress('Reading the ledger', undefined, async (advance) => {
@@ -37,8 +37,8 @@ export const downloadLedger = async (server: EventLog, path: string, settings: S
     }
   }).finally(() => file.close())
 
-  await server.logReplacements!.check()
-  if (server.logReplacements!.count > 0) {
+  await server.logReplacements.check()
+  if (server.logReplacements.count > 0) {
     throw new LogReplacedError()
   }
   return end
@@ -47,10 +47,13 @@ export const downloadLedger = async (server: EventLog, path: string, settings: S
 /** SQLite commits concurrent appends in order and together, so a page needs only one fsync. */
 const appendPage = async (file: EventStore, page: readonly RecordedEvent[]): Promise<void> => {
   const lastRevisions = new Map<string, number>()
+  for (const stream of new Set(page.map((event) => event.stream))) {
+    lastRevisions.set(stream, await readLastRevision(file, stream))
+  }
   await Promise.all(
     page.map(async (event) => {
       const { stream, revision } = event
-      const lastRevision = lastRevisions.get(stream) ?? file.revisionOf!(stream)
+      const lastRevision = lastRevisions.get(stream)!
       lastRevisions.set(stream, revision)
       const result = await file.appendAfterGap(stream, [event], lastRevision, revision)
       if (!result.ok || result.revision !== revision) {

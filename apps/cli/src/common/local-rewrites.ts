@@ -1,5 +1,6 @@
 import { createFeed } from '#feed'
-import { AccountErasureService, createRetentionService, RewriteRunner, type RetentionService } from '#ledger'
+import { createRewriteServices, type AccountErasureService, type RetentionService } from '#ledger'
+import type { Continuity } from '#ledger/continuity'
 import { confirmInboxesOffline } from '#ledger/coverage'
 import type { Settings } from '#platform/settings'
 import type { LocalLedger } from './local-receiver.js'
@@ -18,25 +19,21 @@ export interface LocalRewrites extends Disposable {
  * @param removeReadModels Called when the read models have become outdated.
  */
 export const openLocalRewrites = (
-  { dataDir, live: { sdkAppId, adminAccount, recordOnAir } }: Settings,
-  { store, now }: Pick<LocalLedger, 'store' | 'now'>,
+  settings: Settings,
+  { store, now, continuity }: Pick<LocalLedger, 'store' | 'now'> & { readonly continuity: Continuity },
   removeReadModels: () => Promise<void> = async () => undefined,
 ): LocalRewrites => {
   const exiting = new AbortController()
-  const deps = {
+  const { runner, erasures, retention } = createRewriteServices(settings, {
     store,
-    stamp: { sdkAppId, now },
+    now,
+    continuity,
     derivedFiles: [{ rewrite: removeReadModels, rebuild: removeReadModels, compact: async () => undefined }],
-    confirmOtherInboxes: () => confirmInboxesOffline(store, dataDir),
+    loadCursorEncoder: createFeed({ store }).getCursorEncoder,
+    confirmOtherInboxes: () => confirmInboxesOffline(store, settings.dataDir),
     shutdownSignal: exiting.signal,
     logger,
-  }
-  const runner = new RewriteRunner(deps)
-  const retention = createRetentionService({ ...deps, days: 0 }, runner)
-  const erasures = new AccountErasureService(
-    { ...deps, adminAccount, recordsOnAir: recordOnAir, loadCursorEncoder: createFeed({ store }).getCursorEncoder },
-    runner,
-  )
+  })
   return {
     erasures,
     retention,

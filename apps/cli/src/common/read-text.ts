@@ -17,22 +17,28 @@ const unsupportedFormats: readonly (readonly [magic: string, command: string])[]
 
 const readFirstBytes = (file: string): Promise<Buffer> => buffer(createReadStream(file, { start: 0, end: 3 }))
 
+const isGzip = (firstBytes: Buffer): boolean => firstBytes.toString('hex').startsWith('1f8b')
+
+/** Streams a file's bytes. It decompresses gzip. */
+export async function* readUncompressed(file: string): AsyncGenerator<Buffer> {
+  const isCompressed = isGzip(await readFirstBytes(file))
+  const fileStream = createReadStream(file)
+  // `pipeline` passes an error from either stream on to the reader.
+  yield* (isCompressed ? pipeline(fileStream, createGunzip(), () => undefined) : fileStream) as AsyncIterable<Buffer>
+}
+
 /**
  * Streams a file's text as UTF-8 chunks. It decompresses gzip and converts UTF-16.
  * @param from the number of bytes to skip in the resulting text
  */
 export async function* readTextChunks(file: string, from = 0): AsyncGenerator<Buffer> {
   const firstBytes = await readFirstBytes(file)
-  const isGzip = firstBytes.toString('hex').startsWith('1f8b')
-  if (!isGzip && !getBOMEncoding(firstBytes)?.startsWith('utf-16')) {
+  if (!isGzip(firstBytes) && !getBOMEncoding(firstBytes)?.startsWith('utf-16')) {
     yield* createReadStream(file, { start: from, highWaterMark: 256 * 1024 }) as AsyncIterable<Buffer>
     return
   }
-  const fileStream = createReadStream(file)
-  // `pipeline` passes an error from either stream on to the loop below.
-  const decompressed = isGzip ? pipeline(fileStream, createGunzip(), () => undefined) : fileStream
   let bytesToSkip = from
-  for await (const chunk of transcodeToUtf8(decompressed)) {
+  for await (const chunk of transcodeToUtf8(readUncompressed(file))) {
     if (chunk.length > bytesToSkip) {
       yield Buffer.from(chunk.subarray(bytesToSkip))
     }

@@ -12,9 +12,9 @@ import { UserError } from './run-command.js'
  * @throws UserError
  */
 export const openLocalLedger = async (settings: Settings, inUseHint: string) => {
-  const { store, maskedEvents } = await openLedger(settings, logger).catch(createStoreErrorHandler(inUseHint))
+  const { store } = await openLedger(settings, logger).catch(createStoreErrorHandler(inUseHint))
   const { timestamp: now } = createClock()
-  return { store, maskedEvents, now, ledger: createRoomLedger(store, { sdkAppId: settings.live.sdkAppId, now }) }
+  return { store, now, ledger: createRoomLedger(store, { sdkAppId: settings.live.sdkAppId, now }) }
 }
 
 /**

@@ -80,6 +80,11 @@ export const connectVendor = async ({ url, dryRun = false, yes = false, nonBlock
           'Nothing was changed. The test callback failed, so callbacks would be lost if the vendor sent them to this URL.',
         )
       }
+      if (yes && takeoverWarnings.length > 0) {
+        throw new UserError(
+          'Nothing was changed, because the ledger would approve every request in place of that backend, and viewers could send gifts without paying. Set LIVE_CALLBACK_FORWARD_URL to its URL. If it neither charges for nor rejects anything, run this command without --yes.',
+        )
+      }
       if (!yes && !(await askForConfirmation())) {
         throw new UserError('Nothing was changed.')
       }

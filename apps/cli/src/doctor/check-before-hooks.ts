@@ -38,7 +38,7 @@ export const checkBeforeHooks = (commands: readonly string[], forwardUrls: reado
     const blocking = 'While the ledger or your backend is down, the vendor blocks every gift, so viewers cannot send gifts without paying.'
     return [createNoteFinding(topic, `${waiting} ${blocking}`)]
   }
-  const offer = `Callbacks are not forwarded, so no backend relies on them to charge viewers for gifts. To allow gifts during an outage, enable ${nonBlockingHooksFlag} by running 'room-ledger connect --non-blocking'.`
+  const offer = `Callbacks are not forwarded, so the ledger approves every gift. If your backend charges for gifts, set LIVE_CALLBACK_FORWARD_URL. Otherwise, to allow gifts during an outage, enable ${nonBlockingHooksFlag} by running 'room-ledger connect --non-blocking'.`
   return [createNoteFinding(topic, `${waiting} While the ledger is down, the vendor blocks every gift. ${offer}`)]
 }
 

@@ -6,15 +6,16 @@ const maxListedErasures = 10
 const remedy = 'To remove it, migrate to a new server: see docs/how-to/migrate-to-eventstoredb.md#remove-erased-data-from-disk'
 
 /** Reports the erasures whose data the server still has on disk, although the service masks it. */
-export const checkErasedDataOnDisk = async ({ store, maskedEvents }: OpenedStore): Promise<readonly DoctorFinding[]> => {
-  if (!maskedEvents || maskedEvents.isEmpty()) {
+export const checkErasedDataOnDisk = async ({ store }: OpenedStore): Promise<readonly DoctorFinding[]> => {
+  if ((await store.syncRewrites()) < 0n) {
     return []
   }
   // Every erasure ends by rewriting its own journal entry, and a migration copies only the rewritten version.
   const journal = await Array.fromAsync(store.readStream('erasing'))
-  const erasures = journal.filter(({ type, position }) => type === 'ErasureBegun' && maskedEvents.has(position))
+  const erasures = journal.filter(({ type, position }) => type === 'ErasureBegun' && store.isMasked(position))
   if (erasures.length === 0) {
-    return [createNoteFinding('erasures', `data that retention has emptied is still on the server's disk. ${remedy}`)]
+    const subject = "a webhook's former settings, or data that retention has emptied"
+    return [createNoteFinding('erasures', `the server's disk still has ${subject}. ${remedy}`)]
   }
   const oldest = erasures
     .slice(0, maxListedErasures)

@@ -56,6 +56,11 @@ export const checkCheckpoints = async ({ audit, ledgerOrigin }: SigningSettings,
   return head.size === 0 ? findings : [...findings, createOkFinding('audit log', `its ${head.size} events match the signed checkpoints`)]
 }
 
+/** Returns true if `checkCheckpoints` has compared the whole log, and found nothing to fix. */
+export const matchesCheckpoints = (findings: readonly DoctorFinding[]): boolean =>
+  findings.some(({ topic, verdict }) => topic === 'audit log' && verdict === 'ok') &&
+  !findings.some(({ topic, verdict }) => topic === 'sink' && verdict === 'fix')
+
 /** Checks the sink of a ledger that does not exist yet. */
 export const checkSinkOfNewLedger = async ({ audit }: SigningSettings): Promise<readonly DoctorFinding[]> => {
   const { checkpointSink, s3 } = audit
@@ -108,7 +113,7 @@ const checkCurrentKey = ({ audit: { signingKeyFile: file }, ledgerOrigin }: Sign
     return createOkFinding('signing', `${file} is the key that signs this ledger (${keyId})`)
   }
   return failure(
-    `contains key ${keyId}, but this ledger is signed with ${currentKey.keyId}: restore that key, or put its rotation statement next to the new key. See docs/how-to/rotate-the-audit-key.md`,
+    `contains key ${keyId}, but this ledger is signed with ${currentKey.keyId}: restore that key, or put its rotation statement next to the new key. See docs/how-to/rotate-secrets.md#rotate-the-signing-key`,
   )
 }
 

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { hangingProjectionRemedy, isProjectionStopping } from '#store'
 import { findStoreWithStagedRestore, UnusableStoreFileError, type StoreFileErrorReason } from '#store/sqlite'
 import { readLedgerIdentity } from '#ledger'
 import { findVendorAppMismatch, checkFileAccess, checkDirectoryWritable, type Settings } from '#platform/settings'
@@ -8,6 +9,7 @@ import { detectMisplacedLedger, detectOtherLedger, detectWrongPrefix, openStore 
 import { readLedgerFile } from '../common/stores.js'
 import { checkCheckpoints, checkSigning, checkSinkOfNewLedger } from './check-signing.js'
 import { checkErasedDataOnDisk } from './check-erased-data.js'
+import { checkLostRecords } from './check-lost-records.js'
 import { checkMetricNames } from './check-metric-names.js'
 import { checkStreams } from './check-streams.js'
 import { checkWebhooks } from './check-webhooks.js'
@@ -81,6 +83,7 @@ export const checkEventStore = async (settings: StoreCheckSettings): Promise<rea
           ? [...(await checkProjections(projections())), ...(await checkStreams(store)), ...(await checkErasedDataOnDisk(opened))]
           : []),
         ...(problem ? [skippedSigning] : await checkSigning(settings, store)),
+        ...(await checkLostRecords(store)),
         ...(await checkWebhooks(settings, store)),
         ...(await checkMetricNames(settings, store)),
       ]
@@ -143,6 +146,12 @@ const toProjectionFinding = ({ name, status, stateReason, position }: Projection
   }
   if (/not deployed/.test(stateReason ?? '')) {
     return createOkFinding('projections', `${name} will be deployed when the service first starts`)
+  }
+  if (isProjectionStopping({ stateReason })) {
+    return createErrorFinding(
+      'projections',
+      `${name} has not finished stopping (${stateReason}): if that lasts, ${hangingProjectionRemedy}`,
+    )
   }
   const outputStream = findFaultedOutputStream({ status, stateReason })
   const firstStep = outputStream === undefined ? 'fix the cause' : `soft-delete ${outputStream}`

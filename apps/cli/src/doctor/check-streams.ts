@@ -20,11 +20,11 @@ export const checkStreams = async (store: EventStore): Promise<readonly DoctorFi
   const { findings, deletedStreams, isComplete } = await runWithTerminalProgress('Checking streams', undefined, (advance) =>
     scanEvents(store, advance),
   )
-  const configuredStreams = ((await store.listConfiguredStreams?.(ledgerStreams)) ?? []).filter(
+  const configuredStreams = (await store.listConfiguredStreams(ledgerStreams)).filter(
     (stream) => isLedgerStream(stream) && !isExpiringStream(stream),
   )
   for (const stream of new Set([...deletedStreams, ...configuredStreams])) {
-    const restriction = (await store.inspectStream?.(stream))?.restriction
+    const restriction = (await store.inspectStream(stream)).restriction
     if (restriction) {
       findings.push(toFinding(stream, restriction))
     }
@@ -74,8 +74,8 @@ const scanEvents = async (store: EventStore, advance: ProgressCallback) => {
 
 const checkOutputStreams = async (store: EventStore): Promise<readonly DoctorFinding[]> => {
   const findings: DoctorFinding[] = []
-  for (const stream of (await store.listConfiguredStreams?.(projectionStreamPrefixes, { ignoreProjectionSettings: true })) ?? []) {
-    const restriction = (await store.inspectStream?.(stream))?.restriction
+  for (const stream of await store.listConfiguredStreams(projectionStreamPrefixes, { ignoreProjectionSettings: true })) {
+    const restriction = (await store.inspectStream(stream)).restriction
     // Two restrictions are normal for a projection's output streams: a rebuild truncates them, and only the server may write to them.
     if (restriction && restriction !== 'truncated' && restriction !== 'read-only') {
       const remedy = 'remove any limit or ACL, then run room-ledger projections rebuild for its projection'

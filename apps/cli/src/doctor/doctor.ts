@@ -14,6 +14,7 @@ import { checkInbox } from './check-inbox.js'
 import { checkIssuer } from './check-issuer.js'
 import { checkRecentGap } from './check-recent-gap.js'
 import { checkRetentionPause } from './check-retention-pause.js'
+import { matchesCheckpoints } from './check-signing.js'
 import { checkRetention } from './check-retention.js'
 import { checkProxy } from './check-proxy.js'
 import { checkRunningService } from './check-running-service.js'
@@ -138,10 +139,11 @@ async function* checkInstallation(
   }
   yield* await checkForwarding(settings)
   yield* await checkRecentGap(settings)
-  yield* await checkRetentionPause(settings, inSandbox)
   yield* await checkProductionChecklist(settings)
   // These checks read the whole log, which can take minutes. Someone who is losing callbacks needs the other findings first.
-  yield* await checkEventStore(settings)
+  const storeFindings = await checkEventStore(settings)
+  yield* storeFindings
+  yield* await checkRetentionPause(settings, { inSandbox, matchesCheckpoints: matchesCheckpoints(storeFindings) })
   yield* await checkRetention(settings)
 }
 

@@ -1,13 +1,20 @@
-import { CandidateIndex, isRefusal, type AccountErasureService, type ErasureRequest, type RecordedErasure } from '#ledger'
+import {
+  eraseList,
+  finishErasures,
+  isRefusal,
+  type AccountErasureService,
+  type ErasureListRequest,
+  type ErasureOutcome,
+  type ErasureRequest,
+  type RecordedErasure,
+} from '#ledger'
 import type { EventStore } from '#store'
 import { createProgressReporter } from '../common/progress.js'
-
-type Outcome = Awaited<ReturnType<AccountErasureService['erase' | 'preview']>>
 
 const progressIntervalMs = 500
 
 /** Counts the rewritten events. It shows progress only if the erasure takes longer than one interval. */
-export const eraseOne = async (erasures: AccountErasureService, request: ErasureRequest, isDryRun: boolean): Promise<Outcome> => {
+const eraseOne = async (erasures: AccountErasureService, request: ErasureRequest, isDryRun: boolean): Promise<ErasureOutcome> => {
   if (isDryRun) {
     return erasures.preview(request)
   }
@@ -32,23 +39,19 @@ export const eraseOne = async (erasures: AccountErasureService, request: Erasure
   })
 }
 
-/** Searches the log once for all accounts, and then takes them in order. It counts the searched events, and then the accounts. */
-export const eraseList = async (
-  store: EventStore,
-  erasures: AccountErasureService,
-  requests: readonly ErasureRequest[],
-  isDryRun: boolean,
-): Promise<readonly Outcome[]> => {
-  const candidates = new CandidateIndex(
-    store,
-    requests.map(({ account }) => account),
-  )
-  await createProgressReporter(process.stderr)('Searching', undefined, (advance) => candidates.catchUp(advance))
-  const runWithProgress = createProgressReporter(process.stderr, 'accounts')
-  if (!isDryRun) {
-    return runWithProgress('Erasing', requests.length, (advance) => erasures.eraseAll(requests, candidates, advance))
+/** For a list, it counts the searched events, and then the accounts. */
+export const eraseWithProgress = async (
+  services: { readonly store: EventStore; readonly erasures: AccountErasureService },
+  listRequest: ErasureListRequest,
+  isList: boolean,
+): Promise<readonly ErasureOutcome[]> => {
+  const { accounts, isDryRun, ...request } = listRequest
+  if (!isList) {
+    return finishErasures(services.erasures, [await eraseOne(services.erasures, { ...request, account: accounts[0]! }, isDryRun)])
   }
-  return runWithProgress('Checking', requests.length, (advance) =>
-    Array.fromAsync(requests, (request) => erasures.preview(request, candidates).finally(advance)),
+  return eraseList(services, listRequest, (step, work) =>
+    step === 'search'
+      ? createProgressReporter(process.stderr)('Searching', undefined, work)
+      : createProgressReporter(process.stderr, 'accounts')(isDryRun ? 'Checking' : 'Erasing', accounts.length, work),
   )
 }

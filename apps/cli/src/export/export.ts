@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { rename, rm } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { describeConnectionFailure } from '#formats'
+import { apiTimeFormats, describeConnectionFailure, parseApiTime } from '#formats'
 import { normalizeNote, type ExportFilter } from '#audit/export'
 import { parseUnverifiedCheckpoint } from '#audit/proofs'
 import { syncDirectory, syncFile } from '#files'
@@ -67,21 +67,28 @@ const getKeyOption = ({ keyFile, keyEnv }: ExportOptions): NamedOptionValue<'--k
 
 /** Builds the filter in the normalized form that the service writes to the export's header line. */
 const buildFilter = ({ room, account, subject, from, to, types }: ExportOptions): ExportFilter => ({
-  ...(room !== undefined && { roomId: room }),
-  ...(account !== undefined && { account }),
-  ...(subject !== undefined && { subject }),
+  ...(room !== undefined && { roomId: parseFilterOption('--room', room) }),
+  ...(account !== undefined && { account: parseFilterOption('--account', account) }),
+  ...(subject !== undefined && { subject: parseFilterOption('--subject', subject) }),
   ...(from !== undefined && { from: parseTimeOption('--from', from) }),
   ...(to !== undefined && { to: parseTimeOption('--to', to) }),
-  ...(types !== undefined && { types: [...new Set(types.split(','))].toSorted() }),
+  ...(types !== undefined && { types: [...new Set(parseFilterOption('--types', types).split(','))].toSorted() }),
 })
 
-const parseTimeOption = (option: string, text: string): string => {
-  const isUnixMs = /^\d{12,}$/.test(text)
-  const time = new Date(isUnixMs ? Number(text) : text)
-  if (Number.isNaN(time.getTime())) {
-    throw new UserError(`${option} must be a time such as 2026-03-01T00:00:00Z, or Unix milliseconds`)
+/** The service ignores a blank filter, so an unset shell variable would export everyone's data. */
+const parseFilterOption = (option: string, text: string): string => {
+  if (text.trim() === '') {
+    throw new UserError(`${option} must not be blank`)
   }
-  return time.toISOString()
+  return text
+}
+
+const parseTimeOption = (option: string, text: string): string => {
+  const time = parseApiTime(text)
+  if (time === null) {
+    throw new UserError(`${option} must be ${apiTimeFormats}`)
+  }
+  return time
 }
 
 /** Parses `--consistent-with` and returns a checkpoint size. The value is either a number or the path of a checkpoint file. */
@@ -167,7 +174,8 @@ const fetchExport = async (options: ExportOptions, partPath: string, advance: Pr
   }
 
   let savedBytes = 0
-  for (let attempt = 1; attempt <= maxAttempts; attempt += 1) {
+  let attemptsWithoutProgress = 0
+  for (;;) {
     // A CSV export always starts over, because its rows do not record a position to resume from.
     const partial = format === 'ndjson' ? await readPartialFile(partPath, filter, consistentWith) : undefined
     if (partial && partial.after === undefined) {
@@ -176,23 +184,25 @@ const fetchExport = async (options: ExportOptions, partPath: string, advance: Pr
     if (!partial) {
       await rm(partPath, { force: true })
     } else if (partial.bytes > savedBytes) {
-      // The previous attempt made progress, so reset the attempt counter.
-      attempt = 1
       savedBytes = partial.bytes
+      attemptsWithoutProgress = 0
     }
+    if (attemptsWithoutProgress === maxAttempts) {
+      throw new DownloadInterruptedError(`${partPath} is incomplete: the final line of the export is missing.`)
+    }
+    attemptsWithoutProgress += 1
     try {
       const lines = await downloadRest(partial)
       if (format === 'csv') {
         return lines
       }
     } catch (error) {
-      if (!(error instanceof DownloadInterruptedError) || attempt === maxAttempts) {
+      if (!(error instanceof DownloadInterruptedError) || attemptsWithoutProgress === maxAttempts) {
         throw error
       }
       await sleep(retryDelayMs)
     }
   }
-  throw new DownloadInterruptedError(`${partPath} is incomplete: the final line of the export is missing.`)
 }
 
 /**

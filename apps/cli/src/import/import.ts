@@ -1,10 +1,11 @@
-import { erasedListHint } from '#ledger'
+import { erasedListHint, type MentionPolicy } from '#ledger'
 import { groupIntoBatches } from '../common/batches.js'
 import { createProgressReporter } from '../common/progress.js'
-import { printError, print, formatCount } from '../common/run-command.js'
+import { printError, print, formatCount, UserError } from '../common/run-command.js'
 import { connectToService, type ServiceOptions } from '../common/service-client.js'
 import { readEnv } from '../common/settings.js'
 import { readErasedAccounts } from '../lists/read-accounts.js'
+import type { ListOptions } from '../lists/read-id-list.js'
 import { createLocalImporter, createRemoteImporter, type Importer } from './importers.js'
 import {
   openRejectedLinesFile,
@@ -24,12 +25,19 @@ import { fingerprintFile } from '../common/read-text.js'
  */
 export const importCallbacks = async (
   file: string,
-  options: ServiceOptions & { readonly erased?: string; readonly column?: string },
+  options: ServiceOptions & ListOptions & { readonly erased?: string; readonly mentions?: MentionPolicy },
 ): Promise<number> => {
   const fingerprint = await fingerprintFile(file)
-  const erased = await readErasedAccounts(options.erased, options.column)
+  const erasure = { erased: await readErasedAccounts(options.erased, options), mentions: options.mentions }
+  if (erasure.mentions && !erasure.erased) {
+    throw new UserError('--mentions applies to the accounts in --erased.')
+  }
   const service = await connectToService(options)
-  const importer = service ? createRemoteImporter(service, erased) : await createLocalImporter(readEnv(), erased)
+  const importer = service ? createRemoteImporter(service, erasure) : await createLocalImporter(readEnv(), erasure)
+  if (erasure.erased?.length) {
+    // Only the lines that an interrupted import has recorded show which alias it gave to each account.
+    removeImportProgress(file)
+  }
   return runImport(file, fingerprint, importer).finally(importer.close)
 }
 

@@ -1,4 +1,4 @@
-import { createCallbackImporter, createImportTracker, type ImportResult } from '#ledger'
+import { createCallbackImporter, createImportTracker, type ImportOptions, type ImportResult } from '#ledger'
 import { loadSettings, isVendorConfigured, describeEventStore, type Environment } from '#platform/settings'
 import { retryRequest } from '../common/retry.js'
 import { UserError } from '../common/run-command.js'
@@ -6,6 +6,8 @@ import type { ServiceClient } from '../common/service-client.js'
 import { withSandboxDefaults } from '../common/settings.js'
 import { createLocalReceiver } from '../common/local-receiver.js'
 import { openLocalLedger } from '../common/stores.js'
+
+type ErasureOptions = Pick<ImportOptions, 'erased' | 'mentions'>
 
 export interface Importer {
   /** The ledger's URL or file, without secrets. */
@@ -36,7 +38,7 @@ const withoutAccessChecks = (env: Environment): Environment => ({
  * Creates an importer that opens the configured ledger in this process.
  * @throws UserError, SettingsError
  */
-export const createLocalImporter = async (env: Environment, erased?: readonly string[]): Promise<Importer> => {
+export const createLocalImporter = async (env: Environment, { erased, mentions }: ErasureOptions = {}): Promise<Importer> => {
   const settings = loadSettings(isVendorConfigured(env) ? withoutAccessChecks(env) : withSandboxDefaults(env))
   const { store, ledger, now } = await openLocalLedger(
     settings,
@@ -49,7 +51,7 @@ export const createLocalImporter = async (env: Environment, erased?: readonly st
     batch: { count: 10_000, size: 16_000_000 },
     target: describeEventStore(settings.eventStore),
     readFirstEventId: async () => (await Array.fromAsync(store.raw.readAll({ limit: 1 })))[0]?.id,
-    importLines: (lines, lineNumbers) => importLines(lines, { lineNumbers, erased }),
+    importLines: (lines, lineNumbers) => importLines(lines, { lineNumbers, erased, mentions }),
     close: () => store.close(),
   }
 }
@@ -62,7 +64,7 @@ const timeoutMs = 60_000
 const maxAttempts = 10
 
 /** Creates an importer that sends the lines to a running service. @throws UserError */
-export const createRemoteImporter = ({ baseUrl, call }: ServiceClient, erased?: readonly string[]): Importer => {
+export const createRemoteImporter = ({ baseUrl, call }: ServiceClient, { erased, mentions }: ErasureOptions = {}): Importer => {
   const erasedBytes = erased ? Buffer.byteLength(JSON.stringify(erased)) : 0
   if (erasedBytes > maxErasedBytes) {
     throw new UserError(
@@ -71,7 +73,7 @@ export const createRemoteImporter = ({ baseUrl, call }: ServiceClient, erased?: 
   }
   const maxLineBytes = maxRequestBytes - erasedBytes
   const sendBatch = async (lines: readonly string[], lineNumbers: readonly number[]): Promise<readonly ImportResult[]> => {
-    const body = JSON.stringify({ lines, lineNumbers, erased })
+    const body = JSON.stringify({ lines, lineNumbers, erased, mentions })
     const response = await retryRequest(
       () => call('/v1/callbacks/import', { method: 'POST', body, signal: AbortSignal.timeout(timeoutMs) }),
       (response) => (response instanceof Response ? undefined : response.retryAfterMs),

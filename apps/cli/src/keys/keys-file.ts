@@ -25,6 +25,8 @@ export interface KeyEntry {
   readonly sha256: string
   readonly scopes: readonly string[]
   readonly mayActFor?: boolean
+  /** The previous `sha256`. It names that secret, so that it does not also cover a later rotation. */
+  readonly keepsWebhooksOf?: string | undefined
 }
 
 /**

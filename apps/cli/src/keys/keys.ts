@@ -56,34 +56,42 @@ export const removeKey = async (id: string, options: KeysOptions): Promise<void>
   })
   const effect = warnIfServiceRejects(file) ? 'It is not revoked yet.' : 'A running service stops accepting it within a few seconds.'
   print(`Removed the key ${id} from ${file}. ${effect}\n`)
-  await printAffectedWebhooks(id, file)
-}
-
-/** Revoking a key must not depend on the store or on other settings, so a failure here only changes the advice. */
-const printAffectedWebhooks = async (id: string, file: string): Promise<void> => {
-  try {
-    const { describeAffectedWebhooks } = await import('./affected-webhooks.js')
-    for (const description of await describeAffectedWebhooks(loadServeSettings().eventStore, id, readKeyEntries(file))) {
-      print(`The webhook ${description}.\n`)
-    }
-  } catch {
-    print(
-      'The service pauses any webhook that depends on this key. The ledger cannot be read from here, so find them with room-ledger doctor.\n',
-    )
+  for (const line of await describePausedWebhooks(id)) {
+    print(`${line}\n`)
   }
 }
 
-/** Runs `room-ledger keys rotate`. The ID stays, so the client keeps its consumers, webhooks, and idempotency keys. */
-export const rotateApiKey = async (id: string, options: KeysOptions): Promise<void> => {
+/** Revoking a key must not depend on the store or on other settings, so a failure here only changes the advice. */
+const describePausedWebhooks = async (id: string): Promise<readonly string[]> => {
+  try {
+    const { describeAffectedWebhooks } = await import('./affected-webhooks.js')
+    return (await describeAffectedWebhooks(loadServeSettings().eventStore, id)).map((description) => `The webhook ${description}.`)
+  } catch {
+    return [
+      'The service pauses any webhook that depends on this key. The ledger cannot be read from here, so find them with room-ledger doctor.',
+    ]
+  }
+}
+
+/** Runs `room-ledger keys rotate`. The ID stays, so the client keeps its consumers and idempotency keys. */
+export const rotateApiKey = async (id: string, options: KeysOptions & { readonly keepWebhooks?: boolean }): Promise<void> => {
   const file = findExistingKeysFile(options)
   const secret = randomBytes(32).toString('hex')
+  const rotate = (entry: KeyEntry): KeyEntry => ({
+    ...entry,
+    sha256: hash('sha256', secret),
+    keepsWebhooksOf: options.keepWebhooks ? entry.sha256 : undefined,
+  })
   await updateKeyEntries(file, (entries) => {
     assertKeyExists(entries, id, file)
-    return entries.map((entry) => (entry.id === id ? { ...entry, sha256: hash('sha256', secret) } : entry))
+    return entries.map((entry) => (entry.id === id ? rotate(entry) : entry))
   })
   print(`${secret}\n`)
   const effect = warnIfServiceRejects(file) ? 'is not revoked yet' : 'stops working within a few seconds'
   printError(`The key ${id} has a new secret. Save it now, because it cannot be shown again. The old secret ${effect}.`)
+  for (const line of options.keepWebhooks ? [] : await describePausedWebhooks(id)) {
+    printError(line)
+  }
 }
 
 const assertKeyExists = (entries: readonly KeyEntry[], id: string, file: string): void => {

@@ -1,8 +1,8 @@
+import { erasureLimits } from '#ledger'
 import { UserError } from '../common/run-command.js'
-import { readIdList } from './read-id-list.js'
+import { readIdList, type ListOptions } from './read-id-list.js'
 
-/** The maximum length of an account ID in bytes. `POST /v1/erasures` has the same limit. */
-const maxAccountBytes = 1024
+const { accountBytes: maxAccountBytes } = erasureLimits
 
 export interface AccountFileEntry {
   /** The number of the line, or of the item in a JSON file, starting at 1. */
@@ -51,19 +51,24 @@ const accountKind = {
 
 /**
  * Reads the distinct accounts from a list, a table, or JSON.
- * @param column the name of the column or field that has the accounts
  * @throws UserError
  */
-export const readAccounts = async (file: string, column?: string): Promise<readonly AccountFileEntry[]> => {
-  const entries = await readIdList(file, { ...accountKind, outcome: 'erased', column })
+export const readAccounts = async (file: string, { column, encoding }: ListOptions = {}): Promise<readonly AccountFileEntry[]> => {
+  const entries = await readIdList(file, { ...accountKind, outcome: 'erased', column }, encoding)
   return entries.map(({ line, id }) => ({ line, account: id }))
 }
 
-/** Like `readAccounts`, for the accounts that an import must skip. The file can be empty. */
-export const readErasedAccounts = async (file: string | undefined, column: string | undefined): Promise<readonly string[] | undefined> => {
+/** Like `readAccounts`, for the accounts that an import must erase. The file can be empty. */
+export const readErasedAccounts = async (
+  file: string | undefined,
+  { column, encoding }: ListOptions,
+): Promise<readonly string[] | undefined> => {
+  if (encoding !== undefined && file === undefined) {
+    throw new UserError('--encoding applies to the list in --erased. The file of callbacks must be UTF-8 or UTF-16.')
+  }
   if (column !== undefined && (file === undefined || column.trim() === '')) {
     throw new UserError('--column must name a column of the table in --erased.')
   }
   const kind = { ...accountKind, outcome: 'imported', column, mayBeEmpty: true }
-  return file === undefined ? undefined : (await readIdList(file, kind)).map(({ id }) => id)
+  return file === undefined ? undefined : (await readIdList(file, kind, encoding)).map(({ id }) => id)
 }

@@ -46,8 +46,7 @@ export const readTableIds = (text: string, kind: IdKind): readonly IdCandidate[]
   const table = parseTable(body, declaredDelimiter, kind)
   const totalRows = new Set(table.rows.filter(isTotalRow))
   const rows = table.rows.filter((row) => !totalRows.has(row))
-  const unreadableHeader = kind.isStrict ? undefined : findUnreadableHeader(rows)
-  const header = findHeader(rows, kind) ?? unreadableHeader
+  const header = findHeader(rows, kind)
   if (!header && kind.column !== undefined) {
     throw new UnclearListError(`--column must be a name in the table's header, but no column is named ${quoteId(kind.column)}.`)
   }
@@ -61,7 +60,7 @@ export const readTableIds = (text: string, kind: IdKind): readonly IdCandidate[]
   const comments = listComments(body, table)
   const headerRow = header && rows[header.rowIndex]
   const isColumnCertain = headerRow && (kind.column !== undefined || (!kind.isStrict && isIdHeader(repeatedHeader!, kind)))
-  if (!isColumnCertain && !(header && header === unreadableHeader)) {
+  if (!isColumnCertain) {
     assertNoUnreadableIdColumn(headerRow ? [headerRow] : rows.slice(0, firstDataRow + 1), dataRows, kind)
   }
   if (kind.isStrict) {
@@ -110,24 +109,16 @@ const hasDateColumn = (entry: string): boolean => {
 }
 
 /** In a Windows code page, a Chinese name decodes to replacement characters. */
-const isUnreadable = (name: string): boolean => /^\P{ASCII}/u.test(name) && name.includes('\uFFFD')
+const isUnreadable = (name: string): boolean => /^\P{ASCII}|\P{ASCII}$/u.test(name) && name.includes('\uFFFD')
 
-/** Lists the columns whose name is unreadable, and that could have the IDs. Dates, row numbers, and text that is not ASCII are no IDs. */
+/** Lists the columns whose name is unreadable, and that could have the IDs. Dates and row numbers are no IDs, but unreadable text can be. */
 const listUnreadableIdColumns = (names: readonly string[], dataRows: readonly Row[]): readonly number[] => {
-  const mayBeId = (cell = ''): boolean => /^\p{ASCII}+$/u.test(cell) && !dateOrTimestamp.test(cell.split(' ')[0]!)
+  const mayBeId = (cell = ''): boolean => cell !== '' && !dateOrTimestamp.test(cell.split(' ')[0]!)
   return names.flatMap((name, column) => {
     const values = dataRows.map(({ cells }) => cells[column])
     const isRowNumber = column === 0 && names.length > 1 && values.every((value, index) => value === String(index + 1))
     return isUnreadable(name) && !isRowNumber && values.some(mayBeId) ? [column] : []
   })
-}
-
-/** Finds a header of several names that are all unreadable, if only one of its columns can have the IDs. */
-const findUnreadableHeader = (rows: readonly Row[]): Header | undefined => {
-  const rowIndex = countTitleRows(rows)
-  const names = rows[rowIndex]?.cells ?? []
-  const columns = listUnreadableIdColumns(names, rows.slice(rowIndex + 1))
-  return names.length > 1 && names.every(isUnreadable) && columns.length === 1 ? { rowIndex, column: columns[0]! } : undefined
 }
 
 /** @throws UnclearListError if the IDs could be in a column whose name is unreadable */

@@ -10,7 +10,7 @@ import {
 import { listUnfinishedRewrites, merkleTreeStreams } from '#ledger'
 import { isCoverageStream } from '#ledger/coverage'
 import { isExpiringStream, restoreProgressStream } from '#ledger/open'
-import { getStreamPrefix, type AppendResult, type EventStore, type EventToAppend, type RecordedEvent } from '#store'
+import { getStreamPrefix, readLastRevision, type AppendResult, type EventStore, type EventToAppend, type RecordedEvent } from '#store'
 import { groupIntoBatches } from '../common/batches.js'
 import type { ProgressCallback, ProgressRunner } from '../common/progress.js'
 import { UserError } from '../common/run-command.js'
@@ -35,13 +35,11 @@ export const migrateLog = async (
 ) => {
   // A running service may keep writing to the source, so every pass stops at the same position.
   const end = await source.head()
-  await source.syncRewrites?.()
+  await source.syncRewrites()
   const isCopied: StreamSelector = (stream) =>
     isSelected(stream) && !isProjectionOutput(stream) && !isExpiringStream(stream) && stream !== restoreProgressStream
   const sourceLog = (after = -1n) => selectEvents(source.raw.readAll({ after }), isCopied, end)
-  const { count, prefixes, gaps } = await runWithProgress('Counting', undefined, (advance) =>
-    scanSource(sourceLog(), target.engine, advance),
-  )
+  const { count, prefixes, gaps } = await runWithProgress('Counting', undefined, (advance) => scanSource(sourceLog(), target, advance))
   await assertGapsAcknowledged(source, gaps)
   // A non-empty source without any of the ledger's streams is not a ledger, so it can be copied into a store that already contains one.
   const isLedger = prefixes.size === 0 || merkleTreeStreams.some((prefix) => prefixes.has(prefix))
@@ -88,12 +86,12 @@ const concurrentWriteMessage =
  * Counts the source's events and checks that the target database can store each of them unchanged. Runs before anything is written.
  * @throws UserError
  */
-const scanSource = async (source: AsyncIterable<RecordedEvent>, engine: string, advance: ProgressCallback) => {
+const scanSource = async (source: AsyncIterable<RecordedEvent>, target: EventStore, advance: ProgressCallback) => {
   const prefixes = new Set<string>()
   const gaps = new RevisionGapFinder()
   let count = 0
   for await (const event of source) {
-    const problem = engine === 'eventstoredb' ? checkEventStoreDbSupport(event) : undefined
+    const problem = target.findCopyObstacle(event)
     if (problem) {
       throw new UserError(`Nothing was written: ${problem}.`)
     }
@@ -126,18 +124,6 @@ const assertGapsAcknowledged = async (source: EventStore, gaps: MissingEvents): 
     `Nothing was written, because events are missing from the source: ${describeMissingRanges(listUnacknowledgedRanges(gaps, restore))}. ` +
       'Start the service with the source store, acknowledge the loss with POST /v1/audit/restores, and run this command again.',
   )
-}
-
-const checkEventStoreDbSupport = ({ stream, revision, id, type }: RecordedEvent): string | undefined => {
-  const location = `revision ${revision} of stream ${stream}`
-  if (stream.startsWith('$') || type.startsWith('$')) {
-    return `EventStoreDB reserves names that begin with $ (${location}, type ${type})`
-  }
-  // EventStoreDB stores an ID as 16 bytes and always returns it in this format.
-  if (!/^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/.test(id)) {
-    return `EventStoreDB accepts only lowercase UUIDs as event IDs (${location}: ${id})`
-  }
-  return undefined
 }
 
 export async function* selectEvents(
@@ -192,8 +178,9 @@ export const copyLog = async (
 
 /** Appends events with their original revision numbers, even if the source stream lacks earlier revisions or repeats an ID. */
 const appendAt = async (target: EventStore, stream: string, events: readonly EventToAppend[], revision: number): Promise<AppendResult> => {
-  if (target.revisionOf && events.some(({ id }) => target.hasEvent?.(stream, id))) {
-    return target.appendAfterGap(stream, events, target.revisionOf(stream), revision)
+  const ids = events.map(({ id }) => id)
+  if (target.peekIds(stream, ids)?.size) {
+    return target.appendAfterGap(stream, events, await readLastRevision(target, stream), revision)
   }
   const result = await target.append(stream, events, revision === 0 ? 'noStream' : revision - 1)
   const hasGap = !result.ok && result.actual < revision - 1

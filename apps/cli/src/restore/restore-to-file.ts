@@ -15,7 +15,7 @@ import {
   removeStagedRestore,
 } from '#store/sqlite'
 import { formatCount, print, UserError } from '../common/run-command.js'
-import { getBackupFiles } from './backup-directory.js'
+import { getBackupFiles } from '../backup/backup-directory.js'
 import {
   chooseOldDataDestination,
   discardDestination,
@@ -26,7 +26,7 @@ import {
 } from './move-aside.js'
 import { prepareRestoredLedger } from './prepare-restored-ledger.js'
 import { getRestoreStage, identifyRequest, readRestorePlan, writeRestorePlan, type RestorePlan } from './restore-plan.js'
-import { copySigningKey } from './signing-key.js'
+import { copySigningKey } from '../backup/signing-key.js'
 import { lockForRestore, prepareDataDirectory, stageBackup, type RestoreRequest } from './stage-backup.js'
 
 /**
@@ -88,7 +88,7 @@ const planRestore = async (settings: Settings, ledgerFile: string, request: Rest
   const stagedFile = getStagedRestorePath(ledgerFile)
   const requestId = identifyRequest(request)
   const staged = await stageBackup(settings, request.directory, stagedFile)
-  const prepared = await prepareRestoredLedger(settings, { stagedFile, ledgerFile }, request.reason)
+  const prepared = await prepareRestoredLedger(settings, { stagedFile, ledgerFile }, { reason: request.reason, hasKnownLoss: false })
   return {
     requestId,
     oldFileId: identifyFile(ledgerFile),

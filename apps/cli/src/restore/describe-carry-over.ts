@@ -27,7 +27,7 @@ const describeDecision = ({ stream, type, data }: RecordedEvent): string | undef
     LegalHoldPlaced: hold,
     LegalHoldReleased: `release of ${hold}`,
     ConsumerRegistered: `${subscriber} was created`,
-    ConsumerChanged: `${subscriber} was changed`,
+    ConsumerChanged: data['renewedAt'] ? undefined : `${subscriber} was changed`,
     ConsumerRemoved: `${subscriber} was deleted`,
     RestoreAcknowledged: `record of restore ${number}`,
     RetentionPaused: 'retention and erasures were paused until POST /v1/retention/resume',

@@ -7,10 +7,10 @@ import { createVerifiedCopy } from '#store/sqlite'
 import { assertFreeSpace, isSqliteBusyError, lockSqliteFile } from '#store/sqlite-file'
 import { UserError } from '../common/run-command.js'
 import { readLedgerFile } from '../common/stores.js'
-import { getBackupFiles, transferDirectoryOwnership } from './backup-directory.js'
-import { checkIdentity } from './check-backup.js'
-import { measureLedgerFile } from './copy-space.js'
-import { checkSigningKey } from './signing-key.js'
+import { getBackupFiles, transferDirectoryOwnership } from '../backup/backup-directory.js'
+import { checkIdentity } from '../backup/check-backup.js'
+import { measureLedgerFile } from '../backup/copy-space.js'
+import { checkSigningKey } from '../backup/signing-key.js'
 
 export interface RestoreRequest {
   /** The backup's directory. */

@@ -18,12 +18,12 @@ import { migrateLog, TargetMismatchError } from '../migrate/migrate-log.js'
 import { runWithTerminalProgress } from '../common/progress.js'
 import { formatCount, print, UserError, withResumeHint } from '../common/run-command.js'
 import { openStoreForCopy, readLedgerFile } from '../common/stores.js'
-import { createPrivateDirectory, getBackupFiles, transferDirectoryOwnership } from './backup-directory.js'
-import { findCheckpointConflict } from './check-backup.js'
+import { createPrivateDirectory, getBackupFiles, transferDirectoryOwnership } from '../backup/backup-directory.js'
+import { findCheckpointConflict } from '../backup/check-backup.js'
 import { chooseOldDataDestination } from './move-aside.js'
 import { prepareRestoredLedger } from './prepare-restored-ledger.js'
 import { assertReplacedLedgerUnchanged, downloadReplacedLedger, markReplacedLedger } from './replaced-server.js'
-import { copySigningKey } from './signing-key.js'
+import { copySigningKey } from '../backup/signing-key.js'
 import { lockForRestore, prepareDataDirectory, stageBackup, type RestoreRequest } from './stage-backup.js'
 
 type ServerSettings = Extract<EventStoreSettings, { kind: 'eventstoredb' }>
@@ -61,7 +61,7 @@ export const restoreToServer = async (
     throw new UserError(`Nothing was restored: ${conflict}. To accept this, add --reason.`)
   }
   const replaced = await downloadReplacedLedger(settings, files.ledgerFile)
-  const { description, restore } = await prepareRestoredLedger(settings, files, reason)
+  const { description, restore } = await prepareRestoredLedger(settings, files, { reason, hasKnownLoss: replaced?.hasLoss ?? false })
 
   // 2. Migrate the result. Nothing else can open the target until it is marked as finished.
   await withTarget(target, async (server) => {

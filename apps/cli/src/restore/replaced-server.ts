@@ -1,17 +1,20 @@
 import { readLedgerIdentity } from '#ledger'
+import { Continuity, createDataDirWitness, isLoss } from '#ledger/continuity'
 import { isBackedUpStream, markLedgerReplaced, readReplacement, RestoreMarkError, type Replacement } from '#ledger/open'
 import { findRunningInstances, readLatestRuns } from '#ledger/restore'
 import type { Settings } from '#platform/settings'
 import type { EventStore } from '#store'
 import { print, printError, UserError } from '../common/run-command.js'
 import { openSourceForCopy } from '../common/stores.js'
-import { downloadLedger } from './download-ledger.js'
+import { downloadLedger } from '../backup/download-ledger.js'
 
 /** The state in which a restore has read the configured ledger on EventStoreDB. */
 export interface ReplacedState {
   readonly position: bigint
   /** The ID of each instance's last run. */
   readonly runIds: readonly string[]
+  /** True if the server lacks an event that `DATA_DIR` has seen. The copy cannot tell, because its positions differ. */
+  readonly hasLoss: boolean
 }
 
 const retirementNotice =
@@ -47,7 +50,8 @@ export const downloadReplacedLedger = async (settings: Settings, path: string): 
       return undefined
     }
     print(`${retirementNotice}\n`)
-    return { position: await downloadLedger(server, path, settings), runIds: (await readLatestRuns(server)).map(({ id }) => id) }
+    const hasLoss = isLoss(await Continuity.readOnly(server, [createDataDirWitness(server, settings.dataDir)]).askWitnesses())
+    return { position: await downloadLedger(server, path, settings), runIds: (await readLatestRuns(server)).map(({ id }) => id), hasLoss }
   } catch (error) {
     throw new UserError(
       `Nothing was restored, because the configured ledger could not be copied: ${(error as Error).message}\nTo restore without its decisions, set EVENT_STORE_URL and EVENT_STORE_PREFIX to the target. The configured ledger is then not marked as replaced, so change every instance and backup job.`,

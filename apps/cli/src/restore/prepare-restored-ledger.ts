@@ -1,5 +1,6 @@
 import type { RestoreRecord } from '#audit'
 import { createFeed } from '#feed'
+import { Continuity } from '#ledger/continuity'
 import { openStore } from '#ledger/open'
 import { carryOverDecisions } from '#ledger/restore'
 import type { Settings } from '#platform/settings'
@@ -15,7 +16,7 @@ import { openReplacedLedger } from './replaced-ledger.js'
 export const prepareRestoredLedger = async (
   settings: Settings,
   { stagedFile, ledgerFile }: Readonly<Record<'stagedFile' | 'ledgerFile', string>>,
-  reason: string | undefined,
+  { reason, hasKnownLoss }: { readonly reason: string | undefined; readonly hasKnownLoss: boolean },
 ): Promise<{ readonly description: string; readonly restore: RestoreRecord | undefined }> => {
   await using replaced = await openReplacedLedger(ledgerFile, settings)
   const { store } = await openStore({ kind: 'sqlite', path: stagedFile })
@@ -32,12 +33,13 @@ export const prepareRestoredLedger = async (
         return result.ok ? result.place.position : undefined
       },
       finishRewrites: async () => {
-        using rewrites = openLocalRewrites(settings, { store, now })
+        // The backup is known to lack events, and these jobs were decided before.
+        using rewrites = openLocalRewrites(settings, { store, now, continuity: Continuity.readOnly(store, []) })
         await rewrites.erasures.resume()
         await rewrites.erasures.waitForCompaction()
       },
     }
-    const report = await carryOverDecisions(deps, replaced)
+    const report = await carryOverDecisions(deps, replaced && { log: replaced.log, isComplete: replaced.isComplete && !hasKnownLoss })
     const description = `${await describeCarryOver(report, store)}\n${await describeConnections(settings, store)}`
     return { description, restore: await recordRestore(settings, store, replaced, reason) }
   } catch (error) {

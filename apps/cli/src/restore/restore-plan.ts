@@ -6,7 +6,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs'
 import type { RestoreRecord } from '#audit'
 import { replaceFileAtomicallySync } from '#files'
 import { findSplit, getRestorePlanPath, getStagedRestorePath, identifyFile, type StoreMove } from '#store/sqlite'
-import { getBackupFiles } from './backup-directory.js'
+import { getBackupFiles } from '../backup/backup-directory.js'
 import type { RestoreRequest } from './stage-backup.js'
 
 export interface RestorePlan extends StoreMove {

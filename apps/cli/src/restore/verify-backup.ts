@@ -3,10 +3,10 @@ import { assertReleaseCanRead } from '#store'
 import { verifyStoreFile } from '#store/sqlite'
 import { formatCount, print, UserError } from '../common/run-command.js'
 import { readLedgerFile } from '../common/stores.js'
-import { getBackupFiles } from './backup-directory.js'
-import { checkIdentity, findCheckpointConflict } from './check-backup.js'
+import { getBackupFiles } from '../backup/backup-directory.js'
+import { checkIdentity, findCheckpointConflict } from '../backup/check-backup.js'
 import { describeConnections } from './describe-connections.js'
-import { checkSigningKey } from './signing-key.js'
+import { checkSigningKey } from '../backup/signing-key.js'
 
 /**
  * Runs `room-ledger restore --dry-run`. It reads only the backup and the settings, and connects to nothing.

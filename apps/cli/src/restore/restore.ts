@@ -3,9 +3,10 @@ import { basename, resolve } from 'node:path'
 import { maxRestoreReasonBytes, type RestoreRecord } from '#audit'
 import type { EventStoreSettings } from '#platform/settings'
 import { parseStoreOption } from '../migrate/migrate.js'
+import { assertValidReason } from '../common/reason-option.js'
 import { print, UserError } from '../common/run-command.js'
 import { loadServeSettings } from '../common/settings.js'
-import { getBackupFiles } from './backup-directory.js'
+import { getBackupFiles } from '../backup/backup-directory.js'
 import { restoreToFile } from './restore-to-file.js'
 import { restoreToServer } from './restore-to-server.js'
 import { verifyBackup } from './verify-backup.js'
@@ -25,7 +26,7 @@ interface RestoreOptions {
 export const restoreLedger = async (directoryArgument: string, options: RestoreOptions): Promise<void> => {
   const { reason, moveTo, dryRun } = options
   const settings = loadServeSettings()
-  assertValidReason(reason)
+  assertValidReason(reason, maxRestoreReasonBytes)
   const target = selectTarget(settings.eventStore, options)
   const directory = resolve(directoryArgument)
   assertBackupDirectory(directory, target)
@@ -38,12 +39,6 @@ export const restoreLedger = async (directoryArgument: string, options: RestoreO
     ? restoreToFile(settings, target.path, request)
     : restoreToServer(settings, target, request))
   print(`${describeNextStep(restore)}\n`)
-}
-
-const assertValidReason = (reason: string | undefined): void => {
-  if (reason !== undefined && (reason.trim() === '' || /\p{Cc}/u.test(reason) || Buffer.byteLength(reason) > maxRestoreReasonBytes)) {
-    throw new UserError(`--reason must be one line of text, with at most ${maxRestoreReasonBytes} bytes.`)
-  }
 }
 
 const selectTarget = (configured: EventStoreSettings, { to, toPrefix }: RestoreOptions): EventStoreSettings => {

@@ -17,9 +17,9 @@ import { sqliteContentSuffixes } from '#formats'
 import { movedDataInfix } from '#ledger/restore'
 import { checkDirectoryWritable, type Settings } from '#platform/settings'
 import { getErrorCode, UserError } from '../common/run-command.js'
-import { assertUnusedDirectory, createPrivateDirectory, getBackupFiles, transferDirectoryOwnership } from './backup-directory.js'
-import { assertSpaceForCopy } from './copy-space.js'
-import { copySigningKey } from './signing-key.js'
+import { assertUnusedDirectory, createPrivateDirectory, getBackupFiles, transferDirectoryOwnership } from '../backup/backup-directory.js'
+import { assertSpaceForCopy } from '../backup/copy-space.js'
+import { copySigningKey } from '../backup/signing-key.js'
 
 /** Matches the read-model directory, and the read-model files that earlier releases stored directly in `DATA_DIR`. */
 const derivedNames = /^derived$|^(directory|audit|projections)\.db/

@@ -1,10 +1,11 @@
 import { readLastCheckpoint, readRestores, type SignedCheckpoint } from '#audit'
 import { readLedgerIdentity } from '#ledger'
-import { findLostReport, openLedgerFile } from '#ledger/open'
+import { Continuity, isLoss, type Witness } from '#ledger/continuity'
+import { openLedgerFile } from '#ledger/open'
 import { findVendorAppMismatch, type Settings } from '#platform/settings'
 import type { EventLog } from '#store'
 import { isSqliteEventStore, readLastPositionFile } from '#store/sqlite'
-import { isLogBehindSink } from '../common/behind-sink.js'
+import { createLocalWitnesses } from '../common/local-continuity.js'
 
 /** The ledger that a restore is about to replace. Any read from it may fail, because damage is a common reason to restore. */
 export interface ReplacedLedger extends AsyncDisposable {
@@ -13,6 +14,14 @@ export interface ReplacedLedger extends AsyncDisposable {
   readonly isComplete: boolean
   readonly lastCheckpoint: SignedCheckpoint | undefined
   readonly lastRestoreNumber: number
+}
+
+/** A loss that the ledger has noticed needs no check, because its pause is carried over like any other decision. */
+const hasUnnoticedLoss = async (log: EventLog, settings: Settings): Promise<boolean> => {
+  const { dataDir, checkpoints } = createLocalWitnesses(log, settings)
+  // The comparison reads more than a restore needs, so damage that it meets is no sign of lost decisions.
+  const compareUnlessDamaged: Witness = (options) => checkpoints(options).catch(() => 'unknown')
+  return isLoss(await Continuity.readOnly(log, [dataDir, compareUnlessDamaged]).askWitnesses())
 }
 
 /** Returns undefined if the ledger is missing, is too damaged to open, or belongs to another application. */
@@ -31,9 +40,7 @@ export const openReplacedLedger = async (path: string, settings: Settings): Prom
     const lastCheckpoint = await readLastCheckpoint(log).catch(() => undefined)
     const lastRestoreNumber = (await readRestores(log).catch(() => [])).at(-1)?.number ?? 0
     const reachesHead = typeof lastAcknowledged === 'string' || head >= lastAcknowledged.position
-    const hasLastReport = (await findLostReport(log, settings.dataDir)) === undefined
-    // The sink's check reads more than a restore needs, so damage that it meets is no sign of lost decisions.
-    const isComplete = reachesHead && hasLastReport && !(await isLogBehindSink(log, settings).catch(() => false))
+    const isComplete = reachesHead && !(await hasUnnoticedLoss(log, settings))
     cleanup.move()
     return { log, isComplete, lastCheckpoint, lastRestoreNumber, [Symbol.asyncDispose]: () => log.close() }
   } catch {
