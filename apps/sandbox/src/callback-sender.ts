@@ -41,6 +41,11 @@ export interface CallbackDelivery {
 /** The JSON body of a callback, with the vendor's field names. */
 type CallbackBody = Readonly<{ CallbackCommand: string; EventTime: number; [field: string]: unknown }>
 
+interface CallbackResponse {
+  readonly status: number
+  readonly body: string
+}
+
 const MAX_LOGGED_DELIVERIES = 1000
 const SHUFFLE_WINDOW_MS = 500
 const RETRY_DELAY_MS = 500
@@ -50,6 +55,8 @@ interface PendingCallback {
   readonly json: string
   readonly actor: SandboxActor
   readonly notBefore: number
+  /** Called when this copy of the callback needs no further attempt. */
+  readonly finish: () => void
 }
 
 /**
@@ -62,12 +69,14 @@ export function createCallbackSender(settings: SandboxSettings, target: Callback
   const shuffleBuffers = new Map<string, PendingCallback[]>()
   const log: CallbackDelivery[] = []
   const inFlight = new Set<Promise<void>>()
+  /** The callbacks that each action has caused. An actor belongs to one action. */
+  const deliveriesByActor = new WeakMap<SandboxActor, Promise<CallbackDelivery>[]>()
   let abortController = new AbortController()
 
   const enqueue = (callback: PendingCallback) => {
     const { roomId } = callback.delivery
     const { signal } = abortController
-    const queueTail = (roomQueues.get(roomId) ?? Promise.resolve()).then(() => deliver(callback, signal))
+    const queueTail = (roomQueues.get(roomId) ?? Promise.resolve()).then(() => deliver(callback, signal).finally(callback.finish))
     roomQueues.set(roomId, queueTail)
     track(queueTail)
     void queueTail.finally(() => roomQueues.get(roomId) === queueTail && roomQueues.delete(roomId))
@@ -101,7 +110,8 @@ export function createCallbackSender(settings: SandboxSettings, target: Callback
       }
       for (let retriesLeft = faults.settings().callbacks.retry; !signal.aborted; retriesLeft -= 1) {
         delivery.attempts += 1
-        const status = await post(delivery.command, json, actor, signal)
+        // The vendor ignores the response body of a notification.
+        const status = (await post(delivery.command, json, actor, signal))?.status
         if (status !== undefined) {
           delivery.httpStatus = status
         }
@@ -125,11 +135,8 @@ export function createCallbackSender(settings: SandboxSettings, target: Callback
     }
   }
 
-  /**
-   * Posts a callback. Returns the HTTP status, or undefined if no response arrived in time. The response body is ignored, because the
-   * vendor also ignores it for notification callbacks.
-   */
-  const post = async (command: string, json: string, actor: SandboxActor, signal: AbortSignal): Promise<number | undefined> => {
+  /** Posts a callback. Returns undefined if no response arrived in time. */
+  const post = async (command: string, json: string, actor: SandboxActor, signal: AbortSignal): Promise<CallbackResponse | undefined> => {
     if (target.url === undefined) {
       return undefined
     }
@@ -148,8 +155,7 @@ export function createCallbackSender(settings: SandboxSettings, target: Callback
         dispatcher: agent,
         signal: AbortSignal.any([signal, AbortSignal.timeout(settings.callbackTimeoutMs)]),
       })
-      await response.body.dump()
-      return response.statusCode
+      return { status: response.statusCode, body: await response.body.text() }
     } catch {
       return undefined
     }
@@ -160,6 +166,7 @@ export function createCallbackSender(settings: SandboxSettings, target: Callback
     abortController = new AbortController()
     for (const callback of [...shuffleBuffers.values()].flat()) {
       callback.delivery.status = 'cancelled'
+      callback.finish()
     }
     shuffleBuffers.clear()
     roomQueues.clear()
@@ -178,22 +185,27 @@ export function createCallbackSender(settings: SandboxSettings, target: Callback
       if (log.length > MAX_LOGGED_DELIVERIES) {
         log.shift()
       }
+      const copies = Array.from({ length: fault.drop ? 0 : 1 + Number(fault.duplicate) }, () => Promise.withResolvers<void>())
+      const finished = Promise.all(copies.map(({ promise }) => promise)).then(() => delivery)
+      deliveriesByActor.set(actor, [...(deliveriesByActor.get(actor) ?? []), finished])
       if (fault.drop) {
         return
       }
-      const callback: PendingCallback = {
-        delivery,
-        json: JSON.stringify(body),
-        actor,
-        notBefore: performance.now() + faults.settings().callbacks.delayMs,
-      }
-      const callbacks = fault.duplicate ? [callback, { ...callback }] : [callback]
+      const callback = { delivery, json: JSON.stringify(body), actor, notBefore: performance.now() + faults.settings().callbacks.delayMs }
+      const callbacks = copies.map(({ resolve }): PendingCallback => ({ ...callback, finish: resolve }))
       if (fault.shuffle) {
         track(bufferAndShuffle(callbacks, roomId))
       } else {
         callbacks.forEach(enqueue)
       }
     },
+    /** Sends a before-hook at once and without faults. Returns undefined if no response arrived in time. */
+    ask: (
+      body: Readonly<{ CallbackCommand: string; [field: string]: unknown }>,
+      actor: SandboxActor,
+    ): Promise<CallbackResponse | undefined> => post(body.CallbackCommand, JSON.stringify(body), actor, abortController.signal),
+    /** Resolves when the callbacks of one action have been delivered, or will not be. */
+    waitFor: (actor: SandboxActor): Promise<readonly CallbackDelivery[]> => Promise.all(deliveriesByActor.get(actor) ?? []),
     /** Returns the most recent deliveries, oldest first. */
     deliveries: (): readonly CallbackDelivery[] => log,
     /** Resolves when no callbacks are queued or in flight. */

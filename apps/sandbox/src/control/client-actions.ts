@@ -1,7 +1,9 @@
+import type { CallbackDelivery } from '../callback-sender.js'
 import { autoDestroyRoom } from '../commands/auto-destroy.js'
 import { changeOwner, destroyRoom, takeDownRoom, updateRoom } from '../commands/change-room.js'
 import { createRoom } from '../commands/create-room.js'
 import { leaveSeat, takeSeat } from '../commands/seats.js'
+import { sendGift, validateGift } from '../commands/send-gift.js'
 import { updatableFields } from '../rooms/info-rules.js'
 import { addBot, enterRoom, leaveRoom, loseHeartbeat, removeBot, resumeHeartbeat } from '../rooms/presence.js'
 import type { CommandHandler, SandboxContext } from '../rooms/context.js'
@@ -39,19 +41,28 @@ const actions = new Map<unknown, readonly [CommandHandler, ((body: Fields) => Fi
   ['dissolve', [destroyRoom]],
   ['takeDown', [takeDownRoom]],
   ['autoDestroy', [autoDestroyRoom]],
+  ['sendGift', [sendGift, ({ to, giftId, count, coins }) => ({ to, giftId, count, coins })]],
 ])
 
+type ActionResult =
+  /** `callbacks` is present if the action was to wait for them. */
+  | { readonly response: object | void; readonly callbacks: readonly CallbackDelivery[] | undefined }
+  | { readonly errors: Record<string, string> }
+
 /**
- * Simulates an action in the vendor's client app. The body is `{roomId, account, action, platform?, clientIp?, …}`. The resulting
+ * Simulates an action in the vendor's client app. The body is `{roomId, account, action, wait?, platform?, clientIp?, …}`. The resulting
  * callbacks report `account` as the acting user and `platform` (default: Android) as OptPlatform. For bot actions, `bot` defaults to
  * `account`.
  * @returns the vendor's response, or the validation errors of the request
  * @throws VendorApiError if the vendor would reject the action
  */
-export function runClientAction(context: SandboxContext, body: Fields): { response: object | void } | { errors: Record<string, string> } {
-  const { action: name, account, platform = 'Android', clientIp = '127.0.0.1' } = body
+export async function runClientAction(context: SandboxContext, body: Fields): Promise<ActionResult> {
+  const { action: name, account, wait = false, platform = 'Android', clientIp = '127.0.0.1' } = body
   const definition = actions.get(name)
-  const errors: Record<string, string> = {}
+  const errors = name === 'sendGift' ? validateGift(body) : {}
+  if (typeof wait !== 'boolean') {
+    errors['wait'] = 'must be true or false'
+  }
   if (!definition) {
     errors['action'] = `must be one of ${[...actions.keys()].join(', ')}`
   }
@@ -69,5 +80,6 @@ export function runClientAction(context: SandboxContext, body: Fields): { respon
   const [handler, toVendorBody] = definition
   const actor = { account: String(account), platform: String(platform), clientIp: String(clientIp), responseSent: Promise.resolve() }
   context.markChanged()
-  return { response: handler(context, actor, { RoomId: body['roomId'], ...toVendorBody?.(body) }) }
+  const response = await Promise.resolve(handler(context, actor, { RoomId: body['roomId'], ...toVendorBody?.(body) }))
+  return { response, callbacks: wait ? await context.sender.waitFor(actor) : undefined }
 }

@@ -51,8 +51,13 @@ export function registerControlRoutes(app: FastifyInstance, context: SandboxCont
 
   app.post('/_sandbox/act', async (request, reply) => {
     try {
-      const result = withJsonBody(request.body, (body) => runClientAction(context, body))
-      return 'errors' in result ? sendBadRequest(reply, result.errors) : { ok: true, ...result.response }
+      const result = await withJsonBody(request.body, (body) => runClientAction(context, body))
+      if ('errors' in result) {
+        return sendBadRequest(reply, result.errors)
+      }
+      // A callback that a fault has dropped was never sent, so nobody failed to acknowledge it.
+      const ok = (result.callbacks ?? []).every(({ status }) => status === 'delivered' || status === 'dropped')
+      return reply.code(ok ? 200 : 502).send({ ok, ...result.response, callbacks: result.callbacks })
     } catch (error) {
       if (!(error instanceof VendorApiError)) {
         throw error

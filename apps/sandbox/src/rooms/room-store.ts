@@ -69,6 +69,10 @@ export function createRoomStore(now: () => number, savedRooms: readonly SandboxR
         room.members = room.members.filter((member) => member.account !== account)
         room.seats = room.seats.filter((seat) => seat.account !== account)
       }
+      for (const room of [...rooms.values(), ...destroyed].filter(({ gifts }) => gifts?.senders.includes(account))) {
+        // The sender still counts.
+        room.gifts = { ...room.gifts!, senders: room.gifts!.senders.map((sender) => (sender === account ? '' : sender)) }
+      }
       const shouldDrop = (room: SandboxRoom): boolean =>
         referencesAccount(room, account) || (includeMentions && mentionsAccount(room, account))
       for (const { roomId } of destroyed.filter(shouldDrop)) {

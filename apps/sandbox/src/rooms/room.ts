@@ -20,6 +20,8 @@ export interface SandboxRoom {
   seats: { readonly index: number; readonly account: string }[]
   /** How many times users have entered the room, including repeat visits (`ViewCount`, `TotalViewers`). */
   entries: number
+  /** Absent until the first gift. */
+  gifts?: { readonly count: number; readonly coins: number; readonly senders: readonly string[] }
   /** The EventTime of the room's latest event. */
   lastEventAt: number
   /**
@@ -32,9 +34,16 @@ export interface SandboxRoom {
   destroyed: { at: number; cause: string; operator: string } | null
 }
 
-/** Returns a room's totals, as `destroy_room` and its callback report them. The sandbox does not simulate gifts or likes. */
+/** Returns a room's totals, as `destroy_room` and its callback report them. The sandbox does not simulate likes. */
 export function getRoomStatistics(room: SandboxRoom) {
-  return { TotalViewers: room.entries, TotalGiftsSent: 0, TotalGiftCoins: 0, TotalUniqueGiftSenders: 0, TotalLikesReceived: 0 }
+  const { count = 0, coins = 0, senders = [] } = room.gifts ?? {}
+  return {
+    TotalViewers: room.entries,
+    TotalGiftsSent: count,
+    TotalGiftCoins: coins,
+    TotalUniqueGiftSenders: senders.length,
+    TotalLikesReceived: 0,
+  }
 }
 
 /**
