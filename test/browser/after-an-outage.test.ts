@@ -29,6 +29,10 @@ withRequiredPrograms(['chromium'], 'the console after an outage', () => {
       await expect
         .poll(() => guide.getByRole('link').allTextContents())
         .toEqual(expect.arrayContaining(['View gaps', 'handed-over', 'opened']))
+      // The count has only the transfer, although the card above it also lists the new room.
+      expect(await page.getByRole('alert').filter({ hasText: 'missing in the last hour' }).textContent()).toMatch(
+        /^At least 1 callback missing.*leaves out rooms that a check found for the first time/,
+      )
 
       await page.getByRole('link', { name: 'Health', exact: true }).click()
       await page.getByRole('link', { name: /^callbacks may have been missed from/ }).click()
@@ -36,6 +40,7 @@ withRequiredPrograms(['chromium'], 'the console after an outage', () => {
       await page.waitForURL('**/coverage')
       await guide.getByRole('link', { name: 'opened' }).waitFor()
       expect(await guide.textContent()).toMatch(/2 broadcasts.*room-ledger import.*leave it open/s)
+      expect(await guide.textContent()).toMatch(new RegExp(`scope in admin.key.*--service '${world.url}/?' --key-file admin.key`, 's'))
       await expectAccessible(page)
       await getButton(page, 'Resolve').click()
       await page.getByRole('dialog').getByRole('link', { name: 'opened' }).waitFor()

@@ -157,6 +157,7 @@ withRequiredPrograms(['chromium'], 'the statements of the console', () => {
         await mentions.waitFor()
         expect(await page.getByRole('dialog').textContent()).toMatch(/lose their text: the reasons .* legal holds/)
         expect(await mentions.getByRole('listitem').allTextContents()).toEqual(['We miss leaving-hostfan-room · roomName · 3 times'])
+        await page.getByLabel('Replace these mentions too').check()
         await page.getByLabel('Reason').fill('T-3')
         await page.getByLabel('to confirm').fill('leaving-host')
         await getSubmitButton(page).click()

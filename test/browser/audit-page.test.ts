@@ -141,9 +141,10 @@ withRequiredPrograms(['chromium'], 'the Audit page', () => {
       await actAtVendor('transferOwner', 'handed', { account: 'anna', newOwner: 'ben' })
       const change = { RoomId: 'handed', Operator_Account: 'mallory', OriginalOwner_Account: 'ben', CurrentOwner_Account: 'eve' }
       await setup.world.callback({ CallbackCommand: 'Live.CallbackAfterChangeOwner', EventTime: Date.now() + 1, ...change }).expect(200)
-      await eventually(async () => (await setup.world.api('get', '/v1/audit/anomalies?roomId=handed')).body.items?.length === 2)
+      await eventually(async () => (await setup.world.api('get', '/v1/audit/anomalies?roomId=handed')).body.items?.length === 3)
       const page = await openConsoleAs('auditor', setup, '/audit/anomalies?roomId=handed')
       await page.getByText('mallory made eve the owner. This was their first action in this room.').waitFor()
+      await page.getByText('mallory made eve the owner, without being the owner and without a command.').waitFor()
       const handover = page.getByText('anna handed their own room over to ben.')
       expect(await handover.count()).toBe(0)
       await page.getByLabel('Show routine handovers').click()

@@ -123,6 +123,21 @@ withRequiredPrograms(['chromium', 'python3'], 'the tasks of an audit', () => {
       await expectAccessible(page)
     })
 
+    it.each(['checkpoint.txt', 'key-rotations.json'])('learns that the %s of an evidence file was altered', async (name) => {
+      const page = await openTab('Evidence')
+      const directory = join(setup.world.directory, `altered-${name}`)
+      execFileSync('python3', ['-m', 'zipfile', '-e', await download(page.getByRole('button', { name: 'Download evidence' })), directory])
+      const text = readFileSync(join(directory, name), 'utf8')
+      // This is a character of the root hash, or of the key.
+      const index = text.search(/(?<=[+\n][\w+/]{20})[\w+/]{12}/)
+      writeFileSync(join(directory, name), text.slice(0, index) + (text[index] === 'A' ? 'B' : 'A') + text.slice(index + 1))
+
+      await page.goto(pathToFileURL(join(directory, 'verify.html')).href)
+      await page.getByLabel('Export to verify').setInputFiles(readdirSync(directory).map((file) => join(directory, file)))
+
+      expect(await page.getByRole('article').textContent()).toMatch(new RegExp(`^Not verified.*${name} was altered`, 'is'))
+    })
+
     it("verifies a room's evidence against the checkpoint from the Integrity page", async () => {
       const page = await openTab('Integrity')
       await page.getByText('Separate files').click()

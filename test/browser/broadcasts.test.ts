@@ -113,7 +113,7 @@ withRequiredPrograms(['chromium'], 'broadcasts and room lists in the console', (
       await page.getByLabel('From', { exact: true }).fill(getDateDaysAgo(5))
       await page.getByLabel('To', { exact: true }).fill(getDateDaysAgo(2))
       const ownedRows = await eventually(
-        () => readRows(page.getByRole('table', { name: 'Rooms owned in this period' })),
+        () => readRows(page.getByRole('table', { name: 'Broadcasts in this period' })),
         (rows) => rows.length === 3,
       )
       await page.getByRole('region', { name: 'Summary' }).getByText('Rooms2').waitFor()

@@ -1,11 +1,10 @@
 import { globSync, readFileSync } from 'node:fs'
-import type { Page, Route } from 'playwright-core'
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { withRequiredPrograms } from '../support/runner/required-programs.js'
 import { startReceiver } from '../support/servers/receiver.js'
-import { createRoomSteps } from '../support/steps/room-steps.js'
 import { openConsole, setUpBrowserAndService } from './console.js'
-import { dialogRows, getButton, type DialogRow } from './dialog-table.js'
+import { findControls, holdChanges, reject } from './dialog-steps.js'
+import { dialogRows, getButton, prepareDialogs } from './dialog-table.js'
 
 it('has a row for every dialog that changes something', () => {
   const readOnly = ['DialogForm', 'ErasuresPage', 'RetryButton', 'SignInAgainDialog']
@@ -21,53 +20,17 @@ withRequiredPrograms(['chromium'], 'sending a change', () => {
   describe('every dialog that changes something', () => {
     const setup = setUpBrowserAndService({ DELIVERY_ALLOW: '127.0.0.1', RECONCILE_RATE: '0' })
     beforeAll(async () => {
-      const { api } = setup.world
-      const steps = createRoomSteps(setup.world)
       const receiver = await startReceiver(() => 204)
-      await steps.create('hall').set('Prefer', 'wait=10').expect(200)
-      await steps.create('annex').set('Prefer', 'wait=10').expect(200)
-      await steps.setFaults({ drop: 1, failWith: { code: 100006, probability: 1 } })
-      await steps.create('refused').expect(409)
-      await steps.setFaults({ drop: 1 })
-      await steps.actAtVendor('transferOwner', 'annex', { newOwner: 'ben' })
-      await steps.reconcile('annex').expect(200)
-      await api('post', '/v1/legal-holds').send({ roomId: 'hall', reason: 'Case 1' }).expect(201)
-      await api('post', '/v1/coverage').send({ from: '2026-01-01T00:00:00Z', to: '2026-01-01T01:00:00Z', reason: 'Incident' })
-      await api('put', '/v1/consumers/reader').send({ from: 'now' }).expect(201)
-      await api('put', '/v1/webhooks/hook')
-        .send({ url: receiver.url, from: 'now', headers: { 'X-Key': '1' } })
-        .expect(201)
+      await prepareDialogs(setup.world, receiver.url)
       return () => receiver.close()
     })
-
-    /** Holds every change until the test responds to it, so the ledger stays as it is. */
-    const holdChanges = async (page: Page, { patches = {} }: DialogRow) => {
-      const held: Route[] = []
-      await page.route(/\/(v1|health)\//, async (route) => {
-        const { pathname, searchParams } = new URL(route.request().url())
-        if (route.request().method() !== 'GET' && !searchParams.has('dryRun')) {
-          return void held.push(route)
-        }
-        const response = patches[pathname] && (await route.fetch())
-        return response?.ok() ? route.fulfill({ json: patches[pathname](await response.json()) }) : route.continue()
-      })
-      onTestFinished(() => page.unrouteAll({ behavior: 'ignoreErrors' }))
-      return held
-    }
-    const reject = (route: Route, status: number, title: string) =>
-      route.fulfill({ status, json: { type: '/problems/test', title, status, detail: '', instance: '', requestId: '' } })
 
     it.for(dialogRows)('sends now or never, and once: $name', async (row) => {
       const page = await openConsole(setup.browser, setup.world, '/keys')
       const held = await holdChanges(page, row)
       await page.goto(setup.world.url + row.path)
       await row.open(page)
-      const container = row.components.includes('ReviewForm') ? page.locator('form.reviewing') : page.getByRole('dialog').first()
-      const button = row.button ? getButton(container, row.button) : container.locator('[type=submit]:visible')
-      const send = async (clickCount = 1) => {
-        await (row.firstButton && getButton(container, row.firstButton).click())
-        await button.click({ clickCount })
-      }
+      const { container, button, send } = findControls(page, row)
       const expectError = async (title: string) => {
         const alert = container.getByRole('alert').filter({ hasText: title })
         await expect.poll(async () => (await alert.boundingBox()).y).toBeLessThan(page.viewportSize().height)

@@ -25,6 +25,8 @@ withRequiredPrograms(['chromium'], 'forwarding in the top bar', () => {
     await expect.poll(readIndicator).toBe('Forwarding is delayed')
     status = 200
     skipMinutes(1)
-    await expect.poll(readIndicator).toBe('Healthy')
+    // Skipping time has put the clock ahead of the vendor's, which is the only problem that remains.
+    await expect.poll(readIndicator).toBe('Action required')
+    await expect.poll(() => page.locator('.verdict p').allTextContents()).toEqual([expect.stringContaining('the clock is')])
   })
 })

@@ -110,7 +110,7 @@ withRequiredPrograms(['chromium'], 'time on air in the console', () => {
     it('hides time on air for accounts and rooms that have no on-air data', async () => {
       await open('/accounts/carl')
       await page.getByText('Open time45 min').waitFor()
-      await page.getByRole('table', { name: 'Rooms owned in this period' }).waitFor()
+      await page.getByRole('table', { name: 'Broadcasts in this period' }).waitFor()
       expect(await page.getByText('Time on air').count()).toBe(0)
       await page.getByRole('tab', { name: 'By room' }).click()
       await page.getByRole('table', { name: 'Last 30 days' }).waitFor()

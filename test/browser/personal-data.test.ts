@@ -79,7 +79,10 @@ withRequiredPrograms(['chromium'], 'personal data in the console', () => {
       await dialog.getByText('steps for the operator').click()
       await dialog.getByRole('listitem').filter({ hasText: 'Backups made before' }).waitFor()
       expect(await dialog.getByLabel('Replace these mentions too').isChecked()).toBe(false)
+      await dialog.getByText("Another person's room mentions the account").waitFor()
       await expectAccessible(page)
+      await dialog.getByLabel('Keep these mentions').check()
+      await dialog.getByText("Another person's room mentions the account").waitFor({ state: 'detached' })
 
       const reason = page.getByLabel(/^Reason/)
       await reason.fill('A request')
@@ -90,7 +93,7 @@ withRequiredPrograms(['chromium'], 'personal data in the console', () => {
       await reason.fill('The final reason')
       await getSubmitButton(page).click()
       await dialog.getByText('Account erased. A pseudonym now appears in its place.').waitFor()
-      expect(erasures.map((body) => JSON.parse(body))).toEqual([{ account: 'frank', reason: 'The final reason' }])
+      expect(erasures.map((body) => JSON.parse(body))).toEqual([{ account: 'frank', mentions: 'keep', reason: 'The final reason' }])
       expect([(await getRoom('gone')).owner, (await getRoom('talk')).info.roomName]).toEqual(['erased:1', 'A frank talk'])
     })
 

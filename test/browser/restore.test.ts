@@ -41,7 +41,8 @@ withRequiredPrograms(['chromium'], 'the console after a restore', () => {
       await alert.getByRole('button', { name: 'Acknowledge restore' }).click()
       await page.getByLabel('Reason').fill('The disk failed')
       await getSubmitButton(page).click()
-      await page.getByRole('banner').getByText('Healthy', { exact: true }).waitFor()
+      // The restore has left a gap that nobody has resolved.
+      await page.getByRole('banner').getByText('Action required', { exact: true }).waitFor()
 
       await audit.signCheckpoint()
       await page.goto(`${world.url}/audit/integrity`)

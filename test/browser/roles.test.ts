@@ -37,8 +37,8 @@ withRequiredPrograms(['chromium'], 'console roles', () => {
     })
 
     it.each([
-      ['support', 'Healthy'],
-      ['auditor', 'Healthy'],
+      ['support', 'Webhooks are failing'],
+      ['auditor', 'Webhooks are failing'],
       ['developer', 'Webhooks are failing'],
       ['operator', 'Webhooks are failing'],
     ] as const)('tells the %s role "%s" while a webhook fails', async (role, label) => {

@@ -123,6 +123,9 @@ withRequiredPrograms(['chromium'], 'what the pages say', () => {
       await expect.poll(() => page.getByRole('dialog').textContent()).toContain('Nothing matches this account')
       await erase(page, 'Lena')
       await page.getByText('Nothing was erased').waitFor()
+      expect(await readFile(await download(getButton(page, 'Download receipt')), 'utf8')).toContain('Status: Nothing matched')
+      await page.goto(`${setup.world.url}/audit/erasures`)
+      await page.getByRole('row', { name: /Nothing matched/ }).waitFor()
 
       await page.goto(`${setup.world.url}/accounts/erased:1`)
       await getButton(page, 'Erase this account').click()
@@ -145,6 +148,8 @@ withRequiredPrograms(['chromium'], 'what the pages say', () => {
       await page.getByLabel('Export to verify').setInputFiles(second)
 
       await expect.poll(() => page.getByRole('article').textContent()).toMatch(/needs a proof.*paste the earlier checkpoint\.txt/s)
+      expect(await page.getByRole('article').textContent()).toContain('no sign of a forgery')
+      expect(await page.getByRole('article').getAttribute('class')).toContain('is-not-compared')
       const { items } = (await setup.world.api('get', '/v1/audit/access-log?limit=500')).body
       expect(items.find(({ route }) => route === '/v1/audit/evidence').query).toMatchObject({ content: 'all', script: 'false' })
     })
@@ -162,9 +167,13 @@ withRequiredPrograms(['chromium'], 'what the pages say', () => {
 
       await page.getByLabel('Continue from').fill('now')
       await getButton(page, 'Set position').click()
+      await page.getByText('The receiver will not get the waiting events').waitFor()
+      expect((await read()).waitingRooms).toHaveLength(1)
+      await getButton(page, 'Yes, skip them').click()
 
       await page.getByText('Deliveries continue from the new position.').waitFor()
       expect(await read()).toMatchObject({ waitingRooms: [], lag: 0 })
+      await page.getByText('Deliveries for blocked are blocked').waitFor({ state: 'detached' })
       await page.getByLabel('Continue from').fill('yesterday 17:29')
       await getButton(page, 'Set position').click()
       await eventually(read, ({ lag }) => lag > 0)
@@ -238,6 +247,16 @@ withRequiredPrograms(['chromium'], 'what the pages say', () => {
       await expect.poll(() => suggestions.textContent()).toContain('cafe-1')
       await page.getByRole('search').getByRole('searchbox').fill('4711')
       await expect.poll(() => suggestions.textContent()).toContain('Ticket 4711')
+    })
+
+    it('finds a title by its words, in the top bar and in the list of rooms', async () => {
+      await confirm(steps.create('singing', { roomName: 'Karaoke all night' }))
+      const page = await open('/rooms?q=karaoke+night')
+      await page.getByRole('table', { name: 'Rooms' }).getByRole('link', { name: 'Karaoke all night' }).waitFor()
+
+      await page.getByRole('search').getByRole('searchbox').fill('night karaoke')
+
+      await page.getByRole('list', { name: 'Suggestions' }).getByRole('link', { name: 'Karaoke all night' }).waitFor()
     })
 
     it('describes failing and stopped webhooks in full, and in Chinese', async () => {

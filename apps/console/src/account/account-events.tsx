@@ -1,28 +1,12 @@
 import { useQuery } from '@tanstack/react-query'
-import { fetchFromService } from '../api/client.js'
 import { buildExportUrl } from '../api/download-urls.js'
 import { EventLink, RoomLink } from '../components/inline.js'
 import { DownloadLink, QueryResult, Section } from '../components/page.js'
 import { Table, type TableColumn } from '../components/table.js'
-import type { DescribedEvent } from '../events/describe-event.js'
 import { EventSummary } from '../events/event-summary.js'
+import { fetchFirstEvents, maxShownEvents, type ExportedEvent } from '../events/exported-events.js'
 import { Time, usePageStrings, useUiStrings } from '../preferences/preferences.js'
 import { accountTexts } from '../texts/account.js'
-
-/** The fields of an exported event that this page uses. */
-interface ExportedEvent {
-  readonly id: string
-  readonly stream: string
-  readonly type: string
-  readonly data: DescribedEvent['data']
-  readonly metadata: Pick<DescribedEvent, 'actor' | 'source' | 'timeSource' | 'operationId'> & {
-    readonly occurredAt?: string
-    readonly recordedAt: string
-  }
-}
-
-/** The maximum number of events shown. The export contains all of them. */
-const maxShownEvents = 200
 
 /** Lists the events that mention the account as an owner, an admin, or the actor. */
 export const AccountEvents = ({ account }: { readonly account: string }) => {
@@ -88,24 +72,4 @@ export const AccountEvents = ({ account }: { readonly account: string }) => {
       </QueryResult>
     </Section>
   )
-}
-
-/** Reads the first `maxShownEvents` events of a streaming export, then cancels the download. */
-const fetchFirstEvents = async (url: string, signal: AbortSignal): Promise<readonly ExportedEvent[]> => {
-  const response = await fetchFromService(url, { signal })
-  if (!response.ok) {
-    throw await response.json()
-  }
-  const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader()
-  const events: ExportedEvent[] = []
-  let partialLine = ''
-  for (let chunk = await reader.read(); !chunk.done && events.length < maxShownEvents; chunk = await reader.read()) {
-    const lines = (partialLine + chunk.value).split('\n')
-    partialLine = lines.pop()!
-    const contents = lines.map((line): ExportedEvent | undefined => JSON.parse(line).content).filter((event) => event !== undefined)
-    // Every export includes the ledger's restore and erasure records, whatever its filter.
-    events.push(...contents.filter(({ stream }) => stream !== 'restores' && stream !== 'erasures'))
-  }
-  await reader.cancel()
-  return events.slice(0, maxShownEvents)
 }

@@ -81,7 +81,7 @@ export const AccountPage = () => {
           {
             value: 'broadcasts',
             label: broadcasts.count,
-            content: <BroadcastsTable title={texts.ownedInPeriod} selection={selection} pageSize={10} />,
+            content: <BroadcastsTable title={texts.broadcastsInPeriod} selection={selection} pageSize={10} />,
           },
           { value: 'rooms', label: broadcasts.byRoom, content: <TotalsSection by="room" title={periodName} selection={selection} /> },
           hasScope('audit:read') && { value: 'events', label: texts.eventsTab, content: <AccountEvents account={account} /> },
@@ -105,7 +105,7 @@ const PeriodFields = ({ period }: { readonly period: Period }) => {
 }
 
 const AccountTotals = ({ selection }: { readonly selection: BroadcastFilter }) => {
-  const { broadcasts: texts, layout, onAir } = useUiStrings()
+  const { broadcasts: texts, layout } = useUiStrings()
   const owners = useBroadcastTotals('owner', selection)
   const rooms = useBroadcastTotals('room', selection)
   return (
@@ -117,7 +117,7 @@ const AccountTotals = ({ selection }: { readonly selection: BroadcastFilter }) =
             return <EmptyState title={texts.empty} />
           }
           return (
-            <KeyFigures totals={totals} onAirNote={onAir.includesCoHosting}>
+            <KeyFigures totals={totals} isOfOneAccount>
               <DescriptionItem
                 name={layout.rooms}
                 value={<Quantity value={rooms.data && flattenPages(rooms.data).length} isLowerBound={rooms.hasNextPage} />}

@@ -13,6 +13,8 @@ import { privacyTexts } from '../texts/privacy.js'
 type Erasure = Schemas['ErasureAnswer']
 type MentionPolicy = Schemas['ErasureBody']['mentions']
 
+const mentionChoices = ['replace', 'keep'] as const
+
 const fetchDryRun = async (account: string, mentions: MentionPolicy): Promise<Erasure> => {
   // The API requires a reason even for a dry run, but does not record it.
   const { data, error } = await apiClient.POST('/v1/erasures', {
@@ -32,7 +34,8 @@ export const EraseDialog = ({ account, onClose }: { readonly account: string; re
   const { commands, cancel } = useUiStrings()
   const [mentions, setMentions] = useState<MentionPolicy>()
   const [confirmation, setConfirmation] = useState('')
-  const erasure = api.useMutation('post', '/v1/erasures')
+  // A mention or a blocker can appear after the preview.
+  const erasure = api.useMutation('post', '/v1/erasures', { onError: () => void preview.refetch() })
   const preview = useQuery({
     queryKey: ['erasure preview', account, mentions],
     queryFn: () => fetchDryRun(account, mentions),
@@ -117,7 +120,7 @@ const ErasureResult = ({ account, erasureId }: { readonly account: string; reado
 
 interface DryRunProps {
   readonly dryRun: Erasure
-  /** Whether to also replace the account ID in free text. If undefined, the service decides based on the length of the ID. */
+  /** Whether to also replace the account ID in free text. If undefined, a mention in another person's room blocks the erasure. */
   readonly policy: MentionPolicy
   readonly onPolicyChange: (policy: MentionPolicy) => void
 }
@@ -171,11 +174,16 @@ const DryRun = ({ dryRun, policy, onPolicyChange }: DryRunProps) => {
               </li>
             ))}
           </ul>
-          <Checkbox
-            label={texts.replaceMentions}
-            checked={policy ? policy === 'replace' : mentions.kept === 0}
-            onChange={({ target }) => onPolicyChange(target.checked ? 'replace' : 'keep')}
-          />
+          {mentionChoices.map((choice) => (
+            <Checkbox
+              key={choice}
+              type="radio"
+              name="mentions"
+              label={choice === 'replace' ? texts.replaceMentions : texts.keepMentions}
+              checked={choice === (policy ?? (mentions.kept === 0 ? 'replace' : undefined))}
+              onChange={() => onPolicyChange(choice)}
+            />
+          ))}
         </div>
       )}
       {similarAccounts.length > 0 && (

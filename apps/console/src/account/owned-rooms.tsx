@@ -8,6 +8,7 @@ import type { CommandFailure } from '../commands/send-commands.js'
 import { api, type Schemas } from '../api/client.js'
 import { flattenPages, paginationOptions, useLoadMore } from '../api/pagination.js'
 import { useHasScope } from '../api/session.js'
+import { useTabState } from '../api/tab-state.js'
 import { Button, QueryResult, Section } from '../components/page.js'
 import { IdField } from '../components/pickers.js'
 import { RoomLink } from '../components/inline.js'
@@ -23,8 +24,8 @@ export const OwnedRooms = ({ account }: { readonly account: string }) => {
   const canCommand = useHasScope()('rooms:command')
   const [selectedIds, setSelectedIds] = useState<readonly string[]>([])
   const [roomsToTransfer, setRoomsToTransfer] = useState<readonly RoomState[]>()
-  const [batches, setBatches] = useState<readonly (readonly Schemas['Operation'][])[]>([])
-  const [failures, setFailures] = useState<readonly CommandFailure[]>([])
+  const [batches, setBatches] = useTabState<readonly (readonly Schemas['Operation'][])[]>(`transfers from ${account}`, [])
+  const [failures, setFailures] = useTabState<readonly CommandFailure[]>(`failed transfers from ${account}`, [])
   const init = { params: { query: { owner: account, status: 'live', limit: 500 } } } as const
   const query = api.useInfiniteQuery('get', '/v1/broadcasts', init, {
     ...paginationOptions,

@@ -6,6 +6,7 @@ import type { Anomaly } from './open-anomalies.js'
 
 /** The color of each kind of anomaly, with the most serious kind first. */
 export const toneByKind: Readonly<Record<Anomaly['kind'], StatusTone>> = {
+  'outside-action': 'bad',
   'events-missing': 'bad',
   'owner-change-unreported': 'bad',
   'accepted-but-not-done': 'bad',

@@ -23,6 +23,13 @@ export const useAnomalySummary = (): ((anomaly: Anomaly) => string) => {
   const describeAction = (type: string): string => texts.actions[type] ?? getTitle(type)
   return (anomaly) => {
     switch (anomaly.kind) {
+      case 'outside-action': {
+        const { actor, type, newOwner } = anomaly
+        return texts[anomaly.kind](
+          describeActor(actor),
+          newOwner === undefined ? describeAction(type) : texts.madeOwner(markName(newOwner)),
+        )
+      }
       case 'owner-change-unreported':
       case 'owner-gap':
         return texts[anomaly.kind](markName(anomaly.expected), markName(anomaly.found))

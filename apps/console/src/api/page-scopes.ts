@@ -8,7 +8,7 @@ const scopesByPath: Readonly<Record<string, readonly Scope[]>> = {
   '/accounts': ['rooms:read'],
   '/coverage': ['rooms:read', 'audit:read'],
   '/callbacks': ['admin'],
-  '/webhooks': ['events:read'],
+  '/webhooks': ['events:read', 'admin'],
   '/feed': ['events:read'],
   '/events': ['audit:read'],
   '/audit': ['audit:read'],

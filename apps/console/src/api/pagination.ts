@@ -1,4 +1,4 @@
-import { keepPreviousData, type InfiniteData } from '@tanstack/react-query'
+import type { InfiniteData } from '@tanstack/react-query'
 import { useCallback, useEffect, useSyncExternalStore } from 'react'
 
 interface Page<Item> {
@@ -29,10 +29,24 @@ export const paginationOptions = {
 } as const
 
 /**
+ * Options that keep the previous result visible while a query loads under a new key, but only if the selection is the same. A figure
+ * thus never appears under another selection's heading.
+ * @param selection Everything that decides which items the result has. It leaves out their order, and how recent they are.
+ */
+export const keepDataOfSelection = (selection: object) => {
+  const key = JSON.stringify(selection)
+  return {
+    meta: { selection: key },
+    placeholderData: <Data>(data: Data | undefined, query?: { readonly meta: Readonly<Record<string, unknown>> | undefined }) =>
+      query?.meta?.['selection'] === key ? data : undefined,
+  }
+}
+
+/**
  * Pagination options for a query whose key changes with each new event, because the key includes an event log position. The old result
  * stays visible while the new result loads, and is then evicted from the cache.
  */
-export const livePaginationOptions = { ...paginationOptions, placeholderData: keepPreviousData, gcTime: 10_000 } as const
+export const getLivePaginationOptions = (selection: object) => ({ ...paginationOptions, ...keepDataOfSelection(selection), gcTime: 10_000 })
 
 const itemsCache = new WeakMap<object, readonly unknown[]>()
 

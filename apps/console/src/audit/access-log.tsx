@@ -12,7 +12,8 @@ import { PeriodPicker } from '../components/period-picker.js'
 import { PagedTable, type TableColumn } from '../components/table.js'
 import { toSearchText } from '../components/table-search.js'
 import { RestoreGapLine } from '../coverage/coverage-lines.js'
-import { Time, useUiStrings } from '../preferences/preferences.js'
+import { Time, usePageStrings, useUiStrings } from '../preferences/preferences.js'
+import { auditPageTexts } from '../texts/audit-pages.js'
 import { AuditLayout } from './audit-layout.js'
 import { useAuditPeriod } from './audit-list.js'
 
@@ -29,7 +30,8 @@ const filters = ['by', 'onBehalfOf', 'roomId'] as const
  * viewing it adds an entry to the access log.
  */
 export const AccessLogPage = () => {
-  const { audit: texts, fields, downloadCsv } = useUiStrings()
+  const texts = usePageStrings(auditPageTexts).audit
+  const { fields, downloadCsv } = useUiStrings()
   const [submitted, setSubmitted] = useState<Readonly<Record<string, string>>>()
   const { period, range } = useAuditPeriod()
   const query = submitted && range ? { ...submitted, from: range.from, to: range.to } : submitted
@@ -67,7 +69,8 @@ const listParameters = ({ route, path, filter }: Pick<AccessEntry, 'route' | 'pa
 }
 
 const AccessTable = ({ query }: { readonly query: Readonly<Record<string, string>> }) => {
-  const { audit: texts, history, actor } = useUiStrings()
+  const texts = usePageStrings(auditPageTexts).audit
+  const { history, actor } = useUiStrings()
   const entries = api.useInfiniteQuery('get', '/v1/audit/access-log', { params: { query } }, options) as unknown as PagedQuery<AccessEntry>
   // A statement about coverage has two entries: the request, and then the statement with its period and reason.
   const describeCall = ({ call, filter, status }: Pick<AccessEntry, 'call' | 'filter' | 'status'>) =>

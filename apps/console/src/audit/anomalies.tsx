@@ -14,12 +14,14 @@ import { Sentence, toPlainText } from '../components/sentence.js'
 import { Table, type TableColumn } from '../components/table.js'
 import { toSearchText, useTableSearch } from '../components/table-search.js'
 import { Time, usePageStrings, useUiStrings } from '../preferences/preferences.js'
+import { auditPageTexts } from '../texts/audit-pages.js'
 import { anomaliesPageTexts } from '../texts/anomalies.js'
 import { TimeOrRange } from '../components/provenance.js'
 import { kindsBySeverity, toneByKind, useAnomaliesBySeverity } from '../anomalies/anomalies-by-severity.js'
 import { AnomalyRoomLink } from '../anomalies/anomaly-room-link.js'
 import { AuditLayout } from './audit-layout.js'
 import { useAuditPeriod } from './audit-list.js'
+import { ReviewLog } from './review-log.js'
 import { getAnomalyKey, useAnomalySummary, type Anomaly } from '../anomalies/open-anomalies.js'
 
 /** The maximum number of anomalies that one review note can cover. */
@@ -39,7 +41,8 @@ const keepListed = (anomalies: readonly Anomaly[], list: readonly Anomaly[]): re
 
 const AnomalyInbox = () => {
   const { anomalies } = usePageStrings(anomaliesPageTexts)
-  const { audit: texts, any, rooms, history, fields, event, downloadCsv } = useUiStrings()
+  const texts = usePageStrings(auditPageTexts).audit
+  const { auditLinks, any, rooms, history, fields, event, downloadCsv } = useUiStrings()
   const summarize = useAnomalySummary()
   const [search, setFilters] = useFilters()
   const { kind, roomId, reviewed } = search
@@ -56,6 +59,7 @@ const AnomalyInbox = () => {
   const query = useAnomaliesBySeverity({ ...filter, limit: maxSelected })
   const loadMore = useLoadMore(query)
   const [checked, setSelected] = useState<readonly Anomaly[]>([])
+  const [reviewedCount, setReviewedCount] = useState(0)
   const titles = Object.fromEntries(kindsBySeverity.map((name) => [name, anomalies[name].title]))
   const items = query.data ? flattenPages<Anomaly>(query.data as never) : []
   const tableSearch = useTableSearch(items, (anomaly) => toSearchText([anomaly, titles[anomaly.kind], toPlainText(summarize(anomaly))]))
@@ -87,7 +91,9 @@ const AnomalyInbox = () => {
     { title: event.occurred, className: 'when inline', cell: (anomaly) => <OccurrenceTime anomaly={anomaly} /> },
     { title: texts.detected, className: 'recent inline', cell: ({ knownAt }) => <Time at={knownAt} isRelative /> },
   ]
-  const emptyMessage = <EmptyState icon={CircleCheck} title={kind || roomId || reviewed || range ? texts.noMatch : texts.noAnomalies} />
+  const emptyMessage = (
+    <EmptyState icon={CircleCheck} title={kind || roomId || reviewed || range ? texts.noMatch : auditLinks.noAnomalies} />
+  )
   return (
     <section aria-label={texts.anomalies}>
       <FilterBar>
@@ -107,6 +113,10 @@ const AnomalyInbox = () => {
         />
       </FilterBar>
       <p className="quiet small">{texts.periodSelectsByDetection}</p>
+      {reviewed && <ReviewLog roomId={roomId} />}
+      <div aria-live="polite">
+        {reviewedCount > 0 && checkedItems.length === 0 && <Notice tone="good" title={texts.reviewSaved(reviewedCount)} />}
+      </div>
       {query.data && (
         <p className="row">
           <DownloadLink kind="plain" label={downloadCsv} href={buildCsvUrl('/v1/audit/anomalies', filter)} />
@@ -128,6 +138,7 @@ const AnomalyInbox = () => {
                   selected={selected}
                   keepsNote={checkedItems.length > 0}
                   onSelect={setSelected}
+                  onSaved={setReviewedCount}
                   selectable={tableSearch.matches.slice(0, maxSelected)}
                   counts={counts}
                 />
@@ -167,6 +178,7 @@ interface ReviewFormProps {
   /** True while any row is checked, even if the search hides it. */
   readonly keepsNote: boolean
   readonly onSelect: (anomalies: readonly Anomaly[]) => void
+  readonly onSaved: (count: number) => void
   /** The anomalies that the "Select all" checkbox selects. */
   readonly selectable: readonly Anomaly[]
   /** The number of anomalies of each kind, formatted for display. */
@@ -185,19 +197,23 @@ const reviewAnomalies = async (anomalies: readonly Anomaly[], note: string): Pro
 }
 
 /** Adds a review note to the selected anomalies. Until one is selected, the counts take the place of the note field. */
-const ReviewForm = ({ selected, keepsNote, onSelect: setSelected, selectable, counts }: ReviewFormProps) => {
-  const texts = useUiStrings().audit
+const ReviewForm = ({ selected, keepsNote, onSelect: setSelected, onSaved, selectable, counts }: ReviewFormProps) => {
+  const texts = usePageStrings(auditPageTexts).audit
   const queryClient = useQueryClient()
   const { mutate, error } = useMutation({
-    mutationFn: (note: string) => reviewAnomalies(selected, note),
-    onSuccess: () => setSelected([]),
+    mutationFn: ({ anomalies, note }: { readonly anomalies: readonly Anomaly[]; readonly note: string }) =>
+      reviewAnomalies(anomalies, note),
+    onSuccess: (_, { anomalies }) => {
+      setSelected([])
+      onSaved(anomalies.length)
+    },
     onSettled: () => {
       for (const path of ['/v1/audit/anomalies', '/v1/audit/anomalies/open']) {
         void queryClient.invalidateQueries({ queryKey: ['get', path] })
       }
     },
   })
-  const save = (read: FieldReader) => mutate(read('note'))
+  const save = (read: FieldReader) => mutate({ anomalies: selected, note: read('note') })
   return (
     <DialogForm className="reviewing" error={error} onSubmit={save}>
       <Checkbox
@@ -228,7 +244,8 @@ const ReviewForm = ({ selected, keepsNote, onSelect: setSelected, selectable, co
 
 const AnomalyDescription = ({ anomaly }: { readonly anomaly: Anomaly }) => {
   const { anomalies } = usePageStrings(anomaliesPageTexts)
-  const { audit: texts, actor } = useUiStrings()
+  const texts = usePageStrings(auditPageTexts).audit
+  const { actor } = useUiStrings()
   const summarize = useAnomalySummary()
   const { kind, eventIds, reviews = [] } = anomaly
   return (

@@ -6,6 +6,7 @@ import { DownloadLink } from '../components/page.js'
 import { isAllTime } from '../components/period-picker.js'
 import { usePeriod } from '../components/period.js'
 import { usePageStrings, useTimeFormat, useTimeZoneName, useUiStrings } from '../preferences/preferences.js'
+import { auditPageTexts } from '../texts/audit-pages.js'
 import { auditListTexts } from '../texts/audit-lists.js'
 import { getFieldLabel } from '../texts/format.js'
 import { useIntegrityCheck } from './integrity-check.js'
@@ -52,11 +53,12 @@ export const ListSummary = ({ path, filter, query, formatCount, children }: List
 /** On paper, this replaces the filter fields, and says which ledger the list is from. */
 const PrintedScope = ({ filter }: { readonly filter: SearchParams }) => {
   const { printedScope: texts, ownerChanges, people } = usePageStrings(auditListTexts)
-  const { allTime, audit, fields, trail, operations } = useUiStrings()
+  const { audit } = usePageStrings(auditPageTexts)
+  const { allTime, fields, trail, operations } = useUiStrings()
   const formatTime = useTimeFormat()
   const { data } = useIntegrityCheck()
   const checkpoint = data && 'last' in data ? data.last : undefined
-  const { from = filter['endedFrom'], to = filter['endedTo'], kind, status } = filter
+  const { from = filter['endedFrom'], to = filter['endedTo'], kind, status, initiator } = filter
   const labels = {
     kind: operations.command,
     status: fields.status,
@@ -64,6 +66,7 @@ const PrintedScope = ({ filter }: { readonly filter: SearchParams }) => {
     account: ownerChanges.account,
     owner: fields.owner,
     by: trail.changedBy,
+    initiator: ownerChanges.initiator,
     person: people.person,
     requestedBy: operations.requestedBy,
     onBehalfOf: fields.onBehalfOf,
@@ -71,6 +74,7 @@ const PrintedScope = ({ filter }: { readonly filter: SearchParams }) => {
   const values: SearchParams = {
     ...filter,
     kind: kind && getFieldLabel(operations.kinds, kind),
+    initiator: initiator && getFieldLabel(ownerChanges.initiators, initiator),
     status: status && getFieldLabel(operations.statuses, status),
   }
   return (

@@ -1,5 +1,5 @@
 import { api, type Schemas } from '../api/client.js'
-import { OperationParameters } from '../commands/progress.js'
+import { OperationParameters } from '../commands/operation-parameters.js'
 import { VendorError } from '../commands/vendor-error.js'
 import { FilterBar, TextFilter, useFilters } from '../components/filters.js'
 import { Erased, RoomLink } from '../components/inline.js'

@@ -9,7 +9,8 @@ import {
 } from '#audit/proofs'
 import { apiClient, type Schemas } from '../api/client.js'
 import { Button, Notice } from '../components/page.js'
-import { useTimeFormat, useUiStrings } from '../preferences/preferences.js'
+import { usePageStrings, useTimeFormat, useUiStrings } from '../preferences/preferences.js'
+import { auditPageTexts } from '../texts/audit-pages.js'
 import { useRestores } from './restores.js'
 
 /** Returns the polling interval. Polling stops once the first checkpoint exists, because every request adds an access log entry. */
@@ -29,7 +30,7 @@ export const useIntegrityCheck = () =>
 
 /** Warns if the ledger's history has been altered since the last visit. */
 export const IntegrityAlert = () => {
-  const texts = useUiStrings().audit
+  const texts = usePageStrings(auditPageTexts).audit
   const status = useIntegrityCheck().data?.status
   if (status !== 'altered' && status !== 'unsigned') {
     return null

@@ -3,7 +3,8 @@ import { withBasePath } from '../api/client.js'
 import { downloadText } from '../components/download.js'
 import { Button, DownloadLink, EmptyState, QueryResult, Notice, Section } from '../components/page.js'
 import { useReadiness } from '../health/readiness.js'
-import { useUiStrings, useTimeFormat } from '../preferences/preferences.js'
+import { usePageStrings, useTimeFormat } from '../preferences/preferences.js'
+import { auditPageTexts } from '../texts/audit-pages.js'
 import { AuditLayout } from './audit-layout.js'
 import { EvidencePageLink } from '../components/evidence-link.js'
 import { useIntegrityCheck, type IntegrityResult } from './integrity-check.js'
@@ -14,7 +15,7 @@ import { RestoreList } from './restores.js'
  * offline.
  */
 export const IntegrityPage = () => {
-  const texts = useUiStrings().audit
+  const texts = usePageStrings(auditPageTexts).audit
   const isSigningStopped = useReadiness()?.signingProblem !== undefined
   const check = useIntegrityCheck()
   const hasCheckpoint = check.data && 'last' in check.data
@@ -30,7 +31,7 @@ export const IntegrityPage = () => {
         <QueryResult query={check}>{(result) => <IntegrityMessage result={result} isSigningStopped={isSigningStopped} />}</QueryResult>
       </Section>
       <RestoreList />
-      <Section title={texts.offline} actions={<EvidencePageLink search={{}} />}>
+      <Section title={texts.offline} actions={<EvidencePageLink selection={{}} />}>
         <details>
           <summary>{texts.separateFiles}</summary>
           <ul className="items wraps">
@@ -56,7 +57,7 @@ export const IntegrityPage = () => {
 }
 
 const FileDescription = ({ name }: { readonly name: 'key' | 'checkpoint' | 'verifier' }) => {
-  const texts = useUiStrings().audit
+  const texts = usePageStrings(auditPageTexts).audit
   return (
     <p>
       <strong>{texts[name]}</strong>
@@ -66,7 +67,7 @@ const FileDescription = ({ name }: { readonly name: 'key' | 'checkpoint' | 'veri
 }
 
 const IntegrityMessage = ({ result, isSigningStopped }: { readonly result: IntegrityResult; readonly isSigningStopped: boolean }) => {
-  const texts = useUiStrings().audit
+  const texts = usePageStrings(auditPageTexts).audit
   const formatTime = useTimeFormat()
   if (result.status === 'none') {
     return <EmptyState title={texts.noCheckpoint} />

@@ -1,5 +1,5 @@
 import { api, type Schemas } from '../api/client.js'
-import { FilterBar, TextFilter, useFilters } from '../components/filters.js'
+import { FilterBar, SelectFilter, TextFilter, useFilters } from '../components/filters.js'
 import { EventLink, RoomLink } from '../components/inline.js'
 import { Section } from '../components/page.js'
 import { PeriodPicker } from '../components/period-picker.js'
@@ -26,10 +26,11 @@ const getSearchText = ({ roomId, roomName, from, lastKnownOwner, to, actor, requ
 export const OwnerChangesPage = () => {
   const { ownerChanges: texts } = usePageStrings(auditListTexts)
   const { trail, rooms, history, fields } = useUiStrings()
-  const [{ account, by, ...roomAndPeriod }] = useFilters()
+  const [{ roomId, account, by, initiator }] = useFilters()
   const { period, range } = useAuditPeriod()
-  const filter = { ...range, roomId: roomAndPeriod['roomId'], account, by }
-  const query = api.useInfiniteQuery('get', path, { params: { query: { ...filter, count: true, limit: 200 } } }, auditListOptions)
+  const selection = { roomId, account, by, initiator }
+  const filter = { ...range, ...selection }
+  const query = api.useInfiniteQuery('get', path, { params: { query: { ...filter, count: true, limit: 200 } as object } }, auditListOptions)
   const columns: readonly TableColumn<OwnerChange>[] = [
     { title: history.time, className: 'when', cell: ({ since, sinceWithin }) => <TimeOrRange at={since} within={sinceWithin} /> },
     {
@@ -49,7 +50,14 @@ export const OwnerChangesPage = () => {
     { title: fields.newOwner, cell: ({ to }) => <Owner account={to} /> },
     {
       title: trail.changedBy,
-      cell: (change) => <ChangedBy change={change} />,
+      cell: (change) => (
+        <>
+          <ChangedBy change={change} />
+          {change.initiator !== 'unknown' && (
+            <span className={change.initiator === 'other' ? 'line unsure' : 'line quiet'}>{texts.initiators[change.initiator]}</span>
+          )}
+        </>
+      ),
     },
     { title: trail.evidence, className: 'recent', cell: (change) => <Source change={change} /> },
   ]
@@ -61,9 +69,10 @@ export const OwnerChangesPage = () => {
           <TextFilter name="roomId" label={fields.roomId} suggest="rooms" />
           <TextFilter name="account" label={texts.account} suggest="accounts" />
           <TextFilter name="by" label={trail.changedBy} suggest="accounts" />
+          <SelectFilter name="initiator" label={texts.initiator} options={texts.initiators} />
         </FilterBar>
         <ListSummary path={path} filter={filter} query={query} formatCount={texts.count}>
-          <EvidencePageLink search={roomAndPeriod} />
+          <EvidencePageLink selection={{ ...selection, content: 'owner-changes' }} />
         </ListSummary>
         <CoverageLines data={query.data} mentionsResolved />
         <PagedTable
@@ -82,13 +91,14 @@ export const OwnerChangesPage = () => {
   )
 }
 
-const Source = ({ change: { eventId, link, source, imported } }: { readonly change: OwnerChange }) => {
+const Source = ({ change: { eventId, link, source, imported, possible } }: { readonly change: OwnerChange }) => {
   const { trail, sources } = useUiStrings()
   const origin = imported ? <ImportedBadge /> : sources[source]
   return (
     <>
       <EventLink eventId={eventId}>{origin}</EventLink>
       {link === 'inferred' && <span className="line unsure">{trail.inferred}</span>}
+      {possible && <span className="line unsure">{trail.possible}</span>}
     </>
   )
 }

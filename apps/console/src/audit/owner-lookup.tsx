@@ -13,7 +13,8 @@ import { markName, Sentence } from '../components/sentence.js'
 import { CoverageLines } from '../coverage/coverage-lines.js'
 import { parseTime } from '../preferences/time-input.js'
 import { parseTypedTime } from '../preferences/typed-time.js'
-import { usePreferences, useUiStrings, useTimeFormat, useTimeZoneName } from '../preferences/preferences.js'
+import { usePageStrings, usePreferences, useTimeFormat, useTimeZoneName, useUiStrings } from '../preferences/preferences.js'
+import { auditPageTexts } from '../texts/audit-pages.js'
 import { OwnersTable } from '../room/owner-trail.js'
 import { EvidencePageLink } from '../components/evidence-link.js'
 import { OwnerStatement } from './owner-statement.js'
@@ -26,7 +27,8 @@ interface OwnerQuery {
 
 /** Looks up who owned a room at a given time. The inputs are stored in the URL so that the lookup can be shared. */
 export const OwnerLookup = () => {
-  const { audit: texts, rooms } = useUiStrings()
+  const texts = usePageStrings(auditPageTexts).audit
+  const { rooms } = useUiStrings()
   const { zone } = usePreferences()
   const [{ room: roomId = '', at: atText = '', ...otherFilters }, setFilters] = useFilters()
   const at = parseTime(atText, zone)
@@ -109,7 +111,7 @@ interface LookupProps {
 
 /** Shows the statement that the API and the printable report also use. */
 const Result = ({ lookup }: LookupProps) => {
-  const texts = useUiStrings().audit
+  const texts = usePageStrings(auditPageTexts).audit
   const { owner, candidates = [], roomId, roomName, sentence, evidence, owners, imported } = lookup
   const names = [roomId, ...(owner === null ? candidates : [owner])]
   return (
@@ -130,7 +132,8 @@ const Result = ({ lookup }: LookupProps) => {
 }
 
 const ResultActions = ({ lookup: { roomId, at, sentence } }: LookupProps) => {
-  const texts = useUiStrings().audit
+  const texts = usePageStrings(auditPageTexts).audit
+  const { auditLinks } = useUiStrings()
   const zone = useTimeZoneName()
   const canReadRooms = useHasScope()('rooms:read')
   return (
@@ -142,9 +145,9 @@ const ResultActions = ({ lookup: { roomId, at, sentence } }: LookupProps) => {
         rel="noreferrer"
       >
         <Printer />
-        {texts.printableReport}
+        {auditLinks.printableReport}
       </a>
-      <EvidencePageLink search={{ roomId }} />
+      <EvidencePageLink selection={{ roomId }} />
       <CopyButton text={sentence} label={texts.copyStatement} />
       {canReadRooms && (
         <Link className="button plain" to="/rooms/$roomId" params={{ roomId }} search={{ occurredAt: at }}>
@@ -158,7 +161,7 @@ const ResultActions = ({ lookup: { roomId, at, sentence } }: LookupProps) => {
 
 /** Tables print whole seconds, so the time that a row gives for a change lies just before that change. */
 const ChangeWithinSecond = ({ lookup: { at, owners } }: LookupProps) => {
-  const texts = useUiStrings().audit
+  const texts = usePageStrings(auditPageTexts).audit
   const formatTime = useTimeFormat({ precise: true })
   const [filters, setFilters] = useFilters()
   const toSecond = (time: string): number => Math.floor(Date.parse(time) / 1000)
@@ -174,7 +177,7 @@ const ChangeWithinSecond = ({ lookup: { at, owners } }: LookupProps) => {
 
 /** Explains what the ledger knew at the selected time, if events that were recorded later have changed the result. */
 const EarlierKnowledge = ({ lookup: { owner, knownThen } }: LookupProps) => {
-  const texts = useUiStrings().audit
+  const texts = usePageStrings(auditPageTexts).audit
   if (knownThen.owner === owner) {
     return null
   }

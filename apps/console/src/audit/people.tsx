@@ -11,6 +11,7 @@ import { PagedTable, type TableColumn } from '../components/table.js'
 import { toSearchText } from '../components/table-search.js'
 import { RestoreGapLine } from '../coverage/coverage-lines.js'
 import { Time, usePageStrings, useUiStrings } from '../preferences/preferences.js'
+import { auditPageTexts } from '../texts/audit-pages.js'
 import { ImportedBadge } from '../components/provenance.js'
 import { auditListTexts } from '../texts/audit-lists.js'
 import { AuditLayout } from './audit-layout.js'
@@ -38,7 +39,8 @@ export const PeoplePage = () => {
 
 const Activity = ({ person }: { readonly person: string }) => {
   const { people: texts } = usePageStrings(auditListTexts)
-  const { history, rooms, fields, eventTypes, operations, actor, audit, event } = useUiStrings()
+  const { audit } = usePageStrings(auditPageTexts)
+  const { history, rooms, fields, eventTypes, operations, actor, event } = useUiStrings()
   const filter = { ...useAuditPeriod().range, person }
   const query = api.useInfiniteQuery('get', path, { params: { query: { ...filter, count: true, limit: 200 } } }, auditListOptions)
   const getTitle = ({ type, webhook }: Schemas['ActivityItem']): string => {

@@ -5,7 +5,8 @@ import { useLayoutEffect, useRef, useState, type ComponentProps } from 'react'
 import { apiClient } from '../api/client.js'
 import { Checkbox, Field, Form, createFieldReader } from '../components/form.js'
 import { ErrorNotice, Section } from '../components/page.js'
-import { usePreferences, useUiStrings, type Language } from '../preferences/preferences.js'
+import { type Language, usePageStrings, usePreferences } from '../preferences/preferences.js'
+import { auditPageTexts } from '../texts/audit-pages.js'
 import { verifierTexts } from '../texts/verifying.js'
 import type { FileVerdict } from '../verifying/file-verdict.js'
 import { renderReport } from '../verifying/render-report.js'
@@ -23,7 +24,7 @@ const fetchLedgerKeys = async () => {
 /** Verifies an export in the browser, without uploading the file. */
 export const ExportVerifier = () => {
   const { language } = usePreferences()
-  const [auditTexts, texts] = [useUiStrings().audit, verifierTexts[language]]
+  const [auditTexts, texts] = [usePageStrings(auditPageTexts).audit, verifierTexts[language]]
   const [progress, setProgress] = useState(0)
   const abortController = useRef(new AbortController())
   const { mutate, data, error, isPending, reset } = useMutation({

@@ -1,4 +1,3 @@
-import { keepPreviousData } from '@tanstack/react-query'
 import { getKnownOwnerPeriods, findLongestServingOwner } from '#room'
 import { api, type Schemas } from '../api/client.js'
 import { getExactTotal } from '../api/completeness.js'
@@ -10,16 +9,16 @@ import { PagedTable, type TableColumn } from '../components/table.js'
 import { useTimeZoneName, useUiStrings } from '../preferences/preferences.js'
 import { TimeOrRange } from '../components/provenance.js'
 import { EndedBy } from './ended-by.js'
-import { Quantity, OwnerLink, toCsvUrl, type BroadcastFilter } from './totals.js'
+import { keepBroadcastsOf, Quantity, OwnerLink, toCsvUrl, type BroadcastFilter } from './totals.js'
 
 type Broadcast = Schemas['Broadcast']
 
-/** Shows the time on air of a whole broadcast. If an owner is selected, only that account's time is shown. */
-const OnAirCell = ({ broadcast, owner }: { readonly broadcast: Broadcast; readonly owner: string | undefined }) => {
+/** Shows the time on air of a whole broadcast. If an owner is selected, it shows that account's time within the period. */
+const OnAirCell = ({ broadcast, selection }: { readonly broadcast: Broadcast; readonly selection: BroadcastFilter }) => {
   const texts = useUiStrings().onAir
-  const { onAir, onAirSeconds, secondsAtLeast, secondsInRange, status } = broadcast
-  const seconds = owner && onAir ? (onAir.find(({ account }) => account === owner)?.seconds ?? 0) : onAirSeconds
-  const exceedsPeriod = status === 'ended' && secondsInRange! < secondsAtLeast
+  const { onAirSeconds, ownerOnAirSeconds, secondsAtLeast, secondsInRange, status } = broadcast
+  const seconds = selection.owner ? ownerOnAirSeconds : onAirSeconds
+  const exceedsPeriod = !selection.owner && status === 'ended' && secondsInRange! < secondsAtLeast
   return (
     <>
       <Quantity value={seconds} isDuration />
@@ -42,7 +41,7 @@ const EndCell = ({ broadcast: { endedAt, endedWithin, ending } }: { readonly bro
   return (
     <>
       <TimeOrRange at={endedAt} within={endedWithin} isRelative />
-      {(ending.kind === 'command' || ending.kind === 'other') && (
+      {(ending.kind === 'command' || ending.kind === 'other' || ending.afterTakeover) && (
         <span className="line quiet">
           <EndedBy ending={ending} />
         </span>
@@ -53,8 +52,26 @@ const EndCell = ({ broadcast: { endedAt, endedWithin, ending } }: { readonly bro
 
 const maxListedOwners = 3
 
+interface OwnersCellProps {
+  readonly broadcast: Broadcast
+  /** The account by which the list is filtered. It also finds a broadcast in which that account has no known time. */
+  readonly selectedOwner?: string | undefined
+}
+
+export const OwnersCell = ({ broadcast, selectedOwner }: OwnersCellProps) => {
+  const texts = useUiStrings().broadcasts
+  const isUnlisted = selectedOwner !== undefined && !broadcast.owners.some(({ account }) => account === selectedOwner)
+  return (
+    <>
+      <LastOwners broadcast={broadcast} />
+      {isUnlisted && broadcast.isCoHosted && <span className="line quiet">{texts.coHost(selectedOwner)}</span>}
+      {isUnlisted && !broadcast.isCoHosted && <span className="line unsure">{texts.possibleOwner(selectedOwner)}</span>}
+    </>
+  )
+}
+
 /** Lists a broadcast's last owners. The room's page has the full list. */
-export const OwnersCell = ({ broadcast: { owners, roomId, life } }: { readonly broadcast: Broadcast }) => {
+const LastOwners = ({ broadcast: { owners, roomId, life } }: { readonly broadcast: Broadcast }) => {
   const { duration, trail } = useUiStrings()
   if (owners.length <= 1) {
     return <OwnerLink account={owners[0]?.account ?? null} />
@@ -91,15 +108,19 @@ export const BroadcastsTable = ({ title, selection, pageSize = 20 }: BroadcastsT
   const { broadcasts: texts, rooms, trail, fields, duration, onAir, coverage } = useUiStrings()
   const { owner } = selection
   const zone = useTimeZoneName()
-  const [{ sort }] = useFilters()
+  const [search] = useFilters()
+  // The column shows the time that counts for the selection, not the length of the whole broadcast.
+  const sort = search['sort']?.replace('seconds', 'countedSeconds')
+  // A host's total includes time on air in other people's rooms, so the list must have those broadcasts too.
+  const listOptions = { sort, coHosted: owner ? true : undefined }
   const params = Object.fromEntries(
-    Object.entries({ ...selection, end: undefined, sort }).flatMap(([name, value]) => (value ? [[name, value]] : [])),
+    Object.entries({ ...selection, end: undefined, ...listOptions }).flatMap(([name, value]) => (value ? [[name, value]] : [])),
   )
-  const options = { ...paginationOptions, placeholderData: keepPreviousData }
+  const options = { ...paginationOptions, ...keepBroadcastsOf(selection) }
   const query = api.useInfiniteQuery(
     'get',
     '/v1/broadcasts',
-    { params: { query: { ...params, limit: 100, count: true } as object } },
+    { params: { query: { ...params, include: 'requester', limit: 100, count: true } as object } },
     options,
   )
   const statisticColumn = (title: string, name: keyof NonNullable<Broadcast['statistics']>, sort?: string): TableColumn<Broadcast> => ({
@@ -135,7 +156,7 @@ export const BroadcastsTable = ({ title, selection, pageSize = 20 }: BroadcastsT
   const onAirColumn: TableColumn<Broadcast> = {
     title: onAir.time,
     className: 'number time',
-    cell: (broadcast) => <OnAirCell broadcast={broadcast} owner={owner} />,
+    cell: (broadcast) => <OnAirCell broadcast={broadcast} selection={selection} />,
   }
   const columns: readonly TableColumn<Broadcast>[] = [
     {
@@ -182,7 +203,7 @@ export const BroadcastsTable = ({ title, selection, pageSize = 20 }: BroadcastsT
     {
       title: fields.owner,
       className: 'account',
-      cell: (broadcast) => <OwnersCell broadcast={broadcast} />,
+      cell: (broadcast) => <OwnersCell broadcast={broadcast} selectedOwner={owner} />,
     },
     statisticColumn(fields.totalViewers, 'totalViewers', '-viewers'),
     { ...statisticColumn(fields.totalGiftsSent, 'totalGiftsSent'), className: 'number secondary extra' },
@@ -192,7 +213,14 @@ export const BroadcastsTable = ({ title, selection, pageSize = 20 }: BroadcastsT
   return (
     <Section
       title={title}
-      actions={<DownloadLink kind="plain" label={texts.exports.broadcasts} href={toCsvUrl('/v1/broadcasts', selection, { sort, zone })} />}
+      description={owner && hasOnAirTime && onAir.listOfOwner(owner)}
+      actions={
+        <DownloadLink
+          kind="plain"
+          label={texts.exports.broadcasts}
+          href={toCsvUrl('/v1/broadcasts', selection, { ...listOptions, zone })}
+        />
+      }
     >
       <PagedTable
         label={title}

@@ -69,6 +69,7 @@ const emptyTotals = {
   stillOpen: 0,
   withOnAirWarnings: 0,
   withGaps: 0,
+  withSeveralOwners: 0,
   withoutStatistics: 0,
   uncertain: 0,
   withIdleTime: 0,
@@ -78,7 +79,7 @@ const emptyTotals = {
 
 /** Shows the period's key figures and how long rooms were open each day. The daily values appear as both a chart and a table. */
 const PeriodSummary = ({ period, selection }: { readonly period: Period; readonly selection: BroadcastFilter }) => {
-  const { broadcasts: texts, showAsTable, duration, onAir } = useUiStrings()
+  const { broadcasts: texts, showAsTable, duration } = useUiStrings()
   const locale = toLocale(usePreferences().language)
   const { name, range, asOf } = usePeriodName(period)
   const query = useBroadcastTotals('day', selection)
@@ -95,8 +96,8 @@ const PeriodSummary = ({ period, selection }: { readonly period: Period; readonl
   return (
     <QueryResult query={{ ...query, data: query.hasNextPage ? undefined : query.data }}>
       {(data) => {
-        const totalsByDate = new Map(flattenPages(data).map((row) => [row.key, row]))
-        const totals = period.dates.map((key): Totals => totalsByDate.get(key) ?? { ...emptyTotals, key })
+        const totalsByDate = new Map(flattenPages(data).map((row) => [row.day ?? row.key, row]))
+        const totals = period.dates.map((key): Totals => ({ ...emptyTotals, ...totalsByDate.get(key), key }))
         const grandTotal = computeGrandTotal(totals)
         return (
           <Section
@@ -105,7 +106,7 @@ const PeriodSummary = ({ period, selection }: { readonly period: Period; readonl
             actions={<TotalsDownload by="day" selection={selection} />}
             isCard
           >
-            <KeyFigures totals={grandTotal} onAirNote={selection.owner && onAir.includesEveryone} />
+            <KeyFigures totals={grandTotal} isOfOneAccount={selection.owner !== undefined} />
             <CoverageLines data={data} />
             {totals.length > 1 && (
               <>

@@ -1,17 +1,17 @@
 import type { Schemas } from '../api/client.js'
-import { ActorLabel } from '../components/provenance.js'
+import { ActorLabel, ImportedBadge } from '../components/provenance.js'
 import { useUiStrings } from '../preferences/preferences.js'
 
-/** Shows who took a broadcast down, with the reason of a command. For the other endings, it names their kind. */
+/** Names the kind of an ending. For a takedown, it also shows who ended the broadcast, with the reason of a command. */
 export const EndedBy = ({ ending }: { readonly ending: Schemas['Ending'] }) => {
-  const { kinds } = useUiStrings().takedowns
-  if (ending.kind === 'command') {
-    return <ActorLabel {...ending} source="callback" />
-  }
+  const { kinds, afterTakeover } = useUiStrings().takedowns
+  const { kind, actor } = ending
+  const showsActor = actor && (kind === 'command' || kind === 'other' || ending.afterTakeover)
   return (
     <>
-      <span className={ending.kind === 'unknown' ? 'line unsure' : 'line'}>{kinds[ending.kind]}</span>
-      {ending.kind === 'other' && <ActorLabel actor={ending.actor} source="callback" />}
+      <span className={kind === 'unknown' ? 'line unsure' : 'line'}>{ending.afterTakeover ? afterTakeover : kinds[kind]}</span>
+      {showsActor && <ActorLabel {...ending} actor={actor} source="callback" />}
+      {ending.imported && <ImportedBadge />}
     </>
   )
 }

@@ -1,9 +1,8 @@
-import { keepPreviousData } from '@tanstack/react-query'
-import { Radio } from 'lucide-react'
+import { Radio, Users } from 'lucide-react'
 import type { ReactNode } from 'react'
 import { api, type Schemas } from '../api/client.js'
 import { buildCsvUrl } from '../api/download-urls.js'
-import { flattenPages, paginationOptions, useLoadMore } from '../api/pagination.js'
+import { flattenPages, keepDataOfSelection, paginationOptions, useLoadMore } from '../api/pagination.js'
 import { Duration } from '../components/duration.js'
 import { useFilters } from '../components/filters.js'
 import { Table, type TableColumn } from '../components/table.js'
@@ -27,6 +26,9 @@ export const toCsvUrl = (path: string, { end, ...selection }: BroadcastFilter, o
   return buildCsvUrl(path, { ...options, ...selection, to: end, wholeSeconds: true })
 }
 
+/** The API's days count everyone's time on air, so the days of one host are read as that host's own. */
+const toGrouping = (by: TotalsDownloadProps['by'], { owner }: BroadcastFilter) => (by === 'day' && owner ? 'owner-day' : by)
+
 interface TotalsDownloadProps {
   readonly by: 'owner' | 'room' | 'day' | 'owner-day'
   readonly selection: BroadcastFilter
@@ -37,21 +39,27 @@ interface TotalsDownloadProps {
  */
 export const TotalsDownload = ({ by, selection }: TotalsDownloadProps) => {
   const texts = useUiStrings().broadcasts
-  const href = toCsvUrl('/v1/broadcasts/summary', selection, { by, zone: useTimeZoneName() })
+  const href = toCsvUrl('/v1/broadcasts/summary', selection, { by: toGrouping(by, selection), zone: useTimeZoneName() })
   if (by === 'owner-day') {
     return <DownloadLink label={texts.payStatement} title={texts.payStatementHint} href={href} />
   }
   return <DownloadLink kind="plain" label={texts.exports[by]} href={href} />
 }
 
+/** `to` follows the clock, so only `end` tells periods apart. */
+export const keepBroadcastsOf = (selection: BroadcastFilter, options?: object) =>
+  keepDataOfSelection({ ...selection, to: undefined, ...options })
+
 /** Fetches the totals of the selected broadcasts, grouped by owner, by room, or by day in the displayed time zone. */
-export const useBroadcastTotals = (by: 'owner' | 'room' | 'day', { end: _end, ...selection }: BroadcastFilter, sort?: string) => {
-  const query = { by, ...selection, sort: sort as 'key' | undefined, zone: useTimeZoneName() }
+export const useBroadcastTotals = (by: 'owner' | 'room' | 'day', selection: BroadcastFilter, sort?: string) => {
+  const { end: _end, ...filter } = selection
+  const zone = useTimeZoneName()
+  const query = { by: toGrouping(by, selection), ...filter, sort: sort as 'key' | undefined, zone }
   return api.useInfiniteQuery(
     'get',
     '/v1/broadcasts/summary',
     { params: { query } },
-    { ...paginationOptions, placeholderData: keepPreviousData },
+    { ...paginationOptions, ...keepBroadcastsOf(selection, { by, zone }) },
   )
 }
 
@@ -67,7 +75,9 @@ export const TotalsSection = ({ by, title, selection }: TotalsSectionProps) => {
   const [{ totalsSort }] = useFilters()
   const query = useBroadcastTotals(by, selection, totalsSort)
   const loadMore = useLoadMore(query)
-  const onAirNote = by === 'owner' ? onAir.includesCoHosting : selection.owner && onAir.includesEveryone
+  // The API's rooms count everyone's time on air, which is not a figure of the selected host.
+  const hidesOnAirTime = by === 'room' && selection.owner !== undefined
+  const onAirNote = by === 'owner' ? onAir.includesCoHosting : hidesOnAirTime && onAir.fileIncludesEveryone
   return (
     <QueryResult query={query}>
       {(data) => (
@@ -83,6 +93,7 @@ export const TotalsSection = ({ by, title, selection }: TotalsSectionProps) => {
             renderKey={(key) => (by === 'room' ? <RoomLink roomId={key!} /> : <OwnerLink account={key} />)}
             isComplete={!query.hasNextPage}
             isByOwner={by === 'owner'}
+            hidesOnAirTime={hidesOnAirTime}
             isDisjoint={by === 'room'}
             onEnd={loadMore}
             isSortable
@@ -110,6 +121,7 @@ interface TotalsTableProps {
   readonly isDisjoint?: boolean
   /** True if each row is an account. Time on air is then not totaled, because several accounts can be on air at once. */
   readonly isByOwner?: boolean
+  readonly hidesOnAirTime?: boolean
 }
 
 const statisticFields = ['viewers', 'giftsSent', 'giftCoins', 'likes'] as const
@@ -125,13 +137,15 @@ const summedFields = [
   'stillOpen',
   'withOnAirWarnings',
   'withGaps',
+  'withSeveralOwners',
 ] as const
 
 type Row = Totals & { readonly isTotal?: boolean }
 
 export const computeGrandTotal = (totals: readonly Totals[]): Row => {
   const total = Object.fromEntries(summedFields.map((name) => [name, totals.reduce((sum, row) => sum + (row[name] ?? 0), 0)]))
-  return { ...totals[0]!, ...total, isTotal: true }
+  const distinctSeconds = totals.reduce((sum, row) => sum + (row.distinctSeconds ?? row.seconds), 0)
+  return { ...totals[0]!, ...total, distinctSeconds, isTotal: true }
 }
 
 /**
@@ -151,6 +165,11 @@ const OnAirTime = ({ totals }: { readonly totals: Totals }) => (
   <Quantity value={totals.onAirSeconds} isLowerBound={totals.withoutOnAir > 0 || totals.uncertain > 0} isDuration />
 )
 
+const SeveralOwnersMark = ({ totals }: { readonly totals: Totals }) => {
+  const texts = useUiStrings().broadcasts
+  return totals.withSeveralOwners > 0 && <Caveat icon={Users} text={texts.severalOwners} />
+}
+
 const keyOf = ({ key, isTotal }: Row): string => (isTotal ? 'total' : `of ${key}`)
 
 /** A table of totals with a grand total row. */
@@ -162,8 +181,16 @@ export const TotalsTable = (props: TotalsTableProps) => {
     title,
     className: 'number',
     sort: `-${name}`,
-    cell: (row) =>
-      hasStatistics(row) ? <Quantity value={row[name]} isLowerBound={row.withoutStatistics > 0} /> : <span className="quiet none">–</span>,
+    cell: (row) => (
+      <>
+        {name === 'giftCoins' && row.distinctSeconds !== undefined && !row.isTotal && <SeveralOwnersMark totals={row} />}
+        {hasStatistics(row) ? (
+          <Quantity value={row[name]} isLowerBound={row.withoutStatistics > 0} />
+        ) : (
+          <span className="quiet none">–</span>
+        )}
+      </>
+    ),
   })
   const onAirColumn: TableColumn<Row> = {
     title: onAir.time,
@@ -194,7 +221,7 @@ export const TotalsTable = (props: TotalsTableProps) => {
         </>
       ),
     },
-    ...(totals.some(hasOnAirTime) ? [onAirColumn] : []),
+    ...(!props.hidesOnAirTime && totals.some(hasOnAirTime) ? [onAirColumn] : []),
     {
       title: texts.count,
       sort: '-broadcasts',
@@ -226,14 +253,14 @@ export const TotalsTable = (props: TotalsTableProps) => {
 
 interface KeyFiguresProps {
   readonly totals: Totals
-  /** A note shown below the "Time on air" figure. */
-  readonly onAirNote?: string | undefined
+  /** True if the totals are one account's share. */
+  readonly isOfOneAccount: boolean
   /** Additional `DescriptionItem` elements to show with the figures. */
   readonly children?: ReactNode
 }
 
 /** The key figures of a period. */
-export const KeyFigures = ({ totals, onAirNote, children }: KeyFiguresProps) => {
+export const KeyFigures = ({ totals, isOfOneAccount, children }: KeyFiguresProps) => {
   const { broadcasts: texts, fields, onAir, coverage, duration } = useUiStrings()
   const isPartial = totals.withoutStatistics > 0
   const openTimeMarks = (
@@ -254,11 +281,15 @@ export const KeyFigures = ({ totals, onAirNote, children }: KeyFiguresProps) => 
         name={onAir.time}
         marks={Boolean(totals.withOnAirWarnings) && <Caveat text={onAir.doubtful} />}
         value={hasOnAirTime(totals) && <OnAirTime totals={totals} />}
-        note={onAirNote}
+        note={isOfOneAccount ? onAir.includesCoHosting : undefined}
       />
       {children}
       <DescriptionItem name={fields.totalViewers} value={<Quantity value={totals.viewers} isLowerBound={isPartial} />} />
-      <DescriptionItem name={fields.totalGiftCoins} value={<Quantity value={totals.giftCoins} isLowerBound={isPartial} />} />
+      <DescriptionItem
+        name={fields.totalGiftCoins}
+        marks={isOfOneAccount && <SeveralOwnersMark totals={totals} />}
+        value={<Quantity value={totals.giftCoins} isLowerBound={isPartial} />}
+      />
     </dl>
   )
 }
@@ -273,6 +304,10 @@ export const StatisticsFootnotes = () => {
       <span className="line">
         <Caveat icon={Radio} text={texts.live} />
         {texts.stillOpen}
+      </span>
+      <span className="line">
+        <Caveat icon={Users} text={texts.changedHands} />
+        {texts.severalOwners}
       </span>
       <span className="line">
         <Caveat text={texts.doubtful} />

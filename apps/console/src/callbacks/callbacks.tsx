@@ -7,7 +7,8 @@ import { Button, CopyableText, EmptyState, ErrorNotice, JsonBlock, QueryResult, 
 import { Badge, RoomLink, type StatusTone } from '../components/inline.js'
 import { PagedTable, Table, type TableColumn } from '../components/table.js'
 import { GapSteps } from '../coverage/gap-steps.js'
-import { Time, useTimeFormat, useUiStrings } from '../preferences/preferences.js'
+import { Time, usePreferences, useTimeFormat, useUiStrings } from '../preferences/preferences.js'
+import { toChineseReason, type ReasonCode } from '../texts/reasons.js'
 import { InboxNotice } from './inbox-notice.js'
 import { CallbackActivity, callbackResultLabel } from './last-hour.js'
 
@@ -68,6 +69,7 @@ const MissingCallbacksNotice = ({ report: { outage, unreportedChanges } }: { rea
       {lastHour > 0 && health.unreported(lastHour)}{' '}
       {outage ? `${callbacks.outages[outage.problem]} ${callbacks.outageSince}` : callbacks.isolatedLossDetail}{' '}
       <Time at={outage?.since ?? lastFoundAt} />
+      {lastHour > 0 && <span className="line quiet">{callbacks.newRoomsNotCounted}</span>}
       <span className="line row">
         {[...new Set(data?.items.map(({ roomId }) => roomId))].map((roomId) => (
           <RoomLink key={roomId} roomId={roomId} />
@@ -146,12 +148,29 @@ const VendorSetup = ({ report: { address, neverReceived, since } }: { readonly r
   )
 }
 
+/** A translated reason offers its original, which the manual and the log use. */
+const ServiceReason = ({ code, reason }: { readonly code: ReasonCode; readonly reason: string }) => {
+  const texts = useUiStrings().problems
+  if (usePreferences().language === 'en') {
+    return reason
+  }
+  return (
+    <>
+      {toChineseReason(code, reason)}
+      <details>
+        <summary>{texts.originalMessage}</summary>
+        <span lang="en">{reason}</span>
+      </details>
+    </>
+  )
+}
+
 const RejectedCallbacks = ({ refusals, since }: Pick<Report, 'refusals' | 'since'>) => {
   const formatTime = useTimeFormat()
   const { callbacks: texts, fields, history } = useUiStrings()
   const columns: readonly TableColumn<Report['refusals'][number]>[] = [
     { title: history.time, className: 'recent', cell: ({ at }) => <Time at={at} isRelative /> },
-    { title: fields.reason, className: 'text', cell: ({ reason }) => reason },
+    { title: fields.reason, className: 'text', cell: ({ reason, reasonCode }) => <ServiceReason code={reasonCode} reason={reason} /> },
     { title: texts.callback, className: 'command', cell: ({ command }) => <code>{command}</code> },
     { title: texts.sender, className: 'narrow', cell: ({ sender }) => sender },
   ]
@@ -183,9 +202,9 @@ const Quarantine = ({ receivedCount }: { readonly receivedCount: number | undefi
     {
       title: texts.quarantineReason,
       className: 'text',
-      cell: ({ why, callback }) => (
+      cell: ({ why, whyCode, callback }) => (
         <>
-          {why}
+          <ServiceReason code={whyCode} reason={why} />
           <details>
             <summary>{texts.body}</summary>
             <JsonBlock value={callback.body} />

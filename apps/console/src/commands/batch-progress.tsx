@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
-import { useState } from 'react'
 import { apiClient, type Schemas } from '../api/client.js'
+import { useTabState } from '../api/tab-state.js'
 import { isOpen, openStatuses, pollIntervalMs, ProgressLine, useOperation } from './progress.js'
 
 type Operation = Schemas['Operation']
@@ -41,7 +41,7 @@ interface BatchLineProps {
 
 /** Shows the command's last retry, if it has one. */
 const BatchLine = ({ sentOperation, openOperation }: BatchLineProps) => {
-  const [latest, setLatest] = useState(sentOperation)
+  const [latest, setLatest] = useTabState(`last retry of ${sentOperation.operationId}`, sentOperation)
   const { data: operation } = useOperation(latest.operationId, isOpen(latest.status) && !openOperation)
-  return <ProgressLine operation={openOperation ?? operation ?? latest} withRoom onRetried={setLatest} />
+  return <ProgressLine operation={openOperation ?? operation ?? latest} withRoom onRetried={(retry) => setLatest(() => retry)} />
 }

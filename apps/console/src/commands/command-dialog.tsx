@@ -1,4 +1,4 @@
-import { useState, type ReactNode } from 'react'
+import { useRef, useState, type ReactNode } from 'react'
 import type { Schemas } from '../api/client.js'
 import { useSession } from '../api/session.js'
 import { Dialog, Field, DialogForm, createFieldReader, SubmitButton, type FieldReader } from '../components/form.js'
@@ -14,6 +14,7 @@ import { useSendCommands, type SubmissionResult } from './send-commands.js'
 export interface Retry extends Pick<Schemas['Operation'], 'parameters' | 'reason'> {
   /** The room as it was known when the operation was requested. */
   readonly seenRoom: RoomState
+  readonly onBehalfOf: string | undefined
   readonly onSent?: ((operation: Schemas['Operation']) => void) | undefined
 }
 
@@ -42,16 +43,16 @@ export const CommandDialog = ({ title, rooms = [], command, isDangerous, retry, 
   const [seenRooms, setSeenRooms] = useState(retry ? [retry.seenRoom] : rooms)
   const [isUnchanged, setUnchanged] = useState(false)
   const [curl, setCurl] = useState('')
+  const isOverruling = useRef(false)
   const isBatch = rooms.length > 1
   const {
     mutate,
     data: result,
     error,
   } = useSendCommands(isBatch, (sent) => {
-    // The notices describe these rooms, so submitting again accepts what they say. The other rooms' commands have been sent.
-    const unsentRooms = [...sent.conflicts, ...sent.failures].map(({ seenRoom }) => seenRoom)
-    setSeenRooms(unsentRooms)
-    if (unsentRooms.length === 0) {
+    const unsentIds = new Set([...sent.conflicts, ...sent.failures].map(({ seenRoom }) => seenRoom.roomId))
+    setSeenRooms((previous) => previous.filter(({ roomId }) => unsentIds.has(roomId)))
+    if (unsentIds.size === 0) {
       onClose()
     }
     onSent?.(sent)
@@ -71,8 +72,17 @@ export const CommandDialog = ({ title, rooms = [], command, isDangerous, retry, 
   const send = (read: FieldReader, form: HTMLFormElement) => {
     const commands = buildCommands(new FormData(form))
     if (commands.length > 0) {
-      mutate({ commands, seenRooms, onBehalfOf: read('onBehalfOf') })
+      // Only "Continue anyway" accepts what the notice says. Without it, the same conflicts hold their commands back again.
+      const acceptedRooms = new Map(isOverruling.current ? conflicts.map(({ seenRoom }) => [seenRoom.roomId, seenRoom]) : [])
+      const submittedRooms = seenRooms.map((room) => acceptedRooms.get(room.roomId) ?? room)
+      setSeenRooms(submittedRooms)
+      mutate({ commands, seenRooms: submittedRooms, onBehalfOf: read('onBehalfOf') })
     }
+  }
+  const overrule = (form: HTMLFormElement): void => {
+    isOverruling.current = true
+    form.requestSubmit()
+    isOverruling.current = false
   }
   return (
     <Dialog title={title} onClose={onClose}>
@@ -80,7 +90,11 @@ export const CommandDialog = ({ title, rooms = [], command, isDangerous, retry, 
         {rooms.length === 1 && <CurrentOwner room={conflicts[0]?.room ?? rooms[0]!} />}
         {children}
         <Field label={fields.reason} name="reason" maxCharacters={500} defaultValue={retry?.reason ?? ''} />
-        {user?.mayActFor && <Field label={fields.onBehalfOf} name="onBehalfOf" placeholder={texts.onBehalfOfPlaceholder} />}
+        {user?.mayActFor ? (
+          <Field label={fields.onBehalfOf} name="onBehalfOf" placeholder={texts.onBehalfOfPlaceholder} defaultValue={retry?.onBehalfOf} />
+        ) : (
+          retry?.onBehalfOf && <p className="unsure">{texts.cannotActFor(retry.onBehalfOf)}</p>
+        )}
         {isUnchanged && (
           <div ref={reveal}>
             <Notice title={texts.unchanged} role="alert" />
@@ -98,11 +112,12 @@ export const CommandDialog = ({ title, rooms = [], command, isDangerous, retry, 
             {texts.batchFailedDetail}
           </Notice>
         )}
-        <ErrorNotice error={error ?? failures[0]?.error} />
+        <ErrorNotice error={error} />
         <div className="row dialog-buttons">
           {!isConflict && <SubmitButton label={title} isDangerous={isDangerous} />}
-          {isConflict && (failures.length > 0 || conflicts.some(({ changes }) => !changes.includes('destroyed'))) && (
-            <Button kind="main" label={texts.overruleConflict} onClick={({ currentTarget }) => currentTarget.form!.requestSubmit()} />
+          {isConflict && failures.length > 0 && <SubmitButton autoFocus={false} label={texts.resendFailed(failures.length)} />}
+          {conflicts.some(({ changes }) => !changes.includes('destroyed')) && (
+            <Button kind="main" label={texts.overruleConflict} onClick={({ currentTarget }) => overrule(currentTarget.form!)} />
           )}
           <Button key={String(isConflict)} autoFocus={isConflict} label={cancel} onClick={onClose} />
           <Button

@@ -1,10 +1,13 @@
+import { useQuery } from '@tanstack/react-query'
 import { useNavigate } from '@tanstack/react-router'
 import { useState } from 'react'
 import { updateOnlyFields } from '#room'
-import type { Schemas } from '../api/client.js'
+import { ledger, type Schemas } from '../api/client.js'
 import { Field, MultilineField, Select } from '../components/form.js'
+import { Notice, QueryResult } from '../components/page.js'
 import { IdField } from '../components/pickers.js'
 import { useUiStrings } from '../preferences/preferences.js'
+import { getFieldLabel } from '../texts/format.js'
 import { buildChangeOwnerCommand, roomPath } from './command.js'
 import { CommandDialog, type Retry } from './command-dialog.js'
 import type { RoomState } from './conflicts.js'
@@ -30,7 +33,7 @@ export const ChangeOwnerDialog = ({
         suggest="accounts"
         label={fields.newOwner}
         name="newOwner"
-        value={newOwner}
+        defaultValue={newOwner}
         placeholder={texts.accountPlaceholder}
         required
       />
@@ -66,16 +69,37 @@ const ConfirmRoomIdField = ({ roomId }: { readonly roomId: string }) => {
   )
 }
 
+/** Reads the values that a room's unconfirmed edits have asked for. */
+const usePendingEdits = ({ pendingOperations = [] }: RoomState) => {
+  const operationIds = pendingOperations.filter(({ kind }) => kind === 'update-room').map(({ operationId }) => operationId)
+  return useQuery({
+    queryKey: ['pending edits', operationIds],
+    queryFn: async (): Promise<RoomInfo> => {
+      const operations = await Promise.all(operationIds.map((operationId) => ledger.getOperation({ operationId })))
+      const oldestFirst = operations.toSorted((a, b) => a.requestedAt.localeCompare(b.requestedAt))
+      return Object.fromEntries(oldestFirst.flatMap(({ parameters }) => Object.entries(parameters)))
+    },
+    initialData: operationIds.length === 0 ? {} : undefined,
+    staleTime: Infinity,
+  })
+}
+
 const EditRoomDialog = ({ room, retry, onClose }: DialogProps) => {
+  const { commands: texts, operations, fields } = useUiStrings()
   // Remember the initial values, so that only the fields that the user edited are sent.
-  const [{ info }] = useState(room)
+  const [initialRoom] = useState(room)
+  // The vendor probably has these values already, so returning to the recorded value is an edit too.
+  const pendingEdits = usePendingEdits(initialRoom)
+  const info = { ...initialRoom.info, ...pendingEdits.data }
+  const pendingLabels = Object.keys(pendingEdits.data ?? {}).map((field) => getFieldLabel(fields, field))
   const command = (_: unknown, form: FormData) => {
     const body = readChangedFields(form, info)
     return Object.keys(body).length > 0 ? ({ method: 'PATCH', path: roomPath(room.roomId), body } as const) : undefined
   }
   return (
-    <CommandDialog title={useUiStrings().operations.kinds['update-room']} rooms={[room]} retry={retry} onClose={onClose} command={command}>
-      <InfoFields info={{ ...info, ...retry?.parameters }} />
+    <CommandDialog title={operations.kinds['update-room']} rooms={[room]} retry={retry} onClose={onClose} command={command}>
+      {pendingLabels.length > 0 && <Notice title={texts.showsPendingValues(pendingLabels)} />}
+      <QueryResult query={pendingEdits}>{() => <InfoFields info={{ ...info, ...retry?.parameters }} />}</QueryResult>
     </CommandDialog>
   )
 }
@@ -85,7 +109,7 @@ export const roomDialogs = { 'change-owner': ChangeOwnerDialog, 'update-room': E
 
 /** Creates a room, then navigates to the room's page, which shows the command's progress. */
 export const CreateRoomDialog = ({ onClose }: Pick<DialogProps, 'onClose'>) => {
-  const { commands: texts, fields, operations, more } = useUiStrings()
+  const { commands: texts, fields, fieldErrors, operations, more } = useUiStrings()
   const navigate = useNavigate()
   return (
     <CommandDialog
@@ -102,7 +126,7 @@ export const CreateRoomDialog = ({ onClose }: Pick<DialogProps, 'onClose'>) => {
         return { method: 'POST', path: '/v1/rooms', body }
       }}
     >
-      <Field label={fields.roomId} name="roomId" required />
+      <Field label={fields.roomId} name="roomId" required pattern={String.raw`(?!\s*\.\.?\s*$).*`} title={fieldErrors.onlyDots} />
       <Field label={fields.seatTemplate} name="seatTemplate" required defaultValue="VideoDynamicGrid9Seats" />
       <IdField suggest="accounts" label={texts.initialOwner} name="owner" />
       <details>

@@ -1,17 +1,13 @@
-import { useMutation, useQueryClient } from '@tanstack/react-query'
+import { useQueryClient } from '@tanstack/react-query'
 import { useEffect, type ReactNode } from 'react'
+import { roomExistsErrorCode } from '#room'
 import { api, toProblem, type Schemas } from '../api/client.js'
 import { createRoomQueryPredicate } from '../api/live-events.js'
-import { useHasScope } from '../api/session.js'
-import { Dialog } from '../components/form.js'
-import { Button, ErrorNotice } from '../components/page.js'
-import { Badge, FieldValue, RoomLink, type StatusTone } from '../components/inline.js'
+import { Badge, RoomLink, type StatusTone } from '../components/inline.js'
 import { useUiStrings } from '../preferences/preferences.js'
 import { getFieldLabel } from '../texts/format.js'
-import { CommandDialog, type Retry } from './command-dialog.js'
-import { fetchRoomState, type RoomState } from './conflicts.js'
-import { roomDialogs } from './dialogs.js'
 import { DoubtLine } from './doubt-line.js'
+import { RetryButton, useRetryDialog, type RetryRequest } from './retry.js'
 import { useStartedOperations } from './send-commands.js'
 import { VendorError } from './vendor-error.js'
 
@@ -72,17 +68,16 @@ const OperationProgress = ({ operationId }: Pick<Operation, 'operationId'>) => {
   return operation && <ProgressLine operation={operation} />
 }
 
-interface RetryButtonProps {
-  readonly operation: Operation
-  /** Receives the new operation. */
-  readonly onRetried?: Retry['onSent']
+interface ProgressLineProps extends Pick<RetryRequest, 'operation' | 'onRetried'> {
+  readonly withRoom?: boolean
 }
 
 /** Shows the status of one operation, and refetches its room when it has ended. */
-export const ProgressLine = ({ operation, withRoom, onRetried }: RetryButtonProps & { readonly withRoom?: boolean }) => {
+export const ProgressLine = ({ operation, withRoom, onRetried }: ProgressLineProps) => {
   const { operations: texts, fields } = useUiStrings()
   const { roomId, kind, status, confirmation, cause, vendor, doubtful } = operation
   const queryClient = useQueryClient()
+  const { retryDialog, openRetry } = useRetryDialog()
   const hasEnded = !isOpen(status)
   useEffect(() => {
     if (hasEnded) {
@@ -93,88 +88,16 @@ export const ProgressLine = ({ operation, withRoom, onRetried }: RetryButtonProp
   const checkDetail = confirmation?.unverified
     ? texts.unverified(confirmation.unverified.map((field) => getFieldLabel(fields, field)))
     : texts.confirmedByCheck
-  const detail = confirmation?.source === 'reconciliation' ? checkDetail : texts.statusDetails[status]
+  const statusDetail = confirmation?.source === 'reconciliation' ? checkDetail : texts.statusDetails[status]
+  const detail = status === 'confirmed' && vendor?.errorCode === roomExistsErrorCode ? texts.roomExisted : statusDetail
   return (
     <p className="progress">
       {withRoom && <RoomLink roomId={roomId} />} {texts.kinds[kind]} <Badge tone={toneByStatus[status]}>{texts.statuses[status]}</Badge>{' '}
       <span className="quiet">{(isRejected && texts.causes[cause ?? '']) || detail}</span>{' '}
-      {isRejected && vendor?.errorCode ? <VendorError vendor={vendor} /> : null} <RetryButton operation={operation} onRetried={onRetried} />
+      {isRejected && vendor?.errorCode ? <VendorError vendor={vendor} /> : null}{' '}
+      <RetryButton operation={operation} onOpen={(request) => openRetry({ ...request, onRetried })} />
+      {retryDialog}
       <DoubtLine doubtful={doubtful} isDestroy={kind === 'destroy-room'} isRejected={isRejected} />
     </p>
-  )
-}
-
-/** A button that retries a rejected operation as a new operation, in the command's own dialog. */
-export const RetryButton = ({ operation, onRetried }: RetryButtonProps) => {
-  const { states, operations } = useUiStrings()
-  const canCommand = useHasScope()('rooms:command')
-  const { kind, roomId, status, requestedAt } = operation
-  // This is not a query, because each click needs the current room instead of a cached one.
-  const {
-    mutate,
-    data: rooms,
-    error,
-    reset,
-  } = useMutation({
-    mutationFn: async () => {
-      const [current, seen] = await Promise.all([
-        fetchRoomState(roomId),
-        fetchRoomState(roomId, { knownAt: requestedAt, retryOf: operation.operationId }),
-      ])
-      return { room: current.room, seenRoom: seen.room }
-    },
-  })
-  // An erasure has removed part of such a command.
-  const isErased = Object.values(operation.parameters).some((value) => value === null || /^erased:\d+$/.test(String(value)))
-  if (!canCommand || status !== 'rejected' || isErased) {
-    return null
-  }
-  return (
-    <>
-      <Button label={states.retry} onClick={() => mutate()} />
-      {rooms && <RetryDialog operation={operation} {...rooms} onRetried={onRetried} onClose={reset} />}
-      {error && (
-        <Dialog title={operations.kinds[kind]} onClose={reset}>
-          <ErrorNotice error={error} onRetry={mutate} />
-        </Dialog>
-      )}
-    </>
-  )
-}
-
-interface RetryDialogProps extends RetryButtonProps {
-  readonly room: RoomState
-  readonly seenRoom: RoomState
-  readonly onClose: () => void
-}
-
-const RetryDialog = ({ operation, room, seenRoom, onRetried, onClose }: RetryDialogProps) => {
-  const { kinds } = useUiStrings().operations
-  const { kind, roomId, parameters, reason } = operation
-  const retry = { parameters, reason, seenRoom, onSent: onRetried }
-  if (kind !== 'create-room') {
-    const RoomDialog = roomDialogs[kind]
-    return <RoomDialog room={room} retry={retry} onClose={onClose} />
-  }
-  const command = () => ({ method: 'POST', path: '/v1/rooms', body: { roomId, ...parameters } }) as const
-  return (
-    <CommandDialog title={kinds[kind]} retry={retry} command={command} onClose={onClose}>
-      <RoomLink roomId={roomId} />
-      <OperationParameters operation={operation} />
-    </CommandDialog>
-  )
-}
-
-/** Lists the parameters of an operation. */
-export const OperationParameters = ({ operation: { parameters } }: { readonly operation: Pick<Operation, 'parameters'> }) => {
-  const { fields } = useUiStrings()
-  return (
-    <span className="changes">
-      {Object.entries(parameters).map(([name, value]) => (
-        <span key={name} className="quiet small">
-          {getFieldLabel(fields, name)}: <FieldValue field={name} value={value} />
-        </span>
-      ))}
-    </span>
   )
 }

@@ -13,9 +13,10 @@ interface ConfirmButtonProps {
 /** A button for an action that cannot be undone. The first click only shows the warning. */
 export const ConfirmButton = ({ label, warning, confirmLabel, onConfirm }: ConfirmButtonProps) => {
   const { cancel } = useUiStrings()
-  const [isAsking, setAsking] = useState(false)
+  const [isAsking, setAsking] = useState<boolean>()
   if (!isAsking) {
-    return <Button label={label} onClick={() => setAsking(true)} />
+    // The warning had the focus, so the button takes it back.
+    return <Button autoFocus={isAsking === false} label={label} onClick={() => setAsking(true)} />
   }
   const confirm = (): void => {
     setAsking(false)

@@ -26,6 +26,10 @@ const textsByCode = [
   ['namesAccount', 'namesAccount'],
   ['isPlaceholder', 'isPlaceholder'],
   ['headersRequired', 'headersRequired'],
+  ['isUrl', 'url'],
+  ['noCredentials', 'urlCredentials'],
+  ['isHttps', 'urlScheme'],
+  ['isPublicHost', 'urlHost'],
 ] as const
 
 const describeField = (field: string, { errors, violations }: Problem, { fieldErrors: texts }: UiStrings): string => {

@@ -201,6 +201,10 @@ interface Query<Data> {
   readonly dataUpdatedAt?: number
   /** How often the query has failed. */
   readonly errorUpdateCount?: number
+  /** True while a request waits for the network to return. */
+  readonly isPaused?: boolean
+  /** True while `data` is the result of an earlier request. */
+  readonly isPlaceholderData?: boolean
   readonly refetch: () => unknown
 }
 
@@ -210,6 +214,8 @@ interface QueryResultProps<Data> {
   readonly showsIncomplete?: boolean
   readonly children: (data: Data) => ReactNode
 }
+
+const offlineError = new TypeError('The browser is offline')
 
 /** Renders a query's data, a loading indicator, or an error. If a refetch fails, the stale data stays visible below the error. */
 export const QueryResult = <Data,>({ query, showsIncomplete, children }: QueryResultProps<Data>) => {
@@ -225,6 +231,9 @@ export const QueryResult = <Data,>({ query, showsIncomplete, children }: QueryRe
   const isRetrying = data === undefined && Boolean(query.errorUpdateCount)
   if ((hasIndexLag(data) && !showsIncomplete) || isNotCaughtUp(query.failureReason)) {
     return <EmptyState title={isStoreUnavailable(query.failureReason ?? error) ? completeness.storeDown : completeness.waiting} />
+  }
+  if (query.isPaused && !navigator.onLine && (data === undefined || query.isPlaceholderData)) {
+    return <ErrorNotice error={offlineError} />
   }
   return (
     <>

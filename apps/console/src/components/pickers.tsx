@@ -116,15 +116,23 @@ interface PickerProps {
   readonly required?: boolean
 }
 
+interface IdFieldProps extends PickerProps, Pick<SuggestionsProps, 'suggest'> {
+  /** The initial text. A dialog uses this instead of `value`, whose changes replace the text. */
+  readonly defaultValue?: string | undefined
+  /** Called when the user leaves the field, or selects a suggestion. */
+  readonly onChoose?: (id: string) => void
+  /** Called with each change by the user. */
+  readonly onEdit?: (id: string) => void
+}
+
 /** An input for an account or room ID. It suggests known IDs and warns about an account that has never owned a room. */
-export const IdField = ({
-  suggest,
-  value = '',
-  onChoose,
-  ...field
-}: PickerProps & Pick<SuggestionsProps, 'suggest'> & { readonly onChoose?: (id: string) => void }) => {
+export const IdField = ({ suggest, value = '', defaultValue, onChoose, onEdit, ...field }: IdFieldProps) => {
   const texts = useUiStrings().commands
-  const [id, setId] = useState(value)
+  const [id, setId] = useState(defaultValue ?? value)
+  const edit = (text: string): void => {
+    setId(text)
+    onEdit?.(text.trim())
+  }
   const [lastValue, setLastValue] = useState(value)
   if (lastValue !== value) {
     setLastValue(value)
@@ -134,18 +142,26 @@ export const IdField = ({
   const isNew = suggest === 'accounts' && isCurrent && !results?.accounts.some(({ account }) => account === id.trim())
   return (
     <div className="picker">
-      <Field {...field} value={id} onChange={({ target }) => setId(target.value)} onBlur={() => onChoose?.(id.trim())} />
+      <Field {...field} value={id} onChange={({ target }) => edit(target.value)} onBlur={() => onChoose?.(id.trim())} />
       {isNew && <p className="unsure">{texts.neverOwned(id.trim())}</p>}
       <IdSuggestions
         suggest={suggest}
         text={id}
         onChoose={(chosen) => {
-          setId(chosen)
+          edit(chosen)
           onChoose?.(chosen)
         }}
       />
     </div>
   )
+}
+
+/** Warns that a text is not the ID of a known room, as when it is a room's title. It needs `rooms:read`. */
+export const UnknownRoomWarning = ({ roomId }: { readonly roomId: string }) => {
+  const texts = useUiStrings().commands
+  const { found: results, isCurrent } = useDebouncedSearch(roomId)
+  const isUnknown = isCurrent && !results?.rooms.some((room) => room.roomId === roomId)
+  return isUnknown && <span className="line unsure">{texts.unknownRoomId(roomId)}</span>
 }
 
 /** Adds the UTC offset to a time that occurs twice, because it would otherwise not parse when the form is submitted again. */

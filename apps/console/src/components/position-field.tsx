@@ -24,7 +24,11 @@ export const PositionInput = (field: ComponentProps<typeof Field>) => {
     }
     const text = normalizeTypedTime(typed, zone)
     const instants = parseTimeCandidates(text, zone)
-    return instants.length > 1 ? texts.ambiguousTime(instants.map((instant) => appendUtcOffset(text, instant, zone))) : ''
+    if (instants.length > 1) {
+      return texts.ambiguousTime(instants.map((instant) => appendUtcOffset(text, instant, zone)))
+    }
+    // No cursor has a space. The user should not have to confirm a position that the service will reject.
+    return time === null && /\s/.test(typed) ? fieldErrors.position : ''
   }
   return (
     <Field
@@ -32,16 +36,5 @@ export const PositionInput = (field: ComponentProps<typeof Field>) => {
       placeholder={texts.seekDetail}
       onInput={({ currentTarget }) => currentTarget.setCustomValidity(findProblem(currentTarget.value.trim()))}
     />
-  )
-}
-
-/** The field `to`, for the new position of a consumer or a webhook. */
-export const PositionField = () => {
-  const texts = useUiStrings().feed
-  return (
-    <>
-      <p className="quiet">{texts.seekEffect}</p>
-      <PositionInput label={texts.seekTo} name="to" required />
-    </>
   )
 }

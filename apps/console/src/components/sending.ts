@@ -22,7 +22,8 @@ export const useSendGuard = (): SendGuard => {
   // A button loses the focus when it is disabled, and a keyboard user would have to start again from the top.
   const lastFocused = useRef<HTMLElement>(null)
   useEffect(() => {
-    if (!isSending && document.activeElement === document.body) {
+    // The focus falls to the body, or to the dialog if the user clicks the disabled button.
+    if (!isSending && document.activeElement?.contains(lastFocused.current)) {
       lastFocused.current?.focus({ preventScroll: true })
     }
   }, [isSending])

@@ -1,5 +1,5 @@
 import { Link } from '@tanstack/react-router'
-import { api } from '../api/client.js'
+import { api, serviceUrl } from '../api/client.js'
 import { flattenPages, paginationOptions, useLoadEveryPage } from '../api/pagination.js'
 import { useHasScope } from '../api/session.js'
 import { RoomLink } from '../components/inline.js'
@@ -12,7 +12,7 @@ interface PeriodProps {
 }
 
 const maxShownBroadcasts = 20
-const importCommand = 'npx room-ledger import callbacks.ndjson --service "$LEDGER_URL" --key-file admin.key'
+const importCommand = `npx room-ledger import callbacks.ndjson --service '${serviceUrl('')}' --key-file admin.key`
 
 /** Leads an operator through a gap that has ended. */
 export const GapSteps = ({ from, to, linksToCoverage }: PeriodProps & { readonly linksToCoverage?: boolean }) => {

@@ -18,7 +18,7 @@ interface EventMetadata extends Pick<DescribedEvent, 'actor' | 'source' | 'timeS
 /** Explains one stored event and links to its room and operation. */
 export const EventPage = () => {
   const { eventId } = useParams({ from: '/events/$eventId' })
-  const texts = useUiStrings().audit
+  const texts = useUiStrings().auditLinks
   const { getTitle } = useEventDescriptions()
   const query = useStoredEvent(eventId)
   return (

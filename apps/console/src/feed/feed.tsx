@@ -3,16 +3,16 @@ import { useState } from 'react'
 import { withBasePath, api, serviceUrl, type Schemas } from '../api/client.js'
 import { useRefetchAndClose } from '../api/refetch.js'
 import { SelectFilter, FilterBar, TextFilter, useFilters } from '../components/filters.js'
-import { Dialog, DialogForm, SubmitButton } from '../components/form.js'
+import { Dialog } from '../components/form.js'
 import { Button, CodeBlock, CopyButton, ErrorNotice, JsonBlock, QueryResult, Page, Section } from '../components/page.js'
 import { Badge, EventLink, RoomLink } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
 import { fromFeedEvent, useEventDescriptions } from '../events/describe-event.js'
 import { EventSummary } from '../events/event-summary.js'
 import { useRecentEvents } from '../events/recent-events.js'
-import { Time, usePreferences, useUiStrings } from '../preferences/preferences.js'
+import { Time, useUiStrings } from '../preferences/preferences.js'
 import { ImportedBadge } from '../components/provenance.js'
-import { PositionField, toFeedPosition } from '../components/position-field.js'
+import { SeekForm } from '../components/seek-form.js'
 
 type FeedEvent = Schemas['CloudEvent']
 
@@ -160,7 +160,7 @@ type Consumer = Schemas['Consumer']
 const Consumers = () => {
   const { feed: texts, actor } = useUiStrings()
   const [dialog, setDialog] = useState<{ readonly name: string; readonly Component: typeof SeekDialog }>()
-  const consumers = api.useQuery('get', '/v1/consumers', {}, { refetchInterval: 5_000 })
+  const consumers = useConsumers()
   const columns: readonly TableColumn<Consumer>[] = [
     { title: texts.name, cell: ({ name }) => name },
     {
@@ -199,19 +199,15 @@ interface ConsumerDialogProps {
   readonly onClose: () => void
 }
 
+const useConsumers = () => api.useQuery('get', '/v1/consumers', {}, { refetchInterval: 5_000 })
+
 const SeekDialog = ({ name, onClose }: ConsumerDialogProps) => {
   const { feed } = useUiStrings()
-  const { zone } = usePreferences()
+  const backlog = useConsumers().data?.items.find((consumer) => consumer.name === name) ?? { lag: null, oldestWaiting: null }
   const { mutate, error } = api.useMutation('post', '/v1/consumers/{name}/seek', useRefetchAndClose('/v1/consumers', onClose))
   return (
     <Dialog title={`${feed.seek}: ${name}`} onClose={onClose}>
-      <DialogForm error={error} onSubmit={(read) => mutate({ params: { path: { name } }, body: { to: toFeedPosition(read('to'), zone) } })}>
-        <PositionField />
-        <ErrorNotice error={error} />
-        <div className="row">
-          <SubmitButton label={feed.seek} />
-        </div>
-      </DialogForm>
+      <SeekForm backlog={backlog} error={error} onSeek={(to) => mutate({ params: { path: { name } }, body: { to } })} />
     </Dialog>
   )
 }

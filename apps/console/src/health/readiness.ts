@@ -8,7 +8,7 @@ export interface SigningProblem {
   readonly remedy: string
 }
 
-type ReadinessState = 'ready' | 'notReady' | 'held' | 'signingStopped' | 'callbacksMissing' | 'forwardingDelayed' | 'webhooksFailing'
+export type ReadinessState = 'ready' | 'notReady' | 'held' | 'signingStopped' | 'callbacksMissing' | 'forwardingDelayed' | 'webhooksFailing'
 
 const fetchReadiness = async (): Promise<{ readonly state: ReadinessState; readonly signingProblem?: SigningProblem }> => {
   const { data } = await apiClient.GET('/health/ready')
@@ -32,6 +32,9 @@ const fetchReadiness = async (): Promise<{ readonly state: ReadinessState; reado
   }
   if (Number(data.details['forwards']?.['behind']) > 0) {
     return { state: 'forwardingDelayed' }
+  }
+  if (['vendor', 'clock', 'projections'].some((name) => data.details[name]?.['reachable'] === false)) {
+    return { state: 'held' }
   }
   return { state: data.details['deliveries']?.['reachable'] === false ? 'webhooksFailing' : 'ready' }
 }

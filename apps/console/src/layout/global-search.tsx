@@ -101,7 +101,7 @@ interface ResultsProps {
 }
 
 const Results = ({ results, text, isCurrent }: ResultsProps) => {
-  const { layout, rooms: texts, suggestions, operations: operationTexts, audit, completeness, viewAll } = useUiStrings()
+  const { layout, rooms: texts, suggestions, operations: operationTexts, auditLinks, completeness, viewAll } = useUiStrings()
   const canAudit = useHasScope()('audit:read')
   const { rooms, accounts, operations } = results
   const hasNoResults = rooms.length + accounts.length + operations.length === 0
@@ -144,7 +144,7 @@ const Results = ({ results, text, isCurrent }: ResultsProps) => {
       {mayBeEventId && !hasIndexLag(results) && (
         <li>
           <Link to="/events/$eventId" params={{ eventId: text }}>
-            {audit.event}
+            {auditLinks.event}
           </Link>
         </li>
       )}

@@ -3,9 +3,8 @@ import { Link } from '@tanstack/react-router'
 import { useEffect } from 'react'
 import { canRetry, apiClient } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
-import { useReadiness } from '../health/readiness.js'
+import { useHealth } from '../health/use-health.js'
 import { useShortTimeFormat, useUiStrings } from '../preferences/preferences.js'
-import { listPageScopes } from '../api/page-scopes.js'
 
 const tones = {
   checking: 'quiet',
@@ -39,10 +38,7 @@ export const HealthIndicator = () => {
     retry: false,
     networkMode: 'always',
   })
-  const serviceState = useReadiness()?.state ?? 'checking'
-  // Failing webhooks are the least severe state, so hiding them hides nothing else.
-  const canInspectWebhooks = ['/webhooks', '/health'].flatMap(listPageScopes).some(hasScope)
-  const state = serviceState === 'webhooksFailing' && !canInspectWebhooks ? 'ready' : serviceState
+  const { state } = useHealth()
   const isUnreachable = liveness.isError
   useEffect(() => {
     // When the service is reachable again, refetch the queries that failed.

@@ -69,7 +69,7 @@ export const Navigation = () => {
 
 /** Shows the number of anomalies that need a review, and links to them. */
 const AnomalyBadge = () => {
-  const texts = useUiStrings().audit
+  const texts = useUiStrings().auditLinks
   const count = useOpenAnomalyCount()
   if (!count) {
     return null

@@ -1,5 +1,7 @@
 import { ListChecks, type LucideIcon } from 'lucide-react'
-import { openStatuses, OperationParameters, RetryButton, useOperation } from '../commands/progress.js'
+import { OperationParameters } from '../commands/operation-parameters.js'
+import { openStatuses, useOperation } from '../commands/progress.js'
+import { RetryButton, useRetryDialog } from '../commands/retry.js'
 import { VendorError } from '../commands/vendor-error.js'
 import { api, type Schemas } from '../api/client.js'
 import { buildCsvUrl } from '../api/download-urls.js'
@@ -124,6 +126,7 @@ interface OperationsTableProps {
 /** A table of operations, showing each one's parameters, requester, reason, status, and vendor response. */
 export const OperationsTable = ({ operations, withRoom, ...table }: OperationsTableProps) => {
   const { operations: texts, rooms, layout, fields } = useUiStrings()
+  const { retryDialog, openRetry } = useRetryDialog()
   const roomColumn: TableColumn<Operation> = {
     title: rooms.room,
     className: 'self-evident',
@@ -159,21 +162,24 @@ export const OperationsTable = ({ operations, withRoom, ...table }: OperationsTa
         <>
           <VendorResponse operation={operation} />
           <CauseLine operation={operation} />
-          <RetryButton operation={operation} />
+          <RetryButton operation={operation} onOpen={openRetry} />
         </>
       ),
     },
   ]
   const getSearchText = (operation: Operation) => toSearchText([operation, texts.kinds[operation.kind], texts.statuses[operation.status]])
   return (
-    <Table
-      {...table}
-      label={layout.operations}
-      columns={columns}
-      rows={operations}
-      keyOf={({ operationId }) => operationId}
-      getSearchText={getSearchText}
-    />
+    <>
+      <Table
+        {...table}
+        label={layout.operations}
+        columns={columns}
+        rows={operations}
+        keyOf={({ operationId }) => operationId}
+        getSearchText={getSearchText}
+      />
+      {retryDialog}
+    </>
   )
 }
 

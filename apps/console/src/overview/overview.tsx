@@ -6,9 +6,11 @@ import { useHasScope } from '../api/session.js'
 import { fetchMostSeriousAnomalies } from '../anomalies/anomalies-by-severity.js'
 import { AnomalyRoomLink } from '../anomalies/anomaly-room-link.js'
 import { getAnomalyKey, useAnomalySummary, useOpenAnomalyCount } from '../anomalies/open-anomalies.js'
+import { HealthSummary } from '../health/health-summary.js'
 import { SigningStoppedAlert } from '../health/signing-stopped.js'
+import { useHealth } from '../health/use-health.js'
 import { AccountWithAvatar, EventLink, OperationLink, RoomLink } from '../components/inline.js'
-import { EmptyState, Page, QueryResult, Section } from '../components/page.js'
+import { EmptyState, Notice, Page, QueryResult, Section } from '../components/page.js'
 import { markName, Sentence } from '../components/sentence.js'
 import { EventSummary } from '../events/event-summary.js'
 import { Time, useFormat, useUiStrings } from '../preferences/preferences.js'
@@ -31,6 +33,7 @@ const formatCount = (page: unknown): string | undefined => getExactTotal(page)?.
 export const OverviewPage = () => {
   const { overview: texts, layout, broadcasts } = useUiStrings()
   const hasScope = useHasScope()
+  const { problems } = useHealth()
   const [openedAt] = useState(Date.now)
   const [chartPeriod, setChartPeriod] = useState('7d')
   const live = api.useQuery('get', '/v1/broadcasts', { params: { query: { status: 'live', limit: rowsPerList, count: true } } }, polling)
@@ -49,6 +52,8 @@ export const OverviewPage = () => {
   return (
     <Page title={layout.overview} description={texts.description}>
       <SigningStoppedAlert />
+      {hasScope('audit:read') && <OutsideActionNotice />}
+      {problems.length > 0 && <HealthSummary problems={problems} />}
       <ul className="stats">
         <Stat {...liveLink} label={texts.liveNow} value={formatCount(live.data)} detail={texts.liveDetail} />
         {hasScope('audit:read') && <AnomaliesStat />}
@@ -137,7 +142,8 @@ const OwnerChanges = () => {
   const rows = (query.data?.items ?? []).map((change) => {
     const { eventId, roomId, roomName, life, at, from, to, since, actor, source, requestedBy, attribution } = change
     const event = { type: 'OwnerChanged', data: { from: from ?? undefined, to, requestedBy }, actor, source, attribution }
-    const summary = since === null ? <Sentence text={texts.unreportedChange(markName(to))} /> : <EventSummary event={event} />
+    const describeUnreported = change.possible ? texts.possibleChange : texts.unreportedChange
+    const summary = since === null ? <Sentence text={describeUnreported(markName(to))} /> : <EventSummary event={event} />
     return {
       key: `${eventId} ${change.link}`,
       title: <EventLink eventId={eventId}>{summary}</EventLink>,
@@ -156,12 +162,10 @@ const OwnerChanges = () => {
   )
 }
 
-const OpenAnomalies = () => {
-  const { overview: texts, audit } = useUiStrings()
-  const summarize = useAnomalySummary()
+const useOpenAnomalies = () => {
   const count = useOpenAnomalyCount()
   // Listing anomalies adds an access log entry, so the list is fetched again only when their number changes.
-  const query = useQuery({
+  return useQuery({
     queryKey: ['get', '/v1/audit/anomalies', 'overview', count],
     queryFn: () => fetchMostSeriousAnomalies({ reviewed: false, routine: false, limit: 100 }),
     enabled: count !== undefined,
@@ -169,6 +173,28 @@ const OpenAnomalies = () => {
     refetchOnWindowFocus: false,
     meta: newestItemsMeta,
   })
+}
+
+/** An outside action can be a hijacked room, so it does not wait in a list. */
+const OutsideActionNotice = () => {
+  const texts = useUiStrings().overview
+  const count = useOpenAnomalies().data?.total?.['outside-action'] ?? 0
+  return (
+    count > 0 && (
+      <Notice tone="bad" title={texts.outsideActions(count)}>
+        {texts.outsideActionDetail}{' '}
+        <Link to="/audit/anomalies" search={{ kind: 'outside-action' }}>
+          {texts.respond}
+        </Link>
+      </Notice>
+    )
+  )
+}
+
+const OpenAnomalies = () => {
+  const { overview: texts, auditLinks } = useUiStrings()
+  const summarize = useAnomalySummary()
+  const query = useOpenAnomalies()
   const toRow = (anomaly: Schemas['AnomaliesItem']): Row => ({
     key: getAnomalyKey(anomaly),
     title: (
@@ -181,7 +207,7 @@ const OpenAnomalies = () => {
   })
   return (
     <Section title={texts.openAnomalies} actions={<ViewAll to="/audit/anomalies" />}>
-      <QueryResult query={query}>{({ items }) => <ShortList rows={items.map(toRow)} emptyText={audit.noAnomalies} />}</QueryResult>
+      <QueryResult query={query}>{({ items }) => <ShortList rows={items.map(toRow)} emptyText={auditLinks.noAnomalies} />}</QueryResult>
     </Section>
   )
 }

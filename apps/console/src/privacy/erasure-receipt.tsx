@@ -53,7 +53,7 @@ const Receipt = ({ erasure, refetch }: { readonly erasure: Erasure } & Pick<Retu
     }
     const details = [
       { name: texts.id, value: erasureId },
-      { name: fields.status, value: texts.statuses[status] },
+      { name: fields.status, value: texts.statuses[current.events === 0 ? 'unmatched' : status] },
       ...listDetails(current, requestedAt),
     ]
     // The operator's steps stay in the dialog, because the receipt is for people outside engineering.

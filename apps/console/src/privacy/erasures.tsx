@@ -40,8 +40,12 @@ export const ErasuresPage = () => {
     {
       title: fields.status,
       className: 'narrow corner',
-      cell: ({ status, progress }) =>
-        status === 'done' ? <Badge tone="good">{texts.statuses.done}</Badge> : <ErasureProgress progress={progress} />,
+      cell: ({ status, progress, events }) =>
+        status === 'done' ? (
+          <Badge tone={events === 0 ? 'warn' : 'good'}>{texts.statuses[events === 0 ? 'unmatched' : 'done']}</Badge>
+        ) : (
+          <ErasureProgress progress={progress} />
+        ),
     },
     { title: texts.extent, className: 'status', cell: ({ events, rooms }) => texts.counts(events, rooms) },
     {

@@ -6,7 +6,7 @@ import { useHasScope } from '../api/session.js'
 import { AuditLayout } from '../audit/audit-layout.js'
 import { FilterBar, SelectFilter, useFilters } from '../components/filters.js'
 import { AccountWithAvatar, Badge, Erased, Id, Reason, RoomLink } from '../components/inline.js'
-import { Button, QueryResult, Section } from '../components/page.js'
+import { Button, Notice, QueryResult, Section } from '../components/page.js'
 import { Table, type TableColumn } from '../components/table.js'
 import { Time, usePageStrings, useUiStrings } from '../preferences/preferences.js'
 import { privacyTexts } from '../texts/privacy.js'
@@ -19,7 +19,8 @@ export const LegalHoldsPage = () => {
   const { fields, actor } = useUiStrings()
   const hasScope = useHasScope()
   const canManage = hasScope('audit:hold') || hasScope('admin')
-  const [{ active, holdIds }] = useFilters()
+  const [{ active, holdIds }, setFilters] = useFilters()
+  const showAll = () => setFilters({ active })
   const [isPlacing, setPlacing] = useState(false)
   const [holdToRelease, setHoldToRelease] = useState<LegalHold>()
   const params = { query: { active: active ? active === 'true' : undefined, limit: 500 } }
@@ -79,6 +80,11 @@ export const LegalHoldsPage = () => {
         <FilterBar>
           <SelectFilter name="active" label={fields.status} options={texts.statuses} />
         </FilterBar>
+        {holdIds !== undefined && (
+          <Notice title={texts.onlyBlocking}>
+            <Button label={texts.showAll} onClick={showAll} />
+          </Notice>
+        )}
         <QueryResult query={query}>
           {(data) => (
             <Table

@@ -1,8 +1,8 @@
-import { keepPreviousData, useQueryClient, type InfiniteData, type QueryClient } from '@tanstack/react-query'
+import { useQueryClient, type InfiniteData, type QueryClient } from '@tanstack/react-query'
 import { useCallback, useEffect, useMemo, useState } from 'react'
 import { api, apiClient, type Schemas } from '../api/client.js'
 import { createBatcher, useLiveEvents, usePollingWithoutFeed } from '../api/live-events.js'
-import { trimToFirstPages, paginationOptions } from '../api/pagination.js'
+import { keepDataOfSelection, trimToFirstPages, paginationOptions } from '../api/pagination.js'
 import type { SearchParams } from '../components/filters.js'
 
 type Room = Schemas['ListedRoom']
@@ -26,7 +26,10 @@ interface DeferredChanges {
 export const useRooms = (search: SearchParams) => {
   const query = { ...search, limit: 100, count: true } as NonNullable<Parameters<typeof apiClient.GET<'/v1/rooms', object>>[1]>
   const init = { params: { query } }
-  const rooms = api.useInfiniteQuery('get', '/v1/rooms', init, { ...paginationOptions, placeholderData: keepPreviousData })
+  const rooms = api.useInfiniteQuery('get', '/v1/rooms', init, {
+    ...paginationOptions,
+    ...keepDataOfSelection({ ...search, sort: undefined }),
+  })
   return { rooms, ...useLiveRooms(['get', '/v1/rooms', init]) }
 }
 

@@ -1,6 +1,6 @@
 import { useCallback, useMemo, useState } from 'react'
 import { api } from '../api/client.js'
-import { livePaginationOptions, flattenPages, useIsScrolledDown, useLoadEveryPage, useLoadMore } from '../api/pagination.js'
+import { getLivePaginationOptions, flattenPages, useIsScrolledDown, useLoadEveryPage, useLoadMore } from '../api/pagination.js'
 import { useFilters } from '../components/filters.js'
 import { Select } from '../components/form.js'
 import { Button, QueryResult, Section } from '../components/page.js'
@@ -30,15 +30,17 @@ export const RoomHistory = ({ roomId, position, scope, description, namesBroadca
   const order = search['order'] === 'asc' ? 'asc' : 'desc'
   const isScrolledDown = useIsScrolledDown()
   const [shownPosition, setShownPosition] = useState(position)
+  const asOf = usePointInTimeParams()
   const query = {
     limit: pageSize,
     order,
     include: 'operations',
     minPosition: shownPosition,
     ...scope?.range,
-    ...usePointInTimeParams(),
+    ...asOf,
   } as const
-  const history = api.useInfiniteQuery('get', '/v1/rooms/{roomId}/history', { params: { path: { roomId }, query } }, livePaginationOptions)
+  const options = getLivePaginationOptions({ roomId, life: scope?.life, order, ...asOf })
+  const history = api.useInfiniteQuery('get', '/v1/rooms/{roomId}/history', { params: { path: { roomId }, query } }, options)
   const isFrozen = isScrolledDown && (history.data?.pages.length ?? 0) > 1
   if (shownPosition !== position && !isFrozen) {
     setShownPosition(position)
@@ -87,6 +89,16 @@ export const RoomHistory = ({ roomId, position, scope, description, namesBroadca
 
 const getShownType = (entry: HistoryEntry): string => (isPlainCheck(entry) ? 'RoomObserved' : entry.type)
 
+const isVendorOk = (entry: HistoryEntry): boolean =>
+  entry.life === null && entry.type === 'RequestAccepted' && (entry.data['vendor'] as { readonly errorCode?: number }).errorCode === 0
+
+/** If the callback of a create was lost, the check that found the room stands for it. Without an OK, the room may have existed before. */
+const getGroupType = (group: Group): string => {
+  const { main } = summarizeGroup(group)
+  const isAcceptedCreate = group.entries.some(({ type }) => type === 'RoomCreationRequested') && group.entries.some(isVendorOk)
+  return isAcceptedCreate && main.type === 'RoomObserved' && main.changes.length > 0 ? 'RoomCreated' : getShownType(main)
+}
+
 const keyOf = ({ key }: Group): string => key
 
 interface HistoryTableProps extends Pick<RoomHistoryProps, 'namesBroadcasts'> {
@@ -121,9 +133,10 @@ const HistoryTable = ({ entries, inferredOwners, order, namesBroadcasts, ...pagi
     { title: texts.actor, className: 'text inline', cell: (group) => <ActorCell entry={summarizeGroup(group).main} /> },
   ]
   const wordsOf = useCallback(
-    ({ entries }: Group) =>
+    ({ key, entries }: Group) =>
       toSearchText([
         entries,
+        getFieldLabel(eventTypes, getGroupType({ key, entries })),
         entries.map((entry) => getFieldLabel(eventTypes, getShownType(entry))),
         entries.map((entry) => (entry.life === null ? [] : entry.changes.map(({ field }) => getFieldLabel(fields, field)))),
       ]),
@@ -149,13 +162,14 @@ const isInformative = ({ type }: HistoryEntry, { field, before, beforeErased, af
 }
 
 const EventCell = ({ group, loaded, inferredOwners }: EventCellProps) => {
-  const { eventTypes, rooms, history, fields } = useUiStrings()
+  const { eventTypes, rooms, history, trail, fields } = useUiStrings()
   const { main, outcome } = summarizeGroup(group)
   const isCheck = isPlainCheck(main)
   // The vendor sends one callback for each kind of field, and a check can repeat what a callback has reported.
   const facts = [...new Set([main, ...group.entries.filter(isFact)])]
   const allChanges = facts.flatMap((fact) => listShownChanges(fact, loaded).filter((change) => isInformative(fact, change)))
   const changes = [...Map.groupBy(allChanges, ({ field }) => field).values()].map(([first]) => first!)
+  const isPossible = facts.some((fact) => 'possible' in fact && fact.possible)
   const isAlreadyRecorded = changes.length > 0 && changes.every(({ lateness }) => lateness === 'already-recorded')
   const erasedFields = [...new Set(facts.flatMap((fact) => (fact.life !== null && fact.erasedFields) || []))]
   const hadKnownOwner = changes.some(({ field, before }) => field === 'owner' && before !== null)
@@ -163,8 +177,9 @@ const EventCell = ({ group, loaded, inferredOwners }: EventCellProps) => {
   return (
     <>
       <span className="row">
-        <strong>{getFieldLabel(eventTypes, getShownType(main))}</strong>
+        <strong>{getFieldLabel(eventTypes, getGroupType(group))}</strong>
         {outcome && <Badge>{eventTypes[outcome.type as keyof typeof eventTypes]}</Badge>}
+        {isPossible && <Badge tone="warn">{trail.possible}</Badge>}
         {unreportedOwner && <Badge tone="warn">{rooms.flags.gap}</Badge>}
         {'imported' in main && main.imported && <ImportedBadge />}
         {main.late && !isCheck && <Badge tone="warn">{rooms.flags.late}</Badge>}
@@ -192,6 +207,7 @@ const EventCell = ({ group, loaded, inferredOwners }: EventCellProps) => {
           <li className="quiet">{history.erasedFields(erasedFields.map((field) => getFieldLabel(fields, field)))}</li>
         )}
       </ul>
+      {isPossible && <span className="line unsure small">{trail.possibleDetail}</span>}
       {isAlreadyRecorded && <span className="line quiet small">{history.alreadyRecorded}</span>}
       {unreportedOwner && <span className="line unsure small">{history.unreportedOwner(unreportedOwner)}</span>}
       <Details entries={group.entries} />
@@ -238,11 +254,15 @@ interface Group {
 const isFact = ({ type }: HistoryEntry): boolean => !type.includes('Request')
 
 /**
- * Returns the room event that changed the most fields. An operation can have several events, because a later reconciliation check can
- * report more detail than the callback did.
+ * Returns the room event that says most: a change before a mere check, and then the one with the most fields. An operation can have several
+ * events, because a later reconciliation check can report more detail than the callback did.
  */
 const findMainFact = (entries: readonly HistoryEntry[]): HistoryEntry | undefined =>
-  entries.filter(isFact).toSorted((a, b) => b.changes.length - a.changes.length)[0]
+  entries
+    .filter(isFact)
+    .toSorted(
+      (a, b) => Number(isPlainCheck(a)) - Number(isPlainCheck(b)) || b.changes.length - a.changes.length || a.revision - b.revision,
+    )[0]
 
 /** One check can record several events, which have the same time. */
 const getGroupKey = (entry: HistoryEntry): string => entry.operationId ?? (isPlainCheck(entry) ? entry.occurredAt : entry.eventId)

@@ -1,6 +1,6 @@
 import { getKnownOnAirInterval, sumOnAirTime, wasOwnerAt } from '#room'
 import { api, type Schemas } from '../api/client.js'
-import { flattenPages, livePaginationOptions, useLoadEveryPage } from '../api/pagination.js'
+import { flattenPages, getLivePaginationOptions, useLoadEveryPage } from '../api/pagination.js'
 import { Duration } from '../components/duration.js'
 import { AccountLink, AccountWithAvatar } from '../components/inline.js'
 import { ErrorNotice, Section } from '../components/page.js'
@@ -37,7 +37,7 @@ export const OnAirSection = ({ roomId, position, life, namesBroadcast, isLive }:
     'get',
     '/v1/rooms/{roomId}/on-air',
     { params: { path: { roomId }, query: { from, to, limit: 500, minPosition: position } } },
-    { ...livePaginationOptions, enabled: trail !== undefined, refetchInterval: isLive && pollIntervalMs },
+    { ...getLivePaginationOptions({ roomId, life }), enabled: trail !== undefined, refetchInterval: isLive && pollIntervalMs },
   )
   useLoadEveryPage(query)
   const periods = query.data ? flattenPages(query.data).filter((period) => period.life === life) : []

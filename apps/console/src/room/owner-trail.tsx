@@ -1,7 +1,8 @@
 import { api, type Schemas } from '../api/client.js'
-import { livePaginationOptions, flattenPages, useLoadEveryPage } from '../api/pagination.js'
+import { getLivePaginationOptions, flattenPages, useLoadEveryPage } from '../api/pagination.js'
 import { useHasScope } from '../api/session.js'
 import { EvidencePageLink } from '../components/evidence-link.js'
+import { useFilters } from '../components/filters.js'
 import { Notice, QueryResult, Section } from '../components/page.js'
 import { AccountWithAvatar, Badge, EventLink } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
@@ -19,7 +20,7 @@ type Owner = Schemas['OwnersItem']
 export const useOwnerTrail = ({ roomId, position }: RoomSectionProps) => {
   const { knownAt } = usePointInTimeParams()
   const params = { path: { roomId }, query: { limit: 500, minPosition: position, ...(knownAt && { knownAt }) } }
-  const query = api.useInfiniteQuery('get', '/v1/rooms/{roomId}/owners', { params }, livePaginationOptions)
+  const query = api.useInfiniteQuery('get', '/v1/rooms/{roomId}/owners', { params }, getLivePaginationOptions({ roomId, knownAt }))
   useLoadEveryPage(query)
   return query
 }
@@ -45,13 +46,15 @@ export const OwnerTrail = ({ roomId, position, life: latestLife }: RoomSectionPr
   const params = { path: { roomId }, query: { ...asOf, limit: 1 } }
   const trailUntilThen = api.useQuery('get', '/v1/rooms/{roomId}/owners', { params }, { enabled: at !== undefined })
   const allOwners = query.data ? flattenPages(query.data) : []
+  const [search] = useFilters()
+  const isOfOneBroadcast = life !== 'all' && (latestLife > 1 || search['life'] !== undefined)
   const canAudit = useHasScope()('audit:read')
   return (
     <Section
       title={texts.title}
       actions={
         <>
-          {canAudit && <EvidencePageLink search={{ roomId }} />}
+          {canAudit && <EvidencePageLink selection={{ roomId, life: isOfOneBroadcast ? String(life) : undefined }} />}
           {latestLife > 1 && <BroadcastPicker owners={allOwners} latestLife={latestLife} />}
         </>
       }
@@ -99,12 +102,13 @@ export const OwnersTable = ({ owners }: { readonly owners: readonly Owner[] }) =
     {
       title: texts.evidence,
       cell: (owner) => {
-        const { eventId, link, late, since, recordedAt, source, timeSource, imported } = owner
+        const { eventId, link, late, since, recordedAt, source, timeSource, imported, possible } = owner
         return (
           <>
             <span className="row">
               {followsGap(owner) && <Badge tone="warn">{rooms.flags.gap}</Badge>}
               {link === 'inferred' && <Badge tone="warn">{texts.inferred}</Badge>}
+              {possible && <Badge tone="warn">{texts.possible}</Badge>}
               {late && <Badge tone="warn">{rooms.flags.late}</Badge>}
               {imported ? (
                 <EventLink eventId={eventId}>
@@ -115,6 +119,7 @@ export const OwnersTable = ({ owners }: { readonly owners: readonly Owner[] }) =
               )}
             </span>
             {link === 'inferred' && <span className="line quiet">{texts.inferredDetail}</span>}
+            {possible && <span className="line quiet">{texts.possibleDetail}</span>}
             {wasRecordedLate(since, owner) && (
               <span className="line quiet">
                 {texts.recorded} <Time at={recordedAt} />

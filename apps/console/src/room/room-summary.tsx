@@ -76,8 +76,9 @@ const OwnerHeadline = ({ room, isNow }: RoomSummaryProps) => {
   const { at, knownAt } = usePointInTimeParams()
   const { data } = useOwnerTrail(room)
   const { roomId, life, owner, status, destroyedAt, uncertain } = room
-  const owners = data ? selectBroadcastOwners(data, life, at) : []
-  const index = owners.findLastIndex(({ to }) => to === owner)
+  const owners = data ? selectBroadcastOwners(data, life, at).filter(({ possible }) => !possible) : []
+  // A possible owner has split the current owner's period.
+  const index = owners.findLastIndex(({ to }, position) => to === owner && owners[position - 1]?.to !== owner)
   const current = owners[index]
   const previousOwner = owners[index - 1]?.to
   const when = [at && texts.atTime(formatTime(at)), knownAt && texts.asKnownAt(formatTime(knownAt))].filter(Boolean).join(', ')

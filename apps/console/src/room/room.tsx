@@ -11,6 +11,7 @@ import { CopyableText, EmptyState, ErrorNotice, QueryResult, LoadingIndicator, P
 import { usePageStrings, useUiStrings } from '../preferences/preferences.js'
 import { roomPageTexts } from '../texts/room-page.js'
 import { RoomActions, ReconcileButton } from './actions.js'
+import { BroadcastSummary } from './broadcast-summary.js'
 import { usePointInTimeParams, useSelectedLife } from './url-selection.js'
 import { hasBroadcastReference, LinkedBroadcast } from './linked-broadcast.js'
 import { OnAirSection } from './on-air.js'
@@ -29,6 +30,7 @@ export const RoomPage = () => {
 const RoomDetails = ({ roomId }: { readonly roomId: string }) => {
   const texts = usePageStrings(roomPageTexts)
   const { trail } = useUiStrings()
+  const [search] = useFilters()
   const asOf = usePointInTimeParams()
   const isNow = !asOf.at && !asOf.knownAt
   const [reconcileMessage, setReconcileMessage] = useState<string>()
@@ -74,6 +76,10 @@ const RoomDetails = ({ roomId }: { readonly roomId: string }) => {
           <PointInTimeForm roomId={roomId} />
           {/* Before the room's first event, there is no trail or history. */}
           {hasState && <OwnerTrail roomId={roomId} position={data.position} life={(shown.data ?? data).life} />}
+          {/* The totals are always current, so they do not belong in a view of an earlier time. */}
+          {isNow && search['life'] !== undefined && life !== 'all' && (
+            <BroadcastSummary roomId={roomId} position={data.position} life={life} />
+          )}
           {/* The on-air endpoint cannot leave out events that were recorded after "Known at". */}
           {hasState && !asOf.knownAt && life !== 'all' && (
             <OnAirSection

@@ -3,7 +3,7 @@ import { formatNumber, pluralize } from './format.js'
 export const accountTexts = {
   subtitle: ['Account', '账号'],
   broadcasts: ['All broadcasts', '全部直播场次'],
-  ownedInPeriod: ['Rooms owned in this period', '此时段拥有的房间'],
+  broadcastsInPeriod: ['Broadcasts in this period', '此时段的直播'],
   ownedNow: ['Rooms owned now', '现在拥有的房间'],
   ownerSince: ['Became owner', '成为房主的时间'],
   ownsNone: ['This account does not currently own any rooms.', '此账号现在没有房间。'],
@@ -48,6 +48,18 @@ export const accountTexts = {
         'The erasure would rename a live room. Wait until the room is destroyed:',
         '直播中的房间会被改名，请等它解散：',
       ],
+      'text-of-active-room': [
+        'The name or another text of a live room contains the account. Edit that text, or wait until the room is destroyed:',
+        '直播中房间的名称或其他文本包含此账号，请先修改该文本，或等房间解散：',
+      ],
+      'destroy-callback-missing': [
+        'A broadcast has just ended, and its callback may still arrive. Try again in five minutes:',
+        '直播刚刚结束，其回调可能还会到达，请五分钟后重试：',
+      ],
+      'mentions-undecided': [
+        "Another person's room mentions the account. Choose below whether to replace or keep the mentions:",
+        '其他人的房间提到了此账号，请在下方选择替换还是保留这些提及：',
+      ],
       'open-operation': ['A pending operation involves this account. Wait until it finishes:', '有未完成的操作涉及它，请等操作结束：'],
       'decisions-unconfirmed': [
         'Erasures are paused, because legal holds may have been lost. See the Health page.',
@@ -63,6 +75,7 @@ export const accountTexts = {
     repeated: (count: number) => [`${formatNumber(count)} times`, `${formatNumber(count)} 次`],
     firstMentions: (count: number) => [`The list covers only the first ${count}.`, `列表仅包含前 ${count} 处。`],
     replaceMentions: ['Replace these mentions too', '同时替换这些提及'],
+    keepMentions: ['Keep these mentions', '保留这些提及'],
     effect: [
       'A pseudonym replaces the account in every event. The events, their times, and the totals are kept. Events that name the account permanently lose their text: the reasons that staff gave, including those of released legal holds, and room names, notices, and metadata. Save any case number that you still need.',
       '所有事件中的此账号都会被化名替换。事件本身、时间和各项合计会保留。涉及此账号的事件会永久失去其中的文字：工作人员填写的原因（包括已解除的法律保全的原因），以及房间名称、公告和元数据。如仍需要其中的案件编号，请先另行保存。',

@@ -1,5 +1,24 @@
 export const anomaliesPageTexts = {
+  reviewLog: {
+    title: (roomId: string | undefined) => [
+      `Every review${roomId ? ` of ${roomId}` : ''}, also of anomalies that were explained later`,
+      `${roomId ? `${roomId} 的` : ''}全部审核，包括后来已得到解释的异常`,
+    ],
+    table: ['Reviews', '审核记录'],
+    empty: ['No reviews yet.', '还没有审核。'],
+    truncated: (count: number) => [
+      `These are the oldest ${count}. Enter a room ID to find others.`,
+      `这里只有最早的 ${count} 条。请输入房间号以查找其他审核。`,
+    ],
+  },
   anomalies: {
+    'outside-action': {
+      title: ['Outside action', '外部操作'],
+      detail: [
+        'An account transferred or ended a room that it did not own, and no command explains it. If it is your own backend, list it in TRUSTED_OPERATORS.',
+        '某个账号转让或结束了不属于它的房间，且没有对应的命令。如果是您自己的业务后台，请将其加入 TRUSTED_OPERATORS。',
+      ],
+    },
     'owner-change-unreported': {
       title: ['Unreported owner change', '未上报的房主变更'],
       detail: [
@@ -34,8 +53,8 @@ export const anomaliesPageTexts = {
       detail: ['An account or API key made or requested its first change to this room.', '某个账号或密钥第一次在此房间操作。'],
     },
     'accepted-but-not-done': {
-      title: ['Accepted but not applied', '已接受但未执行'],
-      detail: ['The vendor returned OK but did not apply the change.', '服务商返回了 OK，但没有执行变更。'],
+      title: ['Accepted but probably not applied', '已接受但很可能未执行'],
+      detail: ['The vendor returned OK but probably did not apply the change.', '服务商返回了 OK，但很可能没有执行变更。'],
     },
     'implausible-time': {
       title: ['Implausible timestamp', '时间戳不合理'],

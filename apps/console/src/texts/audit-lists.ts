@@ -13,6 +13,14 @@ export const auditListTexts = {
     ],
     account: ['Previous or new owner', '原房主或新房主'],
     previousOwner: ['Previous owner', '原房主'],
+    initiator: ['Initiator', '发起方'],
+    initiators: {
+      owner: ['The previous owner', '原房主本人'],
+      command: ['A command', '命令'],
+      other: ['Another account', '其他账号'],
+      system: ['The vendor', '服务商'],
+      unknown: ['Unknown initiator', '发起方未知'],
+    },
     lastKnown: ['Last known owner', '最后已知的房主'],
     unknownOwner: ['Unknown', '未知'],
     count: (count: number) => [pluralize(count, 'owner change', 'owner changes'), `${formatNumber(count)} 次房主变更`],
@@ -87,6 +95,27 @@ export const auditListTexts = {
       '粘贴审计方保存的检查点，其报告即可显示此后的变动。',
     ],
     changesOnly: ['Owner changes only', '仅房主变更'],
+    oneBroadcast: (life: string) => [`Only broadcast ${life}`, `仅第 ${life} 次开播`],
+    differences: {
+      title: ['How the file differs from the lists', '文件与列表的差异'],
+      ignoredFilter: (label: string, value: string) => [
+        `Evidence cannot follow the filter “${label}: ${value}”. It also has the changes that others made.`,
+        `证据包无法应用筛选条件“${label}：${value}”，因此也包含其他人所做的变更。`,
+      ],
+      wholeBroadcasts: (account: string) => [
+        `It covers each broadcast that ${account} owned, including its changes between other accounts.`,
+        `它涵盖 ${account} 担任过房主的每场直播，包括其中其他账号之间的变更。`,
+      ],
+      noTakedowns: ['It has no takedowns or other endings.', '它不包含关停记录及其他结束记录。'],
+      earlierEvents: [
+        'It has no events from before the period. If a broadcast began earlier, the report may not know its owner.',
+        '它不包含所选时段之前的事件。如果直播开始得更早，报告中的房主可能显示为未知。',
+      ],
+    },
+    ownerUnmatched: (account: string) => [
+      `${account} matches no broadcast of this selection, so the file shows nothing about that account. Check the spelling, including capitals.`,
+      `${account} 与所选范围内的任何直播都不匹配，因此文件中没有该账号的内容。请检查拼写及大小写。`,
+    ],
     personalData: ['Personal data in this file', '此文件包含的个人数据'],
     changesData: [
       'For each owner change: the room ID, both owners’ accounts, the operator’s account, IP address, and platform, and any requester’s name and reason.',

@@ -41,6 +41,16 @@ export const broadcastsPageTexts = {
       'Includes broadcasts that are still open. They count up to now, even if the end was never reported.',
       '包含尚未结束的直播。即使只是结束回调丢失，也会计到当前时间。',
     ],
+    changedHands: ['Changed hands', '曾转让'],
+    severalOwners: [
+      'Includes a broadcast that changed hands. All of its coins go to the account that owned it longest.',
+      '包含转让过的直播，其全部金币归于拥有房间时间最长的账号。',
+    ],
+    possibleOwner: (account: string) => [
+      `${account} was or may have been an owner too, with no known time.`,
+      `${account} 也曾是或可能曾是房主，时长未知。`,
+    ],
+    coHost: (account: string) => [`${account} was a co-host.`, `${account} 参与连麦。`],
     doubtful: ['Doubtful', '存疑'],
     doubtfulNote: ['The figure may be wrong. Check the marked broadcasts before you pay.', '数字可能不准确，结算前请核对带标记的场次。'],
     withoutOverlaps: (duration: string) => [`${duration} without overlaps`, `去除重叠后 ${duration}`],
@@ -77,9 +87,10 @@ export const broadcastsPageTexts = {
   takedowns: {
     title: ['Takedowns', '关停记录'],
     description: [
-      'The broadcasts that a command or another account has ended. An owner’s takedowns include the rooms that staff took over first.',
-      '被命令或其他账号结束的直播场次。按房主筛选时，也包括先被工作人员接管再关停的房间。',
+      'The broadcasts that someone ended in the host’s place: a command, another account, or an owner who had taken the room over. A backend also ends shows for their hosts, and a takeover can be an agreed handover.',
+      '由他人代替主播结束的直播场次：命令、其他账号，或接管房间后的房主。业务后台也会替主播结束直播，接管也可能是双方同意的交接。',
     ],
+    afterTakeover: ['The owner, after a takeover', '接管后的房主'],
     endedBy: ['Ended by', '结束者'],
     kinds: {
       owner: ['The owner', '房主'],
@@ -89,6 +100,12 @@ export const broadcastsPageTexts = {
       unknown: ['Unknown', '未知'],
     },
     count: (count: number) => [pluralize(count, 'takedown', 'takedowns'), `${formatNumber(count)} 次关停`],
+    cases: (commands: number, others: number, takeovers: number) => [
+      `By a command: ${formatNumber(commands)}. By another account: ${formatNumber(others)}. By the owner after a takeover: ${formatNumber(takeovers)}.`,
+      `通过命令：${formatNumber(commands)}。由其他账号：${formatNumber(others)}。由接管后的房主：${formatNumber(takeovers)}。`,
+    ],
+    casesOfLoaded: (count: number) => [`These are the newest ${formatNumber(count)}.`, `以上只统计了最近的 ${formatNumber(count)} 次。`],
+    countAll: ['Count all', '统计全部'],
     evidence: ['Evidence for this owner', '此房主的证据包'],
     searchHint: [
       'The search covers the takedowns that match the filters, except for their times.',

@@ -25,13 +25,14 @@ export const callbacksPageTexts = {
     },
     outageSince: ['Callbacks may have been missed since:', '可能漏收回调的起始时间：'],
     isolatedLoss: (count: number) => [
-      `${pluralize(count, 'callback', 'callbacks')} missing in the last hour`,
-      `最近一小时缺少 ${formatNumber(count)} 个回调`,
+      `At least ${pluralize(count, 'callback', 'callbacks')} missing in the last hour`,
+      `最近一小时至少缺少 ${formatNumber(count)} 个回调`,
     ],
     isolatedLossDetail: [
       'No outage is detected now. The checks have recorded the state of these rooms, but cannot tell when or by whom it changed. Last detected:',
       '目前没有发现中断。核对已记录这些房间的状态，但无法得知变更的时间和操作人。最近一次发现：',
     ],
+    newRoomsNotCounted: ['The count leaves out rooms that a check found for the first time.', '此数量不包括核对时首次发现的房间。'],
     inboxBacklog: (count: number) => [
       `${pluralize(count, 'callback is', 'callbacks are')} waiting in the inbox`,
       `收件箱中有 ${formatNumber(count)} 个回调在等待`,

@@ -53,8 +53,8 @@ export const coverageTexts = {
       ],
       importTitle: ['2. Import the missed callbacks', '2. 导入漏收的回调'],
       importDetail: [
-        'If your proxy or backend logged them, save their JSON bodies, one per line, and run this on the service’s machine:',
-        '如果代理或后端记录了这些回调，请把 JSON 正文逐行保存，然后在服务所在的机器上运行：',
+        'If your proxy or backend logged them, save their JSON bodies in callbacks.ndjson, one per line. Save an API key with the admin scope in admin.key, and run this on the service’s machine:',
+        '如果代理或后端记录了这些回调，请把 JSON 正文逐行保存到 callbacks.ndjson，把具有 admin 权限的 API 密钥保存到 admin.key，然后在服务所在的机器上运行：',
       ],
       decideTitle: ['3. Resolve the gap, or leave it', '3. 核销或保留缺口'],
       decideDetail: [

@@ -45,6 +45,13 @@ export const onAirTexts = {
     },
     wholeBroadcast: ['whole broadcast', '全场'],
     includesCoHosting: ['Time on air includes co-hosting in other people’s rooms.', '在麦时长包含在他人房间连麦的时间。'],
-    includesEveryone: ['Time on air includes everyone in these broadcasts.', '在麦时长包含这些直播中的所有人。'],
+    fileIncludesEveryone: [
+      'The file also has each room’s time on air, which includes everyone in these broadcasts.',
+      '文件中还有各房间的在麦时长，其中包含这些直播中的所有人。',
+    ],
+    listOfOwner: (owner: string) => [
+      `Time on air is that of ${owner} in this period, also as a co-host. The total counts time in two rooms at once only once.`,
+      `在麦时长为 ${owner} 在此时段内的时长，包含连麦。同时在两个房间的时间，合计中只计一次。`,
+    ],
   },
 }

@@ -12,6 +12,20 @@ export const operationsPageTexts = {
       ownPending: ['You have already sent a command for this room, which is not confirmed yet.', '您已对此房间提交了一条命令，尚未确认。'],
       pending: ['Someone else has sent a command for this room, which is not confirmed yet.', '其他人已对此房间提交了一条命令，尚未确认。'],
     },
+    pendingCommand: (kind: string, requester: string) => [`${kind}, requested by ${requester}.`, `${kind}，请求者：${requester}。`],
+    showsPendingValues: (labels: readonly string[]) => [
+      `These fields show an edit that is not confirmed yet: ${labels.join(', ')}`,
+      `以下字段显示的是尚未确认的修改：${labels.join('、')}`,
+    ],
+    resendFailed: (count: number) => [`Resend only the ${count} that failed`, `仅重发失败的 ${count} 条`],
+    cannotActFor: (person: string) => [
+      `The first request was on behalf of ${person}. You may not act for others, so this one is recorded only in your name.`,
+      `原请求代表 ${person} 发出。您无权代表他人，因此本次请求只记录在您名下。`,
+    ],
+    unknownRoomId: (roomId: string) => [
+      `The ledger has no room with the ID ${roomId}. A room’s name does not work here.`,
+      `账本中没有房间号为 ${roomId} 的房间。此处不能填写房间名称。`,
+    ],
     notApplied: ['Your change was not applied.', '您的更改尚未执行。'],
     batchNotApplied: [
       'Your change was not applied to these rooms. It was sent for any others.',
@@ -65,16 +79,17 @@ export const operationsPageTexts = {
       rejected: ['Nothing was changed.', '没有任何改变。'],
       unresolved: ['The outcome is unknown. The service is checking with the vendor.', '结果未知，服务正在向服务商核对。'],
     },
+    roomExisted: ['The room already existed with this owner, so nothing was created.', '该房主的这个房间已经存在，因此没有创建新房间。'],
     confirmedByCheck: ['A check with the vendor found the room as requested.', '向服务商核对时，房间已是所请求的状态。'],
     /** Messages for failures that the vendor's response does not explain. Any other cause is a failed call. */
     causes: {
       'accepted-but-not-done': [
-        'The vendor returned OK, but the room does not show the change.',
-        '服务商返回了 OK，但房间没有体现该变更。',
+        'The vendor returned OK, but the room does not show the change. It was probably not applied.',
+        '服务商返回了 OK，但房间没有体现该变更，很可能未生效。',
       ],
       'not-as-requested': [
-        'The vendor’s response was unclear. A later check showed that the change was not applied.',
-        '服务商没有明确响应。随后的核对显示变更未生效。',
+        'The vendor’s response was unclear. A later check did not show the change, so it was probably not applied.',
+        '服务商没有明确响应。随后的核对没有发现该变更，很可能未生效。',
       ],
       timeout: ['The vendor did not respond in time.', '服务商响应超时。'],
     } as Readonly<Record<string, readonly string[]>>,

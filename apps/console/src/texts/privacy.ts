@@ -45,6 +45,8 @@ export const privacyTexts = {
       'Nothing was changed. The account can be erased after these holds are released.',
       '没有任何改动。解除相关保全后才能抹除此账号。',
     ],
+    onlyBlocking: ['This list has only the holds that block an erasure', '此列表只显示阻止抹除的保全'],
+    showAll: ['Show all holds', '显示全部保全'],
     viewBlocking: (count: number) => [`View ${pluralize(count, 'hold', 'holds')}`, `查看 ${formatNumber(count)} 项保全`],
   },
   erasures: {
@@ -55,7 +57,7 @@ export const privacyTexts = {
     ],
     empty: ['No accounts have been erased', '还没有抹除过账号'],
     id: ['Erasure ID', '抹除 ID'],
-    statuses: { running: ['Running', '进行中'], done: ['Done', '已完成'] },
+    statuses: { running: ['Running', '进行中'], done: ['Done', '已完成'], unmatched: ['Nothing matched', '没有匹配的记录'] },
     extent: ['Affected', '涉及范围'],
     counts: (events: number, rooms: number) => [
       `${pluralize(events, 'event', 'events')} in ${pluralize(rooms, 'room', 'rooms')}`,

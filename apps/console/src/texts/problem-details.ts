@@ -4,8 +4,9 @@ import { omitManualPaths } from './format.js'
 /** For these types, the service's message tells a program which header or route to use. The Chinese titles give the same advice as these. */
 const detailsForPeople: Readonly<Partial<Record<ProblemType, string>>> = {
   '/problems/accepted-but-not-done':
-    'The vendor accepted the command, but the room does not show the change. Check the room before you retry.',
-  '/problems/not-as-requested': "The vendor's response was inconclusive, and the room does not show the change. You can try again.",
+    'The vendor accepted the command, but the room does not show the change. It was probably not applied. Check the room before you retry.',
+  '/problems/not-as-requested':
+    "The vendor's response was inconclusive, and the room does not show the change. It was probably not applied. You can try again.",
   '/problems/vendor-throttled': 'The vendor is limiting requests. Nothing was changed. Try again shortly.',
   '/problems/operation-removed':
     'This command was submitted before, and its record has been removed, so it was not sent again. Check the room before you retry.',
@@ -13,6 +14,8 @@ const detailsForPeople: Readonly<Partial<Record<ProblemType, string>>> = {
     'The vendor throttled this command, and it may be outdated now, so it was not sent again. Check the room before you retry.',
   '/problems/precondition-failed': 'The room has changed, or someone else is changing it. Check the room before you retry.',
   '/problems/store-unavailable': 'The store is unavailable, so a change may or may not have taken effect. It is safe to try again shortly.',
+  '/problems/webhook-exists':
+    'A webhook with this name exists, and has other settings. Choose another name. To change its URL, select "Manage" and move it.',
   '/problems/issuer-unavailable': 'Could not reach the identity provider. Try again shortly.',
   '/problems/drift-not-held': 'The list of missing rooms has changed, or no longer needs a decision. Review it again.',
   '/problems/no-gap-to-resolve': 'This period contains no coverage gap that has ended. If a gap continues, wait until it has ended.',
@@ -38,7 +41,7 @@ export const describeProblem = ({
     return ownDetail
   }
   if (type === '/problems/account-in-use' && roomIds) {
-    return `The account is in use in these rooms: ${roomIds.join(', ')}. Transfer or destroy them first, or remove the account from their seats and admins. If it has already left a room, select "Check with the vendor" there.`
+    return `The account is in use in these rooms: ${roomIds.join(', ')}. Transfer or destroy them first, or remove the account from their seats, admins, and text. If it has already left a room, select "Check with the vendor" there.`
   }
   // The message of every rejected command ends with advice about idempotency keys, which the console manages itself.
   if (operationId !== undefined && vendor) {

@@ -28,6 +28,10 @@ export const roomPageTexts = {
     `This state belongs to broadcast ${life}. You have selected broadcast ${selectedLife} below.`,
     `此状态属于第 ${life} 次开播。下方选择的是第 ${selectedLife} 次开播。`,
   ],
+  broadcastTotals: (life: number) => [`Totals of broadcast ${life}`, `第 ${life} 次开播的合计`],
+  noBroadcastTotals: ['The ledger has no totals for this broadcast.', '账本中没有这场直播的合计。'],
+  coinsGoTo: ['Coins count toward', '金币计入'],
+  longestOwner: ['Owned the room longest', '拥有房间时间最长'],
   lastReported: ['Last vendor report', '服务商最近上报'],
   mayChange: ['A pending operation may change this room.', '有操作尚未完成，内容可能改变。'],
   uncertain: (field: string, candidates: readonly string[], after: string | null, by: string) => [

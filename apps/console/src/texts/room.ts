@@ -25,6 +25,8 @@ export const roomTexts = {
     changedBy: ['Changed by', '操作人'],
     evidence: ['Evidence', '依据'],
     inferred: ['Inferred', '推断'],
+    possible: ['Only possible', '仅为可能'],
+    possibleDetail: ['The vendor accepted the command, but probably did not apply it.', '服务商接受了命令，但很可能没有执行。'],
     inferredDetail: ['The next change names this account as the previous owner.', '下一次变更称此账号为前任房主。'],
     recorded: ['recorded', '记录于'],
     okTime: ['the vendor accepted the command, but sent no callback', '服务商已接受命令，但未收到回调'],

@@ -3,7 +3,7 @@ import { describeConnectionFailure } from '#formats'
 /** An attempt's `answer` is an HTTP status, a text that ends with Node's error code, or a text without a code, as after a timeout. */
 const translateAnswer = (answer: string): string => {
   const [code] = /^\d+$|\b[A-Z][A-Z\d_]{4,}$/.exec(answer) ?? []
-  return code ? describeConnectionFailure(code, 'zh') : `没有收到响应（${answer}）`
+  return code ? describeConnectionFailure(code, 'zh') : '没有按时收到响应'
 }
 
 export const webhooksPageTexts = {
@@ -28,13 +28,26 @@ export const webhooksPageTexts = {
     stopCauses: {
       failed: ['Deliveries failed for three days.', '投递已连续失败三天。'],
       gone: ['The receiver responded with 410 Gone.', '接收端返回了 410 Gone。'],
+      'access-lost': ['A credential that it depends on had lost its access.', '它所依赖的凭据曾失去访问权限。'],
+      'change-lost': [
+        'The ledger may have lost a later change to this webhook, such as its deletion.',
+        '账本可能丢失了此 Webhook 之后的变更，例如删除。',
+      ],
     },
+    shownUrl: ['Sends to', '发送到'],
     shownTypes: ['Event types', '事件类型'],
     shownBatch: ['Events per delivery', '每次投递的事件数'],
-    nameRule: ['Use only letters, digits, dots, hyphens, and underscores.', '只能使用英文字母、数字、句点、连字符和下划线。'],
+    nameRule: [
+      'Use only letters, digits, dots, hyphens, and underscores. The name cannot be . or ..',
+      '只能使用英文字母、数字、句点、连字符和下划线。名称不能是 . 或 ..',
+    ],
     keyRemoved: (id: string) => [
-      `It depends on the API key ${id}, which has lost its access. Resume the webhook if its receiver is yours, and delete it if not.`,
-      `它依赖的 API 密钥 ${id} 已失去访问权限。如果接收方属于您，请恢复此 Webhook；否则请将其删除。`,
+      `It depends on the API key ${id}, which has lost its access or has a new secret. Resume the webhook if its receiver is yours, and delete it if not.`,
+      `它依赖的 API 密钥 ${id} 已失去访问权限或已轮换。如果接收方属于您，请恢复此 Webhook；否则请将其删除。`,
+    ],
+    absentUser: (id: string) => [
+      `It depends on the user ${id}, who has not signed in for a long time. To take their place, pause and resume the webhook. Their authorization lasts until`,
+      `它依赖的用户 ${id} 已长期未登录。如需接替该用户，请暂停并恢复此 Webhook。其授权截止时间为`,
     ],
     failing: ['Failing', '投递失败'],
     failingSince: ['Failing since', '开始失败的时间'],
@@ -92,6 +105,11 @@ export const webhooksPageTexts = {
       `接收端将永远收不到 ${roomId} 最早的等待中事件`,
     ],
     confirmSkip: ['Yes, skip it', '确认跳过'],
+    seekWarning: (waiting: number | null) => [
+      `The receiver will not get the waiting events before this position${waiting === null ? '' : `. Waiting now: ${waiting}`}`,
+      `接收端将收不到此位置之前仍在等待的事件${waiting === null ? '' : `。当前等待中：${waiting} 个`}`,
+    ],
+    confirmSeek: ['Yes, skip them', '确认跳过'],
     positionChanged: ['Deliveries continue from the new position.', '投递将从新的位置继续。'],
     manage: ['Manage', '管理'],
     sendTest: ['Send test event', '发送测试事件'],

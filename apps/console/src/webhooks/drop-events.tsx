@@ -2,11 +2,10 @@
 import { useMutation } from '@tanstack/react-query'
 import { api, apiClient, type Schemas } from '../api/client.js'
 import { ConfirmButton } from '../components/confirm-button.js'
-import { DialogForm, SubmitButton } from '../components/form.js'
 import { Button, ErrorNotice } from '../components/page.js'
+import { SeekForm } from '../components/seek-form.js'
 import { useLatestResult } from '../components/sending.js'
-import { PositionField, toFeedPosition } from '../components/position-field.js'
-import { usePreferences, useUiStrings } from '../preferences/preferences.js'
+import { useUiStrings } from '../preferences/preferences.js'
 
 type Webhook = Schemas['Webhook']
 
@@ -48,24 +47,12 @@ export const BlockedRoom = ({ webhook, room, onChanged }: ActionProps & { readon
   )
 }
 
-export const SeekWebhookForm = ({ webhook: { name }, onChanged }: ActionProps) => {
-  const { webhooks: texts, feed } = useUiStrings()
-  const { zone } = usePreferences()
+export const SeekWebhookForm = ({ webhook, onChanged }: ActionProps) => {
+  const texts = useUiStrings().webhooks
   const seek = api.useMutation('post', '/v1/webhooks/{name}/seek', { onSuccess: onChanged })
   const { error, isSuccess } = useLatestResult(seek) ?? {}
-  return (
-    <DialogForm
-      error={error}
-      onSubmit={(read) => seek.mutate({ params: { path: { name } }, body: { to: toFeedPosition(read('to'), zone) } })}
-    >
-      <PositionField />
-      <ErrorNotice error={error} />
-      <div className="row">
-        <SubmitButton className="second" autoFocus={false} label={feed.seek} />
-      </div>
-      <p role="status">{isSuccess && texts.positionChanged}</p>
-    </DialogForm>
-  )
+  const send = (to: string): void => seek.mutate({ params: { path: { name: webhook.name } }, body: { to } })
+  return <SeekForm backlog={webhook} error={error} onSeek={send} status={isSuccess && texts.positionChanged} isSecondary />
 }
 
 export const DeleteWebhook = ({ webhook: { name }, onChanged }: ActionProps) => {

@@ -1,8 +1,10 @@
 import { useQueryClient } from '@tanstack/react-query'
 import { api, type Schemas } from '../api/client.js'
+import { useHasScope } from '../api/session.js'
 import { Dialog } from '../components/form.js'
 import { Button, ErrorNotice } from '../components/page.js'
 import { Badge, DescriptionItem, EventLink, SecretValue } from '../components/inline.js'
+import { UnknownRoomWarning } from '../components/pickers.js'
 import { useLatestResult } from '../components/sending.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 import { getFieldLabel } from '../texts/format.js'
@@ -37,10 +39,15 @@ export const ManageWebhookDialog = ({ webhook, onClose }: ManageWebhookDialogPro
     onSuccess()
     onClose()
   }
+  // A user who chooses where events go, or looks one up, must be allowed to read them.
+  const canReadEvents = useHasScope()('events:read')
   const isActive = state === 'active'
   return (
     <Dialog title={name} onClose={onClose}>
       <WebhookSettings webhook={webhook} />
+      <div>
+        <WebhookWarnings webhook={webhook} />
+      </div>
       <div className="row">
         <SendTestButton name={name} />
         {isActive && waitingRooms.length > 0 && <Button label={texts.retryNow} onClick={() => resume.mutate({ params })} />}
@@ -49,14 +56,18 @@ export const ManageWebhookDialog = ({ webhook, onClose }: ManageWebhookDialogPro
       </div>
       <div role="status">{secret.data && <WebhookSecret secret={secret.data.secret} isRotated />}</div>
       <ErrorNotice error={latestResults.find((result) => result?.error)?.error} />
-      <details>
-        <summary>{texts.changeUrl}</summary>
-        <MoveWebhookForm webhook={webhook} onMoved={onSuccess} />
-      </details>
-      <details>
-        <summary>{texts.headers}</summary>
-        <WebhookHeadersForm webhook={webhook} onChanged={onSuccess} />
-      </details>
+      {canReadEvents && (
+        <>
+          <details>
+            <summary>{texts.changeUrl}</summary>
+            <MoveWebhookForm webhook={webhook} onMoved={onSuccess} />
+          </details>
+          <details>
+            <summary>{texts.headers}</summary>
+            <WebhookHeadersForm webhook={webhook} onChanged={onSuccess} />
+          </details>
+        </>
+      )}
       {lastAnswers.length > 0 && (
         <section aria-label={texts.recentResponses} className="stack">
           <h3>{texts.recentResponses}</h3>
@@ -73,9 +84,10 @@ export const ManageWebhookDialog = ({ webhook, onClose }: ManageWebhookDialogPro
           ))}
         </section>
       )}
-      {waitingRooms.map((room) => (
-        <BlockedRoom key={`${room.roomId} ${room.position}`} webhook={webhook} room={room} onChanged={onSuccess} />
-      ))}
+      {canReadEvents &&
+        waitingRooms.map((room) => (
+          <BlockedRoom key={`${room.roomId} ${room.position}`} webhook={webhook} room={room} onChanged={onSuccess} />
+        ))}
       <details>
         <summary>{texts.changePosition}</summary>
         <SeekWebhookForm webhook={webhook} onChanged={onSuccess} />
@@ -88,15 +100,39 @@ export const ManageWebhookDialog = ({ webhook, onClose }: ManageWebhookDialogPro
   )
 }
 
-const WebhookSettings = ({ webhook: { state, waitingRooms, roomId, types, batch } }: { readonly webhook: Webhook }) => {
+const WebhookSettings = ({ webhook: { url, state, waitingRooms, roomId, types, batch } }: { readonly webhook: Webhook }) => {
   const { webhooks: texts, fields, eventTypes, any } = useUiStrings()
   return (
     <dl className="pairs compact">
       <DescriptionItem name={fields.status} value={texts.stateDetails[state === 'active' && waitingRooms.length > 0 ? 'failing' : state]} />
+      <DescriptionItem name={texts.shownUrl} value={url} />
       <DescriptionItem name={fields.roomId} value={roomId ?? any} />
       <DescriptionItem name={texts.shownTypes} value={types?.map((type) => getFieldLabel(eventTypes, type)).join(', ') ?? any} />
       <DescriptionItem name={texts.shownBatch} value={String(batch ?? 1)} />
     </dl>
+  )
+}
+
+/** Says why the service has stopped a webhook, or why it may get no events. */
+export const WebhookWarnings = ({ webhook }: { readonly webhook: Webhook }) => {
+  const texts = useUiStrings().webhooks
+  const { whyCode, roomId, removedKeys, absentUsers } = webhook
+  const isExplained = whyCode === 'access-lost' && removedKeys.length + absentUsers.length > 0
+  return (
+    <>
+      {removedKeys.map((id) => (
+        <span key={id} className="line unsure">
+          {texts.keyRemoved(id)}
+        </span>
+      ))}
+      {absentUsers.map(({ id, expiresAt }) => (
+        <span key={id} className="line unsure">
+          {texts.absentUser(id)} <Time at={expiresAt} />
+        </span>
+      ))}
+      {whyCode !== null && !isExplained && <span className="line quiet">{texts.stopCauses[whyCode]}</span>}
+      {roomId !== null && <UnknownRoomWarning roomId={roomId} />}
+    </>
   )
 }
 

@@ -1,10 +1,12 @@
 import { Plus, Webhook as WebhookIcon } from 'lucide-react'
 import { useState } from 'react'
 import { api, type Schemas } from '../api/client.js'
+import { useHasScope } from '../api/session.js'
 import { Dialog, Field, DialogForm, Select, SubmitButton, type FieldReader } from '../components/form.js'
 import { Button, ErrorNotice, QueryResult, Page, Section } from '../components/page.js'
 import { Badge, RoomLink } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
+import { IdField, UnknownRoomWarning } from '../components/pickers.js'
 import { PositionInput, toFeedPosition } from '../components/position-field.js'
 import { Time, usePreferences, useUiStrings } from '../preferences/preferences.js'
 import type { TimeZoneChoice } from '../preferences/time-zone.js'
@@ -14,6 +16,7 @@ import {
   SendTestButton,
   useRefetchWebhooks,
   WebhookSecret,
+  WebhookWarnings,
   type Webhook,
 } from './manage-webhook.js'
 import { HeadersField, toHeaders } from './webhook-headers.js'
@@ -21,6 +24,7 @@ import { HeadersField, toHeaders } from './webhook-headers.js'
 /** Lists the webhooks and the delivery status of each. */
 export const WebhooksPage = () => {
   const { layout, webhooks: texts, feed, fields } = useUiStrings()
+  const canCreate = useHasScope()('events:read')
   const [isCreating, setCreating] = useState(false)
   const [managedName, setManagedName] = useState<string>()
   const webhooks = api.useQuery('get', '/v1/webhooks', { params: { query: { limit: 500 } } }, { refetchInterval: 5_000 })
@@ -53,7 +57,7 @@ export const WebhooksPage = () => {
     <Page
       title={layout.webhooks}
       description={texts.description}
-      actions={<Button kind="main" icon={Plus} label={texts.create} onClick={() => setCreating(true)} />}
+      actions={canCreate && <Button kind="main" icon={Plus} label={texts.create} onClick={() => setCreating(true)} />}
     >
       <QueryResult query={webhooks}>
         {({ items }) => (
@@ -77,20 +81,14 @@ export const WebhooksPage = () => {
 
 const tones = { active: 'good', paused: 'quiet', failed: 'bad' } as const
 
-const WebhookState = ({ webhook: { state, why, waitingRooms, removedKeys } }: { readonly webhook: Webhook }) => {
+const WebhookState = ({ webhook }: { readonly webhook: Webhook }) => {
   const texts = useUiStrings().webhooks
-  const isGone = waitingRooms.some(({ answer }) => answer === '410')
-  const otherCause = isGone ? texts.stopCauses.gone : removedKeys.length === 0 && why
+  const { state, waitingRooms } = webhook
   const failing = state === 'active' ? waitingRooms[0] : undefined
   return (
     <>
       <Badge tone={failing ? 'warn' : tones[state]}>{failing ? texts.failing : texts.states[state]}</Badge>
-      {removedKeys.map((id) => (
-        <span key={id} className="line unsure">
-          {texts.keyRemoved(id)}
-        </span>
-      ))}
-      {why !== null && <span className="line quiet">{state === 'failed' ? texts.stopCauses.failed : otherCause}</span>}
+      <WebhookWarnings webhook={webhook} />
       {failing && (
         <span className="line quiet">
           {texts.nextAttempt} <Time at={failing.retryAt} />
@@ -138,6 +136,7 @@ const buildRequestBody = (read: FieldReader, form: HTMLFormElement, zone: TimeZo
 const NewWebhookDialog = ({ onClose }: { readonly onClose: () => void }) => {
   const { webhooks: texts, feed, eventTypes, fields, more } = useUiStrings()
   const { zone } = usePreferences()
+  const [roomId, setRoomId] = useState('')
   const { mutate, data, error } = api.useMutation('put', '/v1/webhooks/{name}', { onSuccess: useRefetchWebhooks() })
   if (data) {
     return (
@@ -160,7 +159,7 @@ const NewWebhookDialog = ({ onClose }: { readonly onClose: () => void }) => {
           label={feed.name}
           name="name"
           required
-          pattern="[\w.\-]+"
+          pattern="(?!\.\.?$)[\w.\-]+"
           title={texts.nameRule}
           maxCharacters={64}
           placeholder="warehouse"
@@ -170,7 +169,8 @@ const NewWebhookDialog = ({ onClose }: { readonly onClose: () => void }) => {
         <HeadersField label={texts.optionalHeaders} />
         <details>
           <summary>{more}</summary>
-          <Field label={fields.roomId} name="roomId" />
+          <IdField suggest="rooms" label={fields.roomId} name="roomId" onEdit={setRoomId} />
+          <UnknownRoomWarning roomId={roomId} />
           <Field label={texts.batch} name="batch" type="number" min={1} max={500} />
           <label>
             {texts.types}
