@@ -3,7 +3,7 @@
 #
 #   docker compose -f docker-compose.yml -f docker-compose.eventstoredb-24.yml up --wait
 x-server: &server
-  image: ${EVENTSTORE_IMAGE:-docker.eventstore.com/eventstore/eventstoredb-ee:24.10.6-x64-8.0-bookworm-slim}
+  image: ${EVENTSTORE_IMAGE:-docker.eventstore.com/eventstore/eventstoredb-ee:24.10.17-x64-8.0-bookworm-slim}
   # A new volume inherits the owner of this directory, which the image creates for user 1000.
   environment: { EVENTSTORE_DB: /var/lib/eventstore }
 

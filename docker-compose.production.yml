@@ -10,7 +10,7 @@ include: [deploy/monitoring/docker-compose.yml]
 
 services:
   service:
-    image: room-ledger:0.15.0 # Apache-2.0. It contains Node (MIT) on Debian.
+    image: room-ledger:0.16.0 # Apache-2.0. It contains Node (MIT) on Debian.
     build: .
     # Adds the health check, and mounts the checkpoint sink that `init --compose --sink` has written to .env. Without a sink, checkpoints go
     # to the volume `checkpoints`, which does not protect them.

@@ -14,7 +14,7 @@ name: room-ledger
 include: [deploy/monitoring/docker-compose.yml]
 
 x-room-ledger: &room-ledger
-  image: room-ledger:0.15.0 # Apache-2.0. It contains Node (MIT) on Debian.
+  image: room-ledger:0.16.0 # Apache-2.0. It contains Node (MIT) on Debian.
   # The `image` service builds the image.
   pull_policy: never
   depends_on: { image: { condition: service_completed_successfully } }
@@ -86,7 +86,7 @@ x-audit-key: &audit-key
 
 x-eventstoredb:
   &eventstoredb # EventStoreDB is called KurrentDB from version 25. Support for 26.0 ends in January 2028; 24.10 ended in October 2026.
-  image: ${EVENTSTORE_IMAGE:-docker.kurrent.io/kurrent-lts/kurrentdb:26.0.3} # Kurrent License v1
+  image: ${EVENTSTORE_IMAGE:-docker.kurrent.io/kurrent-lts/kurrentdb:26.0.4} # Kurrent License v1
   mem_limit: 4g
   pids_limit: 1024
   restart: unless-stopped

@@ -220,6 +220,20 @@ tests:
               summary: The service has paused the webhook gone. Its why field has the reason. Nothing is sent until it is resumed
               runbook: docs/reference/webhooks.md
 
+  - name: warns of a webhook whose OIDC user no longer authenticates
+    interval: 1m
+    input_series:
+      - { series: 'room_ledger_webhook_expiring{instance="a", job="room-ledger", webhook="crm"}', values: '0x9 1x20' }
+    alert_rule_test:
+      - { eval_time: 9m, alertname: RoomLedgerWebhookExpiring }
+      - eval_time: 20m
+        alertname: RoomLedgerWebhookExpiring
+        exp_alerts:
+          - exp_labels: { severity: warning, job: room-ledger, webhook: crm }
+            exp_annotations:
+              summary: The webhook crm will pause within 14 days, because a user in its absentUsers no longer signs in. Resume it with another credential
+              runbook: docs/reference/webhooks.md
+
   - name: given a vendor that is away for a moment, then no alert; given one for longer than five minutes, then one
     interval: 1m
     input_series:
@@ -324,3 +338,24 @@ tests:
         eval_time: 65m
         exp_samples:
           - { labels: '{alertname="RoomLedgerRetentionPaused"}', value: 1 }
+
+  - name: alerts at once for an outside action, also for one before the first scrape
+    interval: 1m
+    input_series:
+      - { series: 'room_ledger_outside_actions_total{instance="a"}', values: '0 0 0 1x30' }
+      - { series: 'room_ledger_outside_actions_total{instance="b"}', values: '_x24 2x9' }
+    alert_rule_test:
+      - { eval_time: 2m, alertname: RoomLedgerOutsideAction }
+      - eval_time: 3m
+        alertname: RoomLedgerOutsideAction
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: a }
+            exp_annotations: &outside-action
+              summary: A room was transferred or ended by neither its owner nor a command. Open Audit > Anomalies in the console
+              runbook: docs/how-to/respond-to-an-outside-action.md
+      - { eval_time: 20m, alertname: RoomLedgerOutsideAction }
+      - eval_time: 25m
+        alertname: RoomLedgerOutsideAction
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: b }
+            exp_annotations: *outside-action

@@ -26,6 +26,16 @@ groups:
           summary: '{{ $labels.instance }} has only {{ $value | humanize }}B of free disk space. Callbacks are missed once the disk is full'
           runbook: docs/reference/limits.md
 
+      - alert: RoomLedgerOutsideAction
+        expr: >-
+          increase(room_ledger_outside_actions_total[15m]) > 0
+          or room_ledger_outside_actions_total > 0
+          unless last_over_time(room_ledger_outside_actions_total[1h] offset 15m)
+        labels: { severity: critical }
+        annotations:
+          summary: 'A room was transferred or ended by neither its owner nor a command. Open Audit > Anomalies in the console'
+          runbook: docs/how-to/respond-to-an-outside-action.md
+
       # Callbacks
       - alert: RoomLedgerCallbacksNotWritten
         expr: >-
@@ -243,6 +253,12 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'The service has paused the webhook {{ $labels.webhook }}. Its why field has the reason. Nothing is sent until it is resumed'
+          runbook: docs/reference/webhooks.md
+      - alert: RoomLedgerWebhookExpiring
+        expr: max by (job, webhook) (room_ledger_webhook_expiring) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: 'The webhook {{ $labels.webhook }} will pause within 14 days, because a user in its absentUsers no longer signs in. Resume it with another credential'
           runbook: docs/reference/webhooks.md
 
       # The audit log

@@ -83,7 +83,7 @@ it("runs the README's demo on EventStoreDB, and continues with a restored ledger
   await run([await readCodeBlock('README.md', '"newOwner"'), await readCodeBlock('README.md', '/owners')].join('\n'))
   await expect.poll(readOwners).toEqual(['ben', 'carla', 'dora'])
 
-  await run(await readCodeBlock('docs/how-to/run-on-eventstoredb.md', 'service backup'))
+  await run(await readCodeBlock('docs/how-to/try-eventstoredb.md', 'service backup'))
   const runInContainer = 'docker compose run --rm -v /var/backups/room-ledger:/backups service'
   await run(`docker compose stop service; ${runInContainer} restore ${findBackup()} --to-prefix restored1 --reason Drill`)
   expect(await tryRun(`${runInContainer} backup /backups --keep 1`)).toMatchObject({

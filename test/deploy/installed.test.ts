@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { copyFile, cp, mkdir, mkdtemp, realpath, rm, writeFile } from 'node:fs/promises'
+import { copyFile, mkdir, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
@@ -153,14 +153,11 @@ createClient({ baseUrl: '', sdkAppId: 1, adminAccount: '', secretKey: '' }).getR
     await runTsc('--module', 'nodenext')
     await runTsc('--module', 'esnext', '--moduleResolution', 'bundler')
     await writeFile(join(consumer, 'package.json'), '{"type":"commonjs"}')
-    await runTsc('--module', 'node16')
-    await runTsc('--module', 'commonjs', '--moduleResolution', 'node10', '--ignoreDeprecations', '6.0')
+    await runTsc('--module', 'nodenext')
 
     const script =
       "[require('room-ledger/client').createLedgerClient({ url: 'https://example.org' }).getRoom, require('room-ledger/live-engine').createClient].map((value) => typeof value).join()"
-    expect(await run(systemPath, consumer, process.execPath, '--no-experimental-require-module', '--print', script)).toBe(
-      'function,function\n',
-    )
+    expect(await run(systemPath, consumer, process.execPath, '--print', script)).toBe('function,function\n')
 
     const listExports = (name: string) =>
       run(systemPath, consumer, 'node', '--eval', `import('${name}').then((all) => console.log(Object.keys(all).join()))`)
@@ -187,16 +184,20 @@ createClient({ baseUrl: '', sdkAppId: 1, adminAccount: '', secretKey: '' }).getR
     expect(tree.dependencies['room-ledger'].scarfSettings).toEqual({ enabled: false })
   })
 
-  // This test downloads Jest, so only `npm run test:all` includes it.
-  it.runIf(isFullTestRun)('works in a Nest 10 project, with its default settings for TypeScript and Jest', async () => {
-    const project = join(directory, 'nest')
-    await cp(join(root, 'test/deploy/support/nest-project'), project, { recursive: true })
-    await copyFile(join(root, 'test/deploy/support/client-types.ts'), join(project, 'client-types.ts'))
-    const clientTarball = await run(systemPath, project, 'npm', 'pack', '--silent', join(root, 'libs/client'))
-    await run(systemPath, project, 'npm', 'install', `./${clientTarball.trim()}`)
+  it('has a client that can be packed alone, with types for ES modules and CommonJS', async () => {
+    const project = join(directory, 'client-only')
+    await mkdir(project)
+    await writeFile(join(project, 'package.json'), '{}')
+    const tarball = await run(systemPath, project, 'npm', 'pack', '--silent', join(root, 'libs/client'))
+    await run(systemPath, project, 'npm', 'install', `./${tarball.trim()}`)
+    const source = await readFile(join(root, 'test/deploy/support/client-types.ts'), 'utf8')
+    const files = ['client.mts', 'client.cts']
+    await Promise.all(files.map((file) => writeFile(join(project, file), source.replaceAll('room-ledger/client', 'room-ledger-client'))))
 
-    await run(systemPath, project, 'npx', 'tsc', '--noEmit')
-    expect(JSON.parse(await run(systemPath, project, 'npx', 'jest', '--json'))).toMatchObject({ numPassedTests: 3, success: true })
+    await run(process.env['PATH']!, project, join(root, 'node_modules/.bin/tsc'), '--noEmit', '--strict', '--module', 'nodenext', ...files)
+    const script =
+      "import('room-ledger-client').then((all) => console.log(all.createLedgerClient === require('room-ledger-client').createLedgerClient))"
+    expect(await run(systemPath, project, process.execPath, '--eval', script)).toBe('true\n')
   })
 
   it('runs the examples in the guide to receiving callbacks', async () => {

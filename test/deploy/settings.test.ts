@@ -104,7 +104,7 @@ it.each(sandboxes)('%s sets only known environment variables and stores its room
 })
 
 it('the demo API key has every scope and is labeled as a demo key in the guide', () => {
-  const guide = readFileSync(join(root, 'docs/how-to/run-on-eventstoredb.md'), 'utf8')
+  const guide = readFileSync(join(root, 'docs/how-to/try-eventstoredb.md'), 'utf8')
   const secret = 'trying-only-never-in-production'
   expect(guide).toContain(secret)
   const keys = JSON.parse(readFileSync(join(root, 'deploy/demo/api-keys.json'), 'utf8')) as { sha256: string; scopes: string[] }[]

@@ -79,6 +79,7 @@ const deploy = async (startProxy: (port: number) => Promise<TlsProxy>, settings 
     createRoom: (extraFields = {}) => post({ ...buildLoadCallback(Infinity, sentCount++, Date.now()).body, ...extraFields }, 500),
     sendGift: (GiftId: string, timeoutMs: number) => post({ CallbackCommand: 'Live.CallbackBeforeSendGift', GiftId }, timeoutMs),
     listChargedGifts: () => backend.deliveries.flatMap(({ body }) => JSON.parse(body).GiftId ?? []),
+    listGaps: async () => (await callApi(`http://127.0.0.1:${port}/v1/coverage`, 'GET')).body.items,
     countMissedRooms: async () => sentCount - (await callApi(`http://127.0.0.1:${port}/v1/rooms?limit=500`, 'GET')).body.items.length,
   }
 }
@@ -112,6 +113,20 @@ for (const [name, startProxy] of Object.entries(proxies)) {
 }
 
 withRequiredPrograms(['nginx', 'python3'], 'nginx', () => {
+  it('calls a restart brief only if the socket stayed open', async () => {
+    const settings = { DATA_DIR: await createDirectory(), LIVE_CALLBACK_FORWARD_URL: '', PROXY_HOLDS_CALLBACKS: 'false' }
+    const first = await deploy(startNginx, settings)
+    for (const _ of [1, 2]) {
+      await first.start()
+      await first.stop('SIGTERM')
+    }
+    const withNewSocket = await deploy(startNginx, settings)
+
+    await withNewSocket.start()
+
+    expect((await withNewSocket.listGaps()).map(({ briefRestart }) => briefRestart)).toEqual([true, undefined])
+  })
+
   it('leaves callbacks of any size with the kernel until the store is open, if there is no inbox', async () => {
     const service = await deploy(startNginx, { LIVE_CALLBACK_INBOX_MB: '0' })
     await service.start()

@@ -50,6 +50,7 @@ export async function checkWatch(): Promise<void> {
 }
 
 export async function checkSummaryCursor(): Promise<void> {
+  await ledger.sumBroadcasts({ by: 'ending', endedFrom: Date.now(), endedTo: new Date() })
   const { nextCursor } = await ledger.sumBroadcasts()
   if (nextCursor) {
     await ledger.sumBroadcasts({ cursor: nextCursor })
