@@ -70,6 +70,25 @@ export const checkSettled = async (system: System, instance: Instance): Promise<
   await waitForBacklogs(system)
   const { events } = await untilFinished(() => readLog(system, instance))
   await checkEtags(system, instance, events)
+  // No erasure or import may have changed anybody's figures.
+  const broadcasts = await untilFinished(() => readList(instance, '/v1/broadcasts'))
+  checkBroadcasts({ broadcasts }, system.model)
+  system.model.checkNamesNobodyErased(broadcasts, 'A broadcast')
+}
+
+/** Looks for the names of finished erasures while other work is in flight. Other invariants must wait until the ledger has settled. */
+export const checkErasedNames = async ({ model }: System, instance: Instance): Promise<void> => {
+  if (!instance.isHealthy || model.finalErasures.length === 0) {
+    return
+  }
+  const { items = [] } = (await instance.call('GET', '/v1/erasures')).body ?? {}
+  const finishedIds = new Set(items.filter(({ status }) => status === 'done').map(({ erasureId }) => erasureId))
+  for (const path of ['/v1/broadcasts?limit=500', '/v1/events?limit=500']) {
+    const { status, text } = await instance.call('GET', path)
+    for (const { account } of model.finalErasures.filter(({ erasureId }) => finishedIds.has(erasureId))) {
+      ensure('staysErased', status !== 200 || !text.includes(account), `${path} names ${account}: ${text}`)
+    }
+  }
 }
 
 /** With two instances, the model does not know whose inbox has a callback. */

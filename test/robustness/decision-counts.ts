@@ -6,14 +6,25 @@ export interface DecisionCounts {
   readonly holds: number
   readonly releases: number
   readonly resolutions: number
+  readonly reopenings: number
+  readonly repairs: number
   readonly conflicts: number
 }
 
-export const countDecisions = ({ erasures, holds, resolutionCount, conflictCount }: Model): DecisionCounts => ({
+export const countDecisions = ({
+  erasures,
+  holds,
+  resolutionCount,
+  reopeningCount,
+  lostRecordCount,
+  conflictCount,
+}: Model): DecisionCounts => ({
   erasures: [...erasures].filter(({ erasureId }) => erasureId).length,
   holds: holds.filter(({ holdId }) => holdId).length,
   releases: holds.filter(({ status }) => status === 'released').length,
   resolutions: resolutionCount,
+  reopenings: reopeningCount,
+  repairs: lostRecordCount,
   conflicts: conflictCount,
 })
 

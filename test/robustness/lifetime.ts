@@ -1,7 +1,7 @@
 import { setImmediate as nextIteration } from 'node:timers/promises'
 import { inspect } from 'node:util'
 import * as fc from 'fast-check'
-import { checkDuringFault, checkEnd, checkSettled } from './checks.js'
+import { checkDuringFault, checkEnd, checkErasedNames, checkSettled } from './checks.js'
 import { countDecisions, type DecisionCounts } from './decision-counts.js'
 import { ensure, type Violation } from './model/invariants.js'
 import type { Model } from './model/model.js'
@@ -53,6 +53,8 @@ export interface LifetimeOptions {
   readonly clockOffsetMs?: number
   /** Adds a proxy, the probe, and outages in front of the service. Each outage takes several simulated minutes. */
   readonly hasProxy?: boolean
+  /** Keeps retention off by leaving out the step `passDays`. Any lifetime with that step has retention on. */
+  readonly withoutRetention?: boolean
   /** Steps to draw besides the seed's own groups. */
   readonly extraSteps?: Record<string, Step>
   /** How many shorter lifetimes to try after a failure. The callbacks below run for those too. Default: 0. */
@@ -126,6 +128,11 @@ const toCommands = (name: string, step: Step, { afterStep }: LifetimeOptions): f
       const isSettled = schedule.next === 'settled' && system.faults.size === 0
       if (isSettled) {
         await checkSettled(system, instance)
+      } else {
+        // Waiting for the check would keep the next step from overlapping this one.
+        const checking = checkErasedNames(system, instance)
+        checking.catch(() => undefined)
+        system.inFlight.push(checking)
       }
       for (let iteration = 0; iteration < schedule.pause; iteration += 1) {
         await nextIteration()
@@ -153,6 +160,9 @@ export const runLifetime = async (options: LifetimeOptions): Promise<void> => {
     options.extraSteps,
     options.hasProxy && { outageInFront, declareGap },
   )
+  if (options.withoutRetention) {
+    delete steps['passDays']
+  }
   const weightedCommands = Object.entries(steps).map(([name, step]) => ({
     weight: step.weight,
     arbitrary: toCommands(name, step, options),
@@ -168,10 +178,10 @@ export const runLifetime = async (options: LifetimeOptions): Promise<void> => {
     if (options.hasProxy) {
       await system.enableProbe()
     }
-    if ('actAsEmployee' in steps) {
+    if ('actAsEmployee' in steps || 'leaveAsUser' in steps) {
       await system.enableSignIn()
     }
-    if ('moveBackend' in steps) {
+    if ('moveBackend' in steps || 'strandBacklog' in steps) {
       await system.enableForwarding()
     }
     await system.start()

@@ -2,16 +2,18 @@ import { afterAll, assert, describe, expect, it } from 'vitest'
 import { listShortfalls, type DecisionCounts } from './decision-counts.js'
 import { runLifetime } from './lifetime.js'
 import { chooseSeeds } from './seeds.js'
-import { resolveGaps } from './steps/arrival.js'
+import { resolveGaps, resolveGapTooEarly } from './steps/arrival.js'
 import { competeForRoom, editDuringTakedown, throttledCommand } from './steps/contention.js'
-import { erase } from './steps/decisions.js'
-import { correctBackendUrl, moveBackend } from './steps/forwarding.js'
+import { erase, placeHold } from './steps/decisions.js'
+import { correctBackendUrl, moveBackend, strandBacklog } from './steps/forwarding.js'
 import { denyCommand } from './steps/denials.js'
 import { actAsEmployee, eraseEmployee, mentionPerson } from './steps/names.js'
+import { eraseOffline, importOffline } from './steps/offline.js'
 import { backUp, loseServer, restore, rotateKey } from './steps/operations.js'
 import { endWhileDown } from './steps/remembered-checks.js'
 import { gift, importLog, retryCommands } from './steps/traffic.js'
-import { removeKeyOfWebhook } from './steps/keys.js'
+import { leaveAsUser, removeKeyOfWebhook } from './steps/keys.js'
+import { loseRetentionRecord } from './steps/repair.js'
 import { leaveAsViewer } from './steps/viewers.js'
 import { moveReceiver, moveWebhook, replaceReceiverToken, replaceWebhookHeaders } from './steps/webhooks.js'
 
@@ -37,7 +39,9 @@ const fixedResolutionSeeds = { sqlite: '1-5', eventstoredb: '1' }
 const fixedForwardingSeeds = { sqlite: '1-4', eventstoredb: '1' }
 const fixedWebhookSeeds = { sqlite: '1-4', eventstoredb: '1' }
 const fixedAuditSeeds = { sqlite: '1-4', eventstoredb: '1' }
+const fixedOfflineSeeds = { sqlite: '1-4', eventstoredb: '1' }
 const fixedNameSeeds = { sqlite: '1-4', eventstoredb: '1' }
+const fixedRepairSeeds = { sqlite: '1-4', eventstoredb: '1' }
 /** Each attempt is a whole lifetime, and one fault usually fails many seeds, so only a run of chosen seeds shrinks at length. */
 const maxShrinks = Number(ROBUSTNESS_SHRINKS ?? (ROBUSTNESS_SEEDS ? 60 : 5))
 const timeoutMs = (maxShrinks + 1) * 300_000
@@ -58,7 +62,10 @@ const requireDecisions = (seeds: string, required: Partial<DecisionCounts>) => {
 describe.each(['sqlite', 'eventstoredb'] as const)('a random lifetime on %s', (engine) => {
   const recordDecisions = requireDecisions(fixedSeeds[engine], requiredDecisions[engine])
   const recordConflicts = requireDecisions(fixedCommandSeeds[engine], { conflicts: 1 })
+  const recordOfflineErasures = requireDecisions(fixedOfflineSeeds[engine], { erasures: engine === 'sqlite' ? 2 : 0 })
   const recordResolutions = requireDecisions(fixedResolutionSeeds[engine], { resolutions: 1 })
+  const recordReopenings = requireDecisions(fixedResolutionSeeds[engine], { reopenings: 1 })
+  const recordRepairs = requireDecisions(fixedRepairSeeds[engine], { repairs: 1 })
 
   it.each(chooseSeeds(fixedSeeds[engine]))('keeps every invariant with seed %i', { timeout: timeoutMs }, async (seed) => {
     await expect(runLifetime({ seed, engine, maxShrinks, atEnd: recordDecisions(seed) })).resolves.toBeUndefined()
@@ -100,6 +107,30 @@ describe.each(['sqlite', 'eventstoredb'] as const)('a random lifetime on %s', (e
     },
   )
 
+  it.each(chooseSeeds(fixedResolutionSeeds[engine]))('reopens a gap that hid a loss with seed %i', { timeout: timeoutMs }, async (seed) => {
+    const extraSteps = { resolveGapTooEarly, resolveGaps, erase, backUp, restore }
+
+    await expect(runLifetime({ seed, engine, maxShrinks, extraSteps, atEnd: recordReopenings(seed) })).resolves.toBeUndefined()
+  })
+
+  it.each(chooseSeeds(fixedRepairSeeds[engine]))('repairs a lost retention record with seed %i', { timeout: timeoutMs }, async (seed) => {
+    const options = { extraSteps: { loseRetentionRecord, erase, backUp, restore }, withoutRetention: true }
+
+    await expect(runLifetime({ seed, engine, maxShrinks, ...options, atEnd: recordRepairs(seed) })).resolves.toBeUndefined()
+  })
+
+  it.each(chooseSeeds(fixedWebhookSeeds[engine]))(
+    'pauses the webhooks of absent users with seed %i',
+    { timeout: timeoutMs },
+    async (seed) => {
+      await expect(runLifetime({ seed, engine, maxShrinks, extraSteps: { leaveAsUser, backUp, restore } })).resolves.toBeUndefined()
+    },
+  )
+
+  it.each(chooseSeeds(fixedForwardingSeeds[engine]))('keeps a stranded backlog with seed %i', { timeout: timeoutMs }, async (seed) => {
+    await expect(runLifetime({ seed, engine, maxShrinks, extraSteps: { strandBacklog, erase } })).resolves.toBeUndefined()
+  })
+
   it.each(chooseSeeds(fixedForwardingSeeds[engine]))('follows a backend that moves with seed %i', { timeout: timeoutMs }, async (seed) => {
     await expect(runLifetime({ seed, engine, maxShrinks, extraSteps: { moveBackend, correctBackendUrl } })).resolves.toBeUndefined()
   })
@@ -127,6 +158,12 @@ describe.each(['sqlite', 'eventstoredb'] as const)('a random lifetime on %s', (e
       await expect(runLifetime({ seed, engine, maxShrinks, extraSteps })).resolves.toBeUndefined()
     },
   )
+
+  it.each(chooseSeeds(fixedOfflineSeeds[engine]))('erases and imports while stopped with seed %i', { timeout: timeoutMs }, async (seed) => {
+    const extraSteps = { eraseOffline, importOffline, placeHold }
+
+    await expect(runLifetime({ seed, engine, maxShrinks, extraSteps, atEnd: recordOfflineErasures(seed) })).resolves.toBeUndefined()
+  })
 
   it.each(chooseSeeds(fixedCheckSeeds[engine]))('remembers its checks with seed %i', { timeout: timeoutMs }, async (seed) => {
     await expect(runLifetime({ seed, engine, maxShrinks, extraSteps: { endWhileDown } })).resolves.toBeUndefined()

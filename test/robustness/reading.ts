@@ -76,7 +76,13 @@ export const readViews = async (instance: Instance): Promise<Views> => {
       read(instance, path),
       ...['history', 'owners', 'on-air'].map((view) => readList(instance, `${path}/${view}`)),
     ])
-    rooms.push({ listed, room: { ...room, expiredBefore: undefined }, history, trail, onAir })
+    rooms.push({
+      listed,
+      room: { ...room, expiredBefore: undefined, coverageGaps: undefined, resolvedGaps: undefined },
+      history,
+      trail,
+      onAir,
+    })
   }
   return {
     rooms,

@@ -3,6 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { signCallback } from '#live-engine/wire'
+import { openStore } from '#ledger/open'
 import { KeyedMutex } from '#async'
 import { startIssuer } from '../../libs/platform/test/support/issuer.js'
 import { buildSignedQuery } from '../support/vendors/signed-query.js'
@@ -166,6 +167,21 @@ export class System {
 
   async enableMovingReceiver(): Promise<void> {
     this.receiver = this.#cleanup.adopt(await startMovingReceiver(), (receiver) => receiver.close())
+  }
+
+  /** Ends all faults, and waits for the steps in flight, for a step that must know what the ledger has. */
+  async calmDown(): Promise<void> {
+    for (const faulty of this.faults.keys()) {
+      await this.endFault(faulty)
+    }
+    await this.finishStepsInFlight()
+  }
+
+  /** Opens the store in this process. The caller closes it. */
+  async openStore({ dataDir }: Instance) {
+    const { EVENT_STORE_URL: connectionString, EVENT_STORE_PREFIX: prefix } = this.settings
+    const file = join(dataDir, 'room-ledger.db')
+    return (await openStore(connectionString ? { kind: 'eventstoredb', connectionString, prefix } : { kind: 'sqlite', path: file })).store
   }
 
   /** The room `own` is named after Ann, so erasing her renames it. */

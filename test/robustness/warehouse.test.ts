@@ -33,26 +33,30 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'sync in random lifetimes',
       await program.ended
     }
     /** Live broadcasts count up to the simulated time, so `now()` returns that time inside the function. */
-    const readHostDaysAt = async (now: string) => {
+    const readHostDaysAt = async (now: string, firstDay?: string) => {
       const [{ schema }] = await warehouse.query('SELECT quote_ident(current_schema) AS schema')
       await warehouse.query(`
         CREATE OR REPLACE FUNCTION now() RETURNS timestamptz LANGUAGE sql AS $$ SELECT timestamptz '${now}' $$;
         ALTER FUNCTION host_days SET search_path = ${schema}, pg_catalog`)
-      return Array.fromAsync(zones, (zone) => warehouse.readHostDays(zone))
+      return Array.fromAsync(zones, (zone) => warehouse.readHostDays(zone, firstDay))
     }
     const syncAndCompare = async (view: LifetimeView): Promise<void> => {
       const service = { url: view.url!, secret: view.apiKey }
       const expected = await readExpectedTables(service)
       await warehouse.sync(service)
       const now = new Date(clock.now()).toISOString()
-      const statements = await Array.fromAsync(zones, (zone) => readPayStatement({ ...service, now }, zone))
+      // `host_days` rejects the days that retention has begun to empty, in any zone.
+      const [{ firstDay }] = await warehouse.query(
+        `SELECT to_char(expired_before + interval '2 days', 'YYYY-MM-DD') AS "firstDay" FROM sync_state`,
+      )
+      const statements = await Array.fromAsync(zones, (zone) => readPayStatement({ ...service, now }, zone, firstDay))
       // Retention and reconciliation can still write to a settled ledger.
       if (!isDeepStrictEqual(expected, await readExpectedTables(service))) {
         return syncAndCompare(view)
       }
       const tables = await warehouse.readTables()
       expect(tables).toEqual(expected)
-      expect(await readHostDaysAt(now)).toEqual(statements)
+      expect(await readHostDaysAt(now, firstDay)).toEqual(statements)
       const everything = JSON.stringify([
         tables,
         await warehouse.query('TABLE sync_state'),

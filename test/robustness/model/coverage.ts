@@ -67,7 +67,8 @@ const checkArrival = (gaps: readonly Gap[], model: Model): void => {
       ensure('gapsAreReported', isReported, `The period from ${new Date(period.from).toISOString()} is in none of ${JSON.stringify(gaps)}`)
     }
   }
-  for (const period of resolvedGaps) {
+  // A loss that a check finds reopens the resolved gaps in which it may have happened.
+  for (const period of model.hasFoundLoss ? [] : resolvedGaps) {
     const { resolution } = declared.find((gap) => contains(gap, period)) ?? {}
     ensure('decisionsLast', resolution?.by && resolution.reason, `A resolution, or its author, is missing from ${JSON.stringify(declared)}`)
   }

@@ -58,10 +58,17 @@ export class Model {
   readonly arrival: ArrivalHistory = { outages: [], declaredGaps: [], resolvedGaps: [], unresolvedGaps: [], isolatedLosses: 0 }
   readonly holds: Hold[] = []
   readonly erasures = new Set<Erasure>()
+  /** The accounts that a command has put into the text of another person's room. */
+  readonly mentionsInText: { readonly account: string; readonly time: number }[] = []
 
   retentionScope: 'rooms' | 'all' | undefined
   restoreCount = 0
   resolutionCount = 0
+  reopeningCount = 0
+  /** How many events have lost their retention record. */
+  lostRecordCount = 0
+  /** A reconciliation check has recorded a change that no callback had reported. */
+  hasFoundLoss = false
   /** How often the second of two requesters got 412 after the first had changed the room. */
   conflictCount = 0
   /** The reconciliation checks that found a room open, from the last call of `observeLog`. */
@@ -95,13 +102,19 @@ export class Model {
     return this.erasures.values().some(({ account }) => text.includes(account))
   }
 
-  /** Call this before a callback is delivered or imported, and again afterward, because other steps may have run in between. */
-  noteSending(callback: Callback): void {
+  /**
+   * Call this before a callback is delivered or imported, and again afterward, because other steps may have run in between.
+   * @param listedAccounts The accounts that an import is told to erase.
+   */
+  noteSending(callback: Callback, listedAccounts: readonly string[] = []): void {
     if (callback.status === 'absent') {
       callback.status = 'unknown'
     }
     callback.mayReturn ||= !isOwed(callback) && callback.time < this.cutoff && this.#mayAdmitOldData(callback)
-    for (const erasure of this.erasures) {
+    // A line that is later than the erasure by more than any clock's error is new data.
+    const isProtected = ({ account, requestedAt }: Erasure): boolean =>
+      listedAccounts.includes(account) && callback.time <= requestedAt + 60_000
+    for (const erasure of this.erasures.values().filter((each) => !isProtected(each))) {
       erasure.mayBeNamed ||= mentions(callback.body, erasure.account) && (!erasure.covered.has(callback) || callback.mayReturn)
     }
   }
@@ -206,7 +219,10 @@ export class Model {
     }
     for (const erasure of this.erasures.values().filter(({ requestedAt }) => requestedAt >= takenAt)) {
       // An emptied event no longer shows what an erasure had changed, so it comes back as the backup has it.
-      erasure.mayBeNamed ||= erasure.followsExpiry || expired.some(({ body }) => mentions(body, erasure.account))
+      erasure.mayBeNamed ||=
+        erasure.followsExpiry ||
+        expired.some(({ body }) => mentions(body, erasure.account)) ||
+        this.mentionsInText.some(({ account, time }) => account === erasure.account && time <= takenAt && time < this.cutoff)
       // To the restored ledger, a callback of the lost period is one that it has never recorded.
       erasure.covered = erasure.covered.intersection(recorded)
     }
@@ -217,6 +233,9 @@ export class Model {
   observeLog(events: readonly LoggedEvent[]): void {
     this.applyRetention()
     this.#checks = events.filter(({ type, data }) => type === 'RoomObserved' && data.owner !== undefined)
+    this.hasFoundLoss ||= events.some(
+      ({ type, metadata }) => metadata.source === 'reconciliation' && (type !== 'RoomObserved' || 'roomCreatedAt' in metadata),
+    )
     const eventsByTime = groupByCallback(events)
     for (const callback of this.callbacks) {
       this.#checkCallback(callback, eventsByTime)

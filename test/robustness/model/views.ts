@@ -68,7 +68,7 @@ export const checkViewsMatchLog = ({ rooms, ownerChanges, feedIds }: Views, even
 }
 
 /** Compares the broadcasts with what happened at the vendor, wherever the ledger was told enough to know. */
-export const checkBroadcasts = ({ broadcasts }: Views, model: Model): void => {
+export const checkBroadcasts = ({ broadcasts }: Pick<Views, 'broadcasts'>, model: Model): void => {
   for (const [life, facts] of Map.groupBy(model.callbacks.filter(isFact), (callback) => callback.life)) {
     // A callback that first arrives after an erasure keeps the name, so it does not join the erased ones.
     const isSplit =

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { describeResults, expectRightOrMarked } from './judge.js'
-import { playStories } from './play.js'
+import { playStories } from './on-service.js'
 import { listStories } from './stories.js'
 
 const cases = [

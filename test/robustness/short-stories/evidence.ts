@@ -12,13 +12,13 @@ export const getTrueValue = (room: Room, field: Field): string => {
   return field === 'status' ? status : room[field]
 }
 
-const hasCallback = ({ reportedAt }: PlayedStep): boolean => reportedAt !== undefined
+export const hasCallback = ({ reportedAt }: PlayedStep): boolean => reportedAt !== undefined
 
-export const isLost = (played: PlayedStep): boolean => played.step.fault?.losesCallback === true && !hasCallback(played)
+export const isLost = (played: PlayedStep): boolean => played.hadEffect && !hasCallback(played)
 
 /** True if the vendor responded with OK, and the room then had the requested value. */
-const hasTrueOk = ({ step: { who, fault }, before }: PlayedStep): boolean =>
-  who === 'staff' && before.isOpen && !fault?.isUnclear && !fault?.hasNoEffect
+export const hasTrueOk = ({ step: { who, kind, fault }, before }: PlayedStep): boolean =>
+  who === 'staff' && before.isOpen !== (kind === 'open') && !fault?.isUnclear && !fault?.hasNoEffect
 
 /** An ignored command looks like one whose callback was lost, and so does a callback that misses the grace period. */
 const looksLost = (played: PlayedStep): boolean => {

@@ -16,19 +16,23 @@ import { describeStory, findFault } from './stories.js'
 
 const factTypes = { transfer: 'OwnerChanged', rename: 'RoomUpdated', end: 'RoomDestroyed', open: 'RoomCreated' }
 
-const describeCause = ({ steps }: PlayedStory, operationId: string | undefined): string =>
+export const describeCause = ({ steps }: PlayedStory, operationId: string | undefined): string =>
   operationId === undefined ? 'no command' : `command ${steps.findIndex((step) => step.operationId === operationId) + 1}`
 
-const findOperation = ({ record }: PlayedStory, { operationId }: PlayedStep) =>
+export const findOperation = ({ record }: PlayedStory, { operationId }: PlayedStep) =>
   record.operations.find((operation) => operation.operationId === operationId)
 
-const findCallback = ({ record }: PlayedStory, { step, reportedAt }: PlayedStep) =>
-  record.history.find(
-    ({ source, type, occurredAt, timeSource }) =>
-      source === 'callback' &&
-      type === factTypes[step.kind] &&
-      (reportedAt === null ? timeSource === 'received' : occurredAt === reportedAt),
-  )
+export const findCallback = ({ record }: PlayedStory, { step, at, reportedAt }: PlayedStep) =>
+  record.history.find(({ source, type, occurredAt, timeSource, actor }) => {
+    if (source !== 'callback' || type !== factTypes[step.kind]) {
+      return false
+    }
+    if (step.isRounded) {
+      const isOfActor = (actor.kind === 'apiClient') === (step.who === 'staff')
+      return timeSource === 'createTime' && isOfActor && Math.floor(Date.parse(occurredAt) / 1000) === Math.floor(at / 1000)
+    }
+    return reportedAt === null ? timeSource === 'received' : occurredAt === reportedAt
+  })
 
 const isSameField = (step: PlayedStep, other: PlayedStep): boolean =>
   step.step.kind === other.step.kind || ['end', 'open'].includes(other.step.kind)
@@ -105,12 +109,14 @@ const judgeStatus = (played: PlayedStory, step: PlayedStep, number: number): str
     const isMarked = laterSteps.length > 0 && confirmation?.attribution === 'ambiguous'
     return [
       !isRejected && !isMarked && `ignored command ${number} is confirmed without a mark`,
-      isRejected && kind !== 'end' && !doubtful && `ignored command ${number} is rejected without a doubt`,
+      isRejected && !doubtful && `ignored command ${number} is rejected without a doubt`,
     ]
   }
   // A change that was undone unseen leaves the same evidence as a command that the vendor ignored.
   const mayLookIgnored = step.reportedAt === undefined && laterSteps.some((later) => later.step.fault?.losesCallback)
-  const mayBeDoubtful = isRejected ? mayLookIgnored : fault?.isUnclear && (kind === 'end' || step.reportedAt === undefined)
+  // Only a check can reject a command with an unclear response, and a read cannot exclude such a change.
+  const mayRejectionBeDoubtful = mayLookIgnored || (fault?.isUnclear && !step.hadEffect)
+  const mayBeDoubtful = isRejected ? mayRejectionBeDoubtful : fault?.isUnclear && (kind === 'end' || step.reportedAt === undefined)
   const isCertain = confirmation?.attribution === 'unique'
   return [
     step.hadEffect && isRejected && !doubtful && `command ${number} is rejected`,
@@ -139,11 +145,28 @@ const judgeCommand = (played: PlayedStory, step: PlayedStep, number: number): st
   ]
 }
 
+/** Only staff and hosts act in a story, so nobody may be accused of an outside action. */
+export const judgeInitiators = (played: PlayedStory): (string | false)[] => {
+  const { trail, broadcasts, anomalies } = played.record
+  const kinds = [...trail.items.map(({ initiator }) => initiator), ...broadcasts.map(({ ending }) => ending?.kind)]
+  const hasOutsider = kinds.includes('other') || anomalies.some(({ kind }) => kind === 'outside-action')
+  return [
+    hasOutsider && 'an outsider is accused',
+    ...played.steps.map((step, index) => {
+      const eventId = step.reportedAt === undefined ? undefined : findCallback(played, step)?.eventId
+      const { initiator, attribution } = trail.items.find((item) => item.eventId === eventId && item.link !== 'inferred') ?? {}
+      const isRight = initiator === undefined || initiator === (step.operationId ? 'command' : 'owner')
+      return !isRight && attribution !== 'ambiguous' && `the initiator of step ${index + 1} is ${initiator}`
+    }),
+  ]
+}
+
 /** Lists what the record gets wrong. Steps are numbered from 1, and a command or a callback has the number of its step. */
 export const listErrors = (played: PlayedStory): string[] => {
   const errors = [
     ...judgeRooms(played),
     ...judgeFindings(played),
+    ...judgeInitiators(played),
     ...played.steps.flatMap((step, index) => [...judgeCallback(played, step, index + 1), ...judgeCommand(played, step, index + 1)]),
   ]
   return [...new Set(errors.filter(Boolean))]

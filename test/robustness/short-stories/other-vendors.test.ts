@@ -1,7 +1,7 @@
 import { describe, it } from 'vitest'
 import { isFullTestRun, testSeed } from '../../support/runner/random-cases.js'
 import { expectRightOrMarked } from './judge.js'
-import { playStories } from './play.js'
+import { playStories } from './on-service.js'
 import { listStoriesOfAllModes } from './stories.js'
 
 const variants = [

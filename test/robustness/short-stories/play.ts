@@ -1,8 +1,18 @@
-/** Plays stories against the real service, each in a room of its own, and collects what happened and what the ledger recorded. */
-import { clock } from '../simulation/clock.js'
-import { deploy, graceMs, type Conditions, type Deployment } from '../true-record/deployment.js'
-import { warmUp } from '../true-record/story.js'
-import { applyStep, findFault, newRoom, type Room, type Step, type Story } from './stories.js'
+/** Plays stories, each in a room of its own, and collects what happened and what the ledger recorded. */
+import { graceMs, type Conditions } from '../true-record/deployment.js'
+import type { UntidyVendor } from '../true-record/untidy-vendor.js'
+import { applyStep, newRoom, type Room, type Step, type Story } from './stories.js'
+
+/** A ledger and its vendor. `on-service.ts` has the real service, and `in-process.ts` only its decisions. */
+export interface Stage {
+  readonly vendor: UntidyVendor
+  /** Returns the operation's ID. */
+  sendCommand(roomId: string, step: Step, reason: string): Promise<string>
+  hasOpenOperations(roomId: string): Promise<boolean>
+  checkRoom(roomId: string): Promise<void>
+  /** Returns the API's responses about the room. `roomsAfterSteps` has the room at each of `times`. */
+  readRecord(roomId: string, times: readonly number[]): Promise<ReturnType<typeof JSON.parse>>
+}
 
 export interface StoryConditions extends Pick<Conditions, 'engine'> {
   readonly vendorClockLeadMs?: number
@@ -10,6 +20,8 @@ export interface StoryConditions extends Pick<Conditions, 'engine'> {
   readonly listsEveryField?: boolean
   /** Only EventStoreDB can have two. Default: 1. */
   readonly instanceCount?: number
+  /** Default: 30 s. */
+  readonly confirmationTimeoutMs?: number
   /** The lost callbacks arrive after all, once every command has been resolved. */
   readonly deliversLostCallbacks?: boolean
 }
@@ -19,8 +31,10 @@ export interface PlayedStep {
   readonly step: Step
   readonly before: Room
   readonly after: Room
-  /** When the step began, in Unix milliseconds on the vendor's clock. */
-  readonly at: number
+  /** When the step took effect, or else began, in Unix milliseconds on the vendor's clock. */
+  at: number
+  /** When the room is looked up after the step. */
+  lookupAt?: number
   readonly hadEffect: boolean
   /** The number of the broadcast. */
   readonly life: number
@@ -37,14 +51,12 @@ export interface PlayedStory {
   readonly conditions: StoryConditions
   /** When the vendor responded to a read of the room. */
   readonly readTimes: readonly number[]
-  readonly record: Awaited<ReturnType<typeof readRecord>>
+  readonly record: Awaited<ReturnType<Stage['readRecord']>>
 }
 
 const defaultPauseMs = 4_000
 /** The room is looked up this long after each step, which is beyond the error of the ledger's estimate of the vendor's clock. */
 export const lookupDelayMs = 2_000
-/** Stories overlap to save time. They begin this far apart, so that their checks do not queue and their failures open no circuit breaker. */
-const staggerMs = 300
 /** A change is then never dated in the millisecond of its request. */
 const writeLatencyMs = 10
 /**
@@ -53,37 +65,9 @@ const writeLatencyMs = 10
  */
 const readLatenciesMs = [200, 0, 1_200]
 
-const toConditions = ({ engine, vendorClockLeadMs = 0, instanceCount = 1 }: StoryConditions): Conditions => ({
-  seed: 1,
-  engine,
-  clockErrorsMs: Array.from({ length: instanceCount }, () => -vendorClockLeadMs),
-  maxDelayMs: 0,
-  readLagMs: 0,
-  hasDate: true,
-  isTerse: false,
-  settings: { RECONCILE_RATE: '0' },
-  // With the lowered caches, hundreds of rooms at once would be slow.
-  limits: 'real',
-  maxRealMsPerTick: 5_000,
-})
-
 export const getReason = (index: number): string => `step ${index + 1}`
 
-const sendCommand = async ({ call }: Deployment, roomId: string, { kind, value }: Step, reason: string): Promise<string> => {
-  const path = `/v1/rooms/${roomId}`
-  const requests = {
-    transfer: ['PUT', `${path}/owner`, { newOwner: value, reason }],
-    rename: ['PATCH', path, { roomName: value, reason }],
-    end: ['DELETE', `${path}?reason=${encodeURIComponent(reason)}`],
-  }
-  const { body, text } = await call(...requests[kind])
-  if (!body.operationId) {
-    throw new Error(`The command was not recorded: ${text}`)
-  }
-  return body.operationId
-}
-
-const actAsHost = ({ vendor }: Deployment, roomId: string, { kind, value }: Step): void => {
+const actAsHost = ({ vendor }: Stage, roomId: string, { kind, value }: Step): void => {
   const life = vendor.findOpenLife(roomId)
   const actions = {
     transfer: () => vendor.transfer(life, value),
@@ -94,7 +78,7 @@ const actAsHost = ({ vendor }: Deployment, roomId: string, { kind, value }: Step
   actions[kind]()
 }
 
-const prepareVendor = ({ vendor }: Deployment, roomId: string, { who, fault, isReportedAnyway }: Step, hadEffect: boolean): void => {
+const prepareVendor = ({ vendor }: Stage, roomId: string, { who, fault, isReportedAnyway }: Step, hadEffect: boolean): void => {
   const setMembership = (rooms: Set<string>, isMember: boolean | undefined) => (isMember ? rooms.add(roomId) : rooms.delete(roomId))
   setMembership(vendor.failingRooms, fault?.isUnclear && !hadEffect)
   setMembership(vendor.unclearRooms, fault?.isUnclear && hadEffect)
@@ -103,15 +87,17 @@ const prepareVendor = ({ vendor }: Deployment, roomId: string, { who, fault, isR
 }
 
 /** Applies the fault of a room's current step to its callback. Returns the current steps, by room. */
-const interceptCallbacks = ({ vendor }: Deployment, { listsEveryField }: StoryConditions): Map<string, PlayedStep> => {
+const interceptCallbacks = ({ vendor }: Stage, { listsEveryField }: StoryConditions): Map<string, PlayedStep> => {
   const currentSteps = new Map<string, PlayedStep>()
+  const sentBodies = new Set<string>()
   const { deliver } = vendor
   vendor.deliver = async (sentBody) => {
     const played = currentSteps.get(sentBody.RoomId)
     if (!played) {
       return deliver(sentBody)
     }
-    const { losesCallback, callbackDelayMs, eventTimeErrorMs = 0 } = played.step.fault ?? {}
+    played.at = sentBody.EventTime
+    const { losesCallback, callbackDelayMs, eventTimeErrorMs = played.step.isRounded ? null : 0 } = played.step.fault ?? {}
     const body = { ...sentBody, EventTime: eventTimeErrorMs === null ? undefined : sentBody.EventTime + eventTimeErrorMs }
     if (played.step.kind === 'rename' && !listsEveryField) {
       body.RoomInfo = { RoomId: body.RoomId, RoomName: body.RoomInfo.RoomName }
@@ -123,19 +109,23 @@ const interceptCallbacks = ({ vendor }: Deployment, { listsEveryField }: StoryCo
       played.reportedAt = body.EventTime === undefined ? null : new Date(body.EventTime).toISOString()
       await deliver(body)
     }
-    if (losesCallback) {
+    // Two rounded creates in one second can have the same body. The second then counts as a duplicate, and is as good as lost.
+    const text = JSON.stringify(body)
+    const isRepeated = sentBodies.has(text)
+    if (losesCallback || isRepeated) {
       played.deliverLostCallback = deliverBody
       return
     }
+    sentBodies.add(text)
     if (callbackDelayMs) {
-      await clock.sleep(callbackDelayMs)
+      await vendor.clock.sleep(callbackDelayMs)
     }
     await deliverBody()
   }
   return currentSteps
 }
 
-const addLatencies = ({ vendor }: Deployment, currentSteps: Map<string, PlayedStep>): void => {
+const addLatencies = ({ vendor }: Stage, currentSteps: Map<string, PlayedStep>): void => {
   const readCounts = new Map<PlayedStep | undefined, number>()
   vendor.getLatencyMs = (roomId, isRead) => {
     if (!isRead) {
@@ -148,89 +138,71 @@ const addLatencies = ({ vendor }: Deployment, currentSteps: Map<string, PlayedSt
   }
 }
 
-const playSteps = async (deployment: Deployment, roomId: string, story: Story, currentSteps: Map<string, PlayedStep>) => {
+const playSteps = async (stage: Stage, roomId: string, story: Story, currentSteps: Map<string, PlayedStep>) => {
+  const { clock } = stage.vendor
   const steps: PlayedStep[] = []
   let [room, life] = [newRoom, 1]
-  actAsHost(deployment, roomId, { who: 'host', kind: 'open' })
+  actAsHost(stage, roomId, { who: 'host', kind: 'open' })
   // A check is repeated while the create is recent, and would then race a later step.
   await clock.sleep(graceMs)
+  if (story.some(({ isRounded }) => isRounded)) {
+    // The pauses then decide which steps share a second.
+    await clock.sleep(1_000 - (clock.now() % 1_000))
+  }
   for (const [index, step] of story.entries()) {
     await clock.sleep(step.afterMs ?? defaultPauseMs)
     const after = applyStep(room, step)
-    life += Number(step.kind === 'open')
+    life += Number(step.kind === 'open' && after !== room)
     const played = { step, before: room, after, at: clock.now(), hadEffect: after !== room, life }
     steps.push(played)
     currentSteps.set(roomId, played)
-    prepareVendor(deployment, roomId, step, played.hadEffect)
+    prepareVendor(stage, roomId, step, played.hadEffect)
     if (step.who === 'staff') {
-      played.operationId = await sendCommand(deployment, roomId, step, getReason(index))
+      played.operationId = await stage.sendCommand(roomId, step, getReason(index))
     } else {
-      actAsHost(deployment, roomId, step)
+      actAsHost(stage, roomId, step)
     }
     room = after
   }
   return steps
 }
 
-const readRecord = async ({ call }: Deployment, roomId: string, steps: readonly PlayedStep[]) => {
-  const read = async (path: string) => {
-    const { status, body, text } = await call('GET', path)
-    if (status !== 200 || body.indexLag) {
-      throw new Error(`${path} is incomplete: ${text}`)
-    }
-    return body
-  }
-  const roomsAfterSteps = []
-  for (const step of steps) {
-    roomsAfterSteps.push(await read(`/v1/rooms/${roomId}?at=${step.at + lookupDelayMs}`))
-  }
-  return {
-    room: await read(`/v1/rooms/${roomId}`),
-    roomsAfterSteps,
-    history: (await read(`/v1/rooms/${roomId}/history`)).items,
-    trail: await read(`/v1/rooms/${roomId}/owners`),
-    operations: (await read(`/v1/operations?roomId=${roomId}&include=room`)).items,
-    broadcasts: (await read(`/v1/broadcasts?roomId=${roomId}`)).items,
-    anomalies: (await read(`/v1/audit/anomalies?roomId=${roomId}&routine=false`)).items,
-  }
-}
-
 /** Waits until every callback has arrived and no operation is open, and then checks the room. */
-const finishStory = async ({ call, read }: Deployment, roomId: string, story: Story): Promise<void> => {
+const finishStory = async (stage: Stage, roomId: string, story: Story): Promise<void> => {
+  const { clock, unreadableRooms } = stage.vendor
   await clock.sleep(defaultPauseMs + Math.max(...story.map(({ fault }) => fault?.callbackDelayMs ?? 0)))
-  while ((await read(`/v1/rooms/${roomId}`)).pendingOperations.length > 0) {
+  unreadableRooms.delete(roomId)
+  while (await stage.hasOpenOperations(roomId)) {
     await clock.sleep(defaultPauseMs)
   }
-  const { status, text } = await call('POST', `/v1/rooms/${roomId}/reconcile`)
-  if (status !== 200) {
-    throw new Error(`The check failed: ${text}`)
-  }
+  await stage.checkRoom(roomId)
 }
 
-export const playOnNewLedger = async (stories: readonly Story[], conditions: StoryConditions): Promise<PlayedStory[]> => {
-  await using deployment = await deploy(toConditions(conditions))
-  const currentSteps = interceptCallbacks(deployment, conditions)
-  addLatencies(deployment, currentSteps)
-  await warmUp(deployment)
+/** @param staggerMs The stories overlap, and begin this far apart. */
+export const playOnStage = (
+  stage: Stage,
+  stories: readonly Story[],
+  conditions: StoryConditions,
+  staggerMs = 0,
+): Promise<PlayedStory[]> => {
+  const { vendor } = stage
+  const currentSteps = interceptCallbacks(stage, conditions)
+  addLatencies(stage, currentSteps)
   const playStory = async (story: Story, index: number): Promise<PlayedStory> => {
     const roomId = `room-${index}`
-    await clock.sleep(index * staggerMs)
-    const steps = await playSteps(deployment, roomId, story, currentSteps)
-    await finishStory(deployment, roomId, story)
+    await vendor.clock.sleep(index * staggerMs)
+    const steps = await playSteps(stage, roomId, story, currentSteps)
+    await finishStory(stage, roomId, story)
     for (const step of conditions.deliversLostCallbacks ? steps : []) {
       await step.deliverLostCallback?.()
     }
-    const readTimes = deployment.vendor.reads.filter((read) => read.roomId === roomId).map(({ at }) => at)
-    return { story, steps, conditions, readTimes, record: await readRecord(deployment, roomId, steps) }
+    const readTimes = vendor.reads.filter((read) => read.roomId === roomId).map(({ at }) => at)
+    for (const [number, step] of steps.entries()) {
+      const pauseMs = (steps[number + 1]?.at ?? Infinity) - step.at
+      step.lookupAt = step.at + (pauseMs > lookupDelayMs ? lookupDelayMs : Math.floor(pauseMs / 2))
+    }
+    const lookupTimes = steps.map(({ lookupAt }) => lookupAt)
+    return { story, steps, conditions, readTimes, record: await stage.readRecord(roomId, lookupTimes) }
   }
-  return await Promise.all(stories.map(playStory))
-}
-
-/** Each kind of fault has its own ledger, because many lost callbacks open a coverage gap over all rooms. */
-export const playStories = async (stories: readonly Story[], conditions: StoryConditions): Promise<PlayedStory[]> => {
-  const played: PlayedStory[] = []
-  for (const group of Map.groupBy(stories, findFault).values()) {
-    played.push(...(await playOnNewLedger(group, conditions)))
-  }
-  return played
+  return Promise.all(stories.map(playStory))
 }

@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest'
 import { listErrors } from './judge.js'
-import { playOnNewLedger } from './play.js'
+import { playOnNewLedger } from './on-service.js'
 import { faults } from './stories.js'
 
 const transfer = { who: 'staff', kind: 'transfer', value: 'bob' }
@@ -50,8 +50,8 @@ const stories = {
   'a slow callback without a time arrives just after the repetition': {
     steps: [withFault(transfer, { eventTimeErrorMs: null, callbackDelayMs: 4_500 }), transfer],
     callbacks: [1],
-    // Such a callback is dated by its receipt.
-    errors: ['the owner after step 1 is ann', 'the owner before command 2 is ann'],
+    // A callback without a time is dated by its receipt, so the record cannot tell which command came before the change.
+    errors: ['the owner after step 1 is uncertain', 'a finding names command 2 as ambiguous'],
   },
 }
 

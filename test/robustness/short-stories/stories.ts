@@ -29,6 +29,8 @@ export type Step = Change & {
   readonly afterMs?: number
   /** The vendor sends a callback although the step changes nothing. */
   readonly isReportedAnyway?: boolean
+  /** The create callback has no `EventTime`, so its time is in whole seconds. */
+  readonly isRounded?: boolean
 }
 export type Story = readonly Step[]
 
@@ -53,7 +55,7 @@ export type Mode = (typeof modes)[number]
 export const outageFault: Fault = { name: 'lost in an outage', losesCallback: true }
 export const ignoredFault: Fault = { name: 'ignored', hasNoEffect: true }
 
-const listChanges = (valueCount: number): Change[] => [
+export const listChanges = (valueCount: number): Change[] => [
   ...['ann', 'bob', 'cat'].slice(0, valueCount).map((value) => ({ kind: 'transfer', value })),
   ...['red', 'blue', 'green'].slice(0, valueCount).map((value) => ({ kind: 'rename', value })),
   { kind: 'end' },
@@ -122,6 +124,7 @@ export const listStories = (maxSteps: number, { mode = 'one fault', valueCount =
 export const listStoriesOfAllModes = (maxSteps: number, options?: StoryOptions): Story[] =>
   modes.flatMap((mode) => listStories(maxSteps, { ...options, mode }))
 
-const describeStep = ({ who, kind, value, fault }: Step): string => [who, kind, value, fault && `(${fault.name})`].filter(Boolean).join(' ')
+const describeStep = ({ who, kind, value, fault, afterMs, isRounded }: Step): string =>
+  [afterMs && `+${afterMs} ms`, who, kind, value, isRounded && '(rounded)', fault && `(${fault.name})`].filter(Boolean).join(' ')
 
 export const describeStory = (story: Story): string => story.map(describeStep).join(', ')

@@ -7,9 +7,13 @@ import { clock } from './clock.js'
 export const startBackend = async () => {
   const acceptedBodies = new Set<string>()
   let version = 0
+  let isDown = false
   const receiver = await startReceiver(({ url, body }) => {
     const query = new URLSearchParams(url.split('?')[1])
     const time = Number(query.get('RequestTime'))
+    if (isDown) {
+      return 503
+    }
     if (query.get('version') !== String(version)) {
       return 404
     }
@@ -24,6 +28,7 @@ export const startBackend = async () => {
     getUrl: () => `${receiver.url}?version=${version}`,
     /** The old URL stops working. */
     move: () => void (version += 1),
+    setDown: (value: boolean) => void (isDown = value),
     close: receiver.close,
   }
 }

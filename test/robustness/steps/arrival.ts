@@ -1,5 +1,7 @@
 import * as fc from 'fast-check'
 import { describeCallback } from '../model/callback.js'
+import { ensure } from '../model/invariants.js'
+import { readList, untilFinished } from '../reading.js'
 import { clock } from '../simulation/clock.js'
 import { crash, restart } from './operations.js'
 import { anyPerson, anyRoom, defineStep } from './step.js'
@@ -40,10 +42,7 @@ export const outageInFront = defineStep({
         system.log(`  ${describeCallback(callback!)}: does not arrive`)
       }
     }
-    for (const faulty of system.faults.keys()) {
-      await system.endFault(faulty)
-    }
-    await system.finishStepsInFlight()
+    await system.calmDown()
     await passSeconds(calmSeconds)
 
     system.noteFault()
@@ -110,5 +109,43 @@ export const resolveGaps = defineStep({
     const declaredGaps = status === 201 ? body.items.filter(({ cause }) => cause === 'declared') : []
     model.resolutionCount += Number(declaredGaps.length > 0)
     model.arrival.resolvedGaps.push(...declaredGaps.map(({ from, to }) => ({ from: Date.parse(from), to: Date.parse(to) })))
+  },
+})
+
+/** Resolves a gap in which a transfer was lost. Once a check has found that transfer, the gap must count again, and go on counting. */
+export const resolveGapTooEarly = defineStep({
+  weight: 4,
+  isBlocking: true,
+  args: { room: anyRoom },
+  run: async (system, instance, { room }) => {
+    const { model, people, vendor } = system
+    const roomId = system.toRoomId(room)
+    const check = async () => (await system.call(instance, 'POST', `/v1/rooms/${roomId}/reconcile`)).body?.reconciliation?.outcome
+    await system.calmDown()
+    await report(system, instance, changeRoom(system, roomId, 'reopen', people.ann))
+    await passSeconds(5)
+    await check()
+
+    system.noteFault()
+    const from = clock.now()
+    await passSeconds(5)
+    const newOwner = vendor.openRooms.get(roomId)!.owner === people.ben ? people.cy : people.ben
+    await report(system, instance, changeRoom(system, roomId, 'handOver', newOwner), true)
+    const gap = { from, to: clock.now() }
+    const period = { from: new Date(gap.from).toISOString(), to: new Date(gap.to).toISOString(), reason: 'An outage at the vendor' }
+    const isDeclared = (await system.call(instance, 'POST', '/v1/coverage', period)).status === 201
+    const isResolved = isDeclared && (await system.call(instance, 'POST', '/v1/coverage/resolutions', period)).status === 201
+    await passSeconds(5)
+
+    // The drift scan may have found the transfer before the resolution.
+    if (isResolved && (await check()) === 'changed') {
+      await untilFinished(async () => {
+        const listed = (await readList(instance, '/v1/coverage')).find((item) => item.cause === 'declared' && item.to === period.to)
+        ensure('finishes', listed && !listed.resolution, `A found loss has not reopened ${JSON.stringify(listed)}`)
+      })
+      model.reopeningCount += 1
+      model.arrival.declaredGaps.push(gap)
+      model.arrival.unresolvedGaps.push(gap)
+    }
   },
 })

@@ -22,13 +22,10 @@ export const erase = defineStep({
       : named.filter(({ status }) => status === 'recorded').flatMap((callback) => model.findHolds(callback))
     const mayBeInInbox = named.some(({ status }) => status === 'acknowledged')
     const erasure = model.beginErasure(account)
-    const { status, body } = await system.call(
-      instance,
-      'POST',
-      '/v1/erasures',
-      { account, reason },
-      isAsync ? { Prefer: 'respond-async' } : {},
-    )
+    const send = (mentions?: string) =>
+      system.call(instance, 'POST', '/v1/erasures', { account, reason, mentions }, isAsync ? { Prefer: 'respond-async' } : {})
+    const first = await send()
+    const { status, body } = first.body?.type === '/problems/mentions-undecided' ? await send('replace') : first
     if (status === 409) {
       model.erasures.delete(erasure)
     }

@@ -37,6 +37,7 @@ export const mentionPerson = defineStep({
   run: async (system, instance, { person }) => {
     const account = system.people[person]
     if (instance.isHealthy && !system.model.mayBeErased(account)) {
+      system.model.mentionsInText.push({ account, time: clock.now() })
       await system.call(instance, 'PATCH', '/v1/rooms/office', {
         roomName: `With ${account}`,
         coverUrl: `https://${account}.cdn.test/a.png`,

@@ -105,17 +105,18 @@ export const importLog = defineStep({
     if (callbacks.length === 0 || instance.mode !== 'serving') {
       return
     }
-    // A backfill lists the erased accounts. With or without that list, no old line may bring one of them back.
+    // A backfill lists the erased accounts. With or without that list, no old line may bring one of them back. With it, every
+    // line is recorded, so that nobody else loses time.
     const erasures = [...model.erasures].filter(({ erasureId }) => erasureId)
     const erased = includesLost ? erasures.map(({ account }) => account) : undefined
     const isWithheld = ({ body, time }: Callback): boolean =>
-      erasures.some(({ account, requestedAt }) => mentions(body, account) && (includesLost || time < requestedAt))
+      !includesLost && erasures.some(({ account, requestedAt }) => mentions(body, account) && time < requestedAt)
     const admissible = callbacks.filter((callback) => !isWithheld(callback))
-    admissible.forEach((callback) => model.noteSending(callback))
+    admissible.forEach((callback) => model.noteSending(callback, erased))
     const lines = callbacks.map(({ body }) => JSON.stringify(body))
-    const { status, body } = await system.call(instance, 'POST', '/v1/callbacks/import', { lines, erased })
+    const { status, body } = await system.call(instance, 'POST', '/v1/callbacks/import', { lines, erased, mentions: erased && 'replace' })
     for (const callback of admissible) {
-      model.noteSending(callback)
+      model.noteSending(callback, erased)
       if (status === 200 && body.results[callbacks.indexOf(callback)].result !== 'rejected') {
         model.noteAcknowledged(callback, true)
       }

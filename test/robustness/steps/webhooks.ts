@@ -1,4 +1,7 @@
+import { join } from 'node:path'
 import * as fc from 'fast-check'
+import { openStore } from '#ledger/open'
+import { readStoreEvents } from '../../support/service/test-store.js'
 import { ensure, ensureEqual } from '../model/invariants.js'
 import { read, untilFinished } from '../reading.js'
 import type { Instance } from '../simulation/instance.js'
@@ -58,9 +61,18 @@ export const replaceWebhookHeaders = defineStep({
 /** An erasure changes the IDs of events, but not this part of their cursors. */
 const toEventKey = (cursor: string): string => cursor.slice(0, 24)
 
+const readRegistry = async ({ settings }: System, { dataDir }: Instance) => {
+  const { EVENT_STORE_URL: connectionString, EVENT_STORE_PREFIX: prefix } = settings
+  if (connectionString === undefined) {
+    return readStoreEvents(`sqlite:${join(dataDir, 'room-ledger.db')}`, 'webhooks')
+  }
+  const { store } = await openStore({ kind: 'eventstoredb', connectionString, prefix })
+  return Array.fromAsync(store.readStream('webhooks')).finally(() => store.close())
+}
+
 /**
  * Checks that the last move and the last headers have lasted, and that the receiver gets every event in its room's order once the webhook
- * has its URL and token.
+ * has its URL and token. The store must then have no former URL or token.
  */
 export const checkMovingWebhook = async (system: System, instance: Instance): Promise<void> => {
   const { url } = await untilFinished(() => read(instance, path))
@@ -79,5 +91,12 @@ export const checkMovingWebhook = async (system: System, instance: Instance): Pr
       const roomArrivals = arrivals.filter((key) => keys.includes(key))
       ensureEqual('finishes', roomArrivals, keys, `The events of ${roomId} that the webhook has delivered`)
     }
+  })
+  await untilFinished(async () => {
+    // A fault can have interrupted an earlier removal, which the next change repeats.
+    await replaceWebhookHeaders.run(system, instance, {})
+    const events = await readRegistry(system, instance)
+    const stored = JSON.stringify(events.filter(({ data }) => data['name'] === 'moving').map(({ data }) => data))
+    ensureEqual('finishes', [stored.match(/Bearer /g)?.length, stored.match(/\?version=/g)?.length], [1, 1], 'The stored tokens and URLs')
   })
 }

@@ -82,8 +82,8 @@ describe.each([0, 45_000, -10_000])('a requested check with a slow read, and a c
   })
 })
 
-describe.each(['sqlite', 'eventstoredb'])('a requested check on %s whose second read fails', (engine) => {
-  it.for(Object.keys(changes))('gets a 502, and leaves a true record if the new room %s', async (change) => {
+describe.each(['sqlite', 'eventstoredb'])("a requested check on %s that can read only in the room's first second", (engine) => {
+  it.for(Object.keys(changes))('succeeds, and leaves a true record if the new room %s', async (change) => {
     await using deployment = await deploy(getConditions(0, { engine, clockErrorsMs: [0], maxDelayMs: 0, readLagMs: 0 }))
     const { vendor, call } = deployment
     vendor.isLosingCallbacks = true
@@ -101,7 +101,7 @@ describe.each(['sqlite', 'eventstoredb'])('a requested check on %s whose second 
     await deliverLateCallbacks(vendor, life)
 
     await expectTrueRecord(deployment)
-    expect(status).toBe(502)
+    expect(status).toBe(200)
   })
 })
 

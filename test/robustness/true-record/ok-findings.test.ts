@@ -59,6 +59,8 @@ describe.for(['sqlite', 'eventstoredb'] as const)('OK findings on %s', (engine) 
     await clock.sleep(graceMs)
     expect(await readRecord(deployment)).toEqual(record)
 
+    // An erasure waits this long for a missing destroy callback.
+    await clock.sleep(5 * 60_000)
     expect((await call('POST', '/v1/erasures', { account: 'xyzzy', reason: 'request 1' })).status).toBe(202)
     await clock.sleep(2 * graceMs)
     const erased = await readRecord(deployment)

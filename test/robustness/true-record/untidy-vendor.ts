@@ -3,7 +3,9 @@ import { createServer } from 'node:http'
 import { json } from 'node:stream/consumers'
 import { supportedCallbackCommands } from '../../../apps/sandbox/src/callback-sender.js'
 import { adminAccount, token } from '../../support/service/test-settings.js'
-import { clock } from '../simulation/clock.js'
+import { clock as simulatedClock } from '../simulation/clock.js'
+
+export type VendorClock = Pick<typeof simulatedClock, 'now' | 'sleep'>
 
 /** The freedoms that the vendor's documentation leaves it. */
 export interface Quirks {
@@ -74,6 +76,7 @@ export class UntidyVendor {
   constructor(
     private readonly quirks: Quirks,
     private readonly createRandom: (name: string) => () => number,
+    readonly clock: VendorClock = simulatedClock,
   ) {}
 
   async listen(): Promise<string> {
@@ -99,7 +102,7 @@ export class UntidyVendor {
   }
 
   create(roomId: string, owner: string, operator = owner, fields = {}): TrueLife {
-    const startedAt = clock.now()
+    const startedAt = this.clock.now()
     const life = { roomId, startedAt, owners: [{ account: owner, since: startedAt }], seatings: [], info: { ...defaultInfo, ...fields } }
     this.lives.push(life)
     const RoomInfo = { ...this.#toCallbackInfo(life), Owner_Account: owner, CreateTime: Math.floor(startedAt / 1000) }
@@ -109,26 +112,26 @@ export class UntidyVendor {
 
   transfer(life: TrueLife, account: string, operator = getOwner(life)): void {
     const fields = { Operator_Account: operator, OriginalOwner_Account: getOwner(life), CurrentOwner_Account: account }
-    life.owners.push({ account, since: clock.now() })
+    life.owners.push({ account, since: this.clock.now() })
     this.#report(life, life.owners.at(-1).since, 'Live.CallbackAfterChangeOwner', fields)
   }
 
   update(life: TrueLife, info: object, operator = getOwner(life)): void {
     life.info = { ...life.info, ...info }
-    this.#report(life, clock.now(), 'Live.CallbackAfterUpdateRoomInfo', {
+    this.#report(life, this.clock.now(), 'Live.CallbackAfterUpdateRoomInfo', {
       Operator_Account: operator,
       RoomInfo: this.#toCallbackInfo(life),
     })
   }
 
   setMetadata(life: TrueLife): void {
-    const fields = { Operator_Account: getOwner(life), Metadata: [{ Key: 'score', Value: String(clock.now()) }] }
-    this.#report(life, clock.now(), 'Live.CallbackAfterSetMetadata', fields)
+    const fields = { Operator_Account: getOwner(life), Metadata: [{ Key: 'score', Value: String(this.clock.now()) }] }
+    this.#report(life, this.clock.now(), 'Live.CallbackAfterSetMetadata', fields)
   }
 
   /** Frees the seat, or gives it to the account if it is free. */
   toggleSeat(life: TrueLife, seat: number, account: string): void {
-    const time = clock.now()
+    const time = this.clock.now()
     const seating = findSeating(life, seat)
     if (seating) {
       seating.until = time
@@ -139,7 +142,7 @@ export class UntidyVendor {
   }
 
   destroy(life: TrueLife, operator = getOwner(life)): void {
-    life.endedAt = clock.now()
+    life.endedAt = this.clock.now()
     const fields = { Operator_Account: operator, EventType: 'DestroyByUser', RoomInfo: { Owner_Account: getOwner(life) } }
     this.#report(life, life.endedAt, 'Live.CallbackAfterDestroyRoom', fields)
   }
@@ -162,13 +165,13 @@ export class UntidyVendor {
     } else {
       // Each delay depends only on the room's own story, so a seed repeats it however the rooms interleave.
       const random = this.createRandom(`delay ${life.roomId} ${changeCount}`)
-      this.#deliveries.add(clock.sleep(random() * this.quirks.maxDelayMs).then(() => this.deliver(body)))
+      this.#deliveries.add(this.clock.sleep(random() * this.quirks.maxDelayMs).then(() => this.deliver(body)))
     }
   }
 
   #drawDate(): number {
     const { wrongDate, dateRenewalMs } = this.quirks
-    const time = clock.now()
+    const time = this.clock.now()
     const ageMs = dateRenewalMs === undefined ? 0 : (time - dateRenewalMs) % 1000
     const isWrong = wrongDate && this.createRandom(`date ${(this.#responseCount += 1)}`)() < wrongDate.share
     return time - ageMs + (isWrong ? wrongDate.errorMs : 0)
@@ -185,7 +188,7 @@ export class UntidyVendor {
   }
 
   #read(roomId: string): TrueLife | undefined {
-    const time = clock.now() - (this.#isRequested(roomId) ? 0 : this.quirks.readLagMs)
+    const time = this.clock.now() - (this.#isRequested(roomId) ? 0 : this.quirks.readLagMs)
     const { life } = this.#versions.findLast(({ at, life: version }) => version.roomId === roomId && at <= time) ?? {}
     return life?.endedAt === undefined ? life : undefined
   }
@@ -197,25 +200,31 @@ export class UntidyVendor {
 
   async #handle(request, response): Promise<void> {
     const api = new URL(request.url, 'http://vendor.test').pathname.split('/').at(-1)
-    const { RoomInfo, ...body } = await json(request)
+    const body = await this.respond(api, await json(request))
+    response.sendDate = false
+    if (this.quirks.hasDate) {
+      response.setHeader('Date', new Date(this.#drawDate()).toUTCString())
+    }
+    response.statusCode = body === undefined ? 502 : 200
+    response.end(body ?? '')
+  }
+
+  /** Carries out a call. Returns the body of the response, or undefined for a 502. */
+  async respond(api: string, { RoomInfo, ...body }): Promise<string | undefined> {
     await this.#pause
     const { RoomId: roomId, ...fields } = { ...body, ...RoomInfo }
     const isRead = api.startsWith('get_')
     const latencyMs = this.getLatencyMs(roomId, isRead)
     if (latencyMs > 0) {
-      await clock.sleep(latencyMs)
+      await this.clock.sleep(latencyMs)
     }
     const fails = isRead ? this.unreadableRooms.has(roomId) : this.failingRooms.delete(roomId)
     const result = !fails && (isRead ? this.#callRead(api, roomId) : this.#callWrite(api, roomId, fields))
     if (isRead && this.afterRead) {
       await this.afterRead()
     }
-    response.sendDate = false
-    if (this.quirks.hasDate) {
-      response.setHeader('Date', new Date(this.#drawDate()).toUTCString())
-    }
-    response.statusCode = fails || (!isRead && this.unclearRooms.delete(roomId)) ? 502 : 200
-    response.end(response.statusCode === 200 ? JSON.stringify({ ActionStatus: 'OK', ErrorCode: 0, ErrorInfo: '', ...result }) : '')
+    const isUnclear = fails || (!isRead && this.unclearRooms.delete(roomId))
+    return isUnclear ? undefined : JSON.stringify({ ActionStatus: 'OK', ErrorCode: 0, ErrorInfo: '', ...result })
   }
 
   #callRead(api: string, roomId: string): object {
@@ -223,7 +232,7 @@ export class UntidyVendor {
     switch (api) {
       case 'get_room_info': {
         const isWrong = life !== undefined && this.#drawWrongNotFound(roomId)
-        this.reads.push({ roomId, at: clock.now(), isWrong })
+        this.reads.push({ roomId, at: this.clock.now(), isWrong })
         return life && !isWrong ? { Response: { RoomInfo: this.#describe(life) } } : roomNotFound
       }
       case 'get_seat_list':
@@ -248,7 +257,7 @@ export class UntidyVendor {
       return {}
     }
     const actions = {
-      create_room: () => this.create(roomId, fields.Owner_Account, adminAccount),
+      create_room: () => this.create(roomId, fields.Owner_Account, adminAccount, fields.RoomName && { RoomName: fields.RoomName }),
       change_room_owner: () => this.transfer(life, fields.NewOwner_Account, adminAccount),
       update_room_info: () => this.update(life, fields, adminAccount),
       destroy_room: () => this.destroy(life, adminAccount),
