@@ -33,7 +33,7 @@ const projectsWithoutBuild = new Set(['unit', 'flows', 'flows:eventstoredb', 'ad
 const projects = [
   {
     name: 'unit',
-    include: inDirectories('{apps,libs}/*/test', 'test/{architecture,double,support}'),
+    include: inDirectories('{apps,libs}/*/test', 'test/{architecture,dense,double,support}'),
     exclude: inDirectories('apps/cli/test', 'libs/store/test/eventstoredb'),
     ...sqlite,
   },

@@ -71,7 +71,7 @@ jobs:
       - name: Build the last release
         if: matrix.part == 'chaos'
         run: |
-          git worktree add --detach /opt/last-release 7c3c873c # 0.14.0
+          git worktree add --detach /opt/last-release eb771ecb # 0.15.0
           (cd /opt/last-release && npm ci)
           echo TEST_LAST_RELEASE=/opt/last-release >> "$GITHUB_ENV"
       - run: npm ci
@@ -87,7 +87,7 @@ jobs:
     services:
       eventstoredb:
         # Keep this equal to the image in docker-compose.yml, which also explains the settings.
-        image: docker.kurrent.io/kurrent-lts/kurrentdb:26.0.3
+        image: docker.kurrent.io/kurrent-lts/kurrentdb:26.0.4
         ports: ['127.0.0.1:2113:2113']
         env:
           KURRENTDB_INSECURE: 'true'

@@ -44,7 +44,7 @@ it('names the places that a new fact needs', async () => {
     expect.arrayContaining([
       rulesFile,
       'libs/room/src/events/fact-types.ts',
-      'libs/room/src/state/fold.ts',
+      'libs/room/src/state/evolve-life.ts',
       'libs/room/src/history/history.ts',
       'libs/store/src/projections/room-history.js',
       'libs/store/src/projections/owner-trail.js',

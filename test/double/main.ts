@@ -6,7 +6,7 @@ import { startDouble } from './start-double.js'
  * receives SIGINT or SIGTERM. All data is lost on exit.
  *
  * @example
- * node scripts/run-source.js test/double/main.ts --port 2113
+ * node -C source --import ./test/support/programs/run-typescript.mjs test/double/main.ts --port 2113
  */
 const { values } = parseArgs({ options: { port: { type: 'string', default: '0' } } })
 const double = await startDouble({ port: Number(values.port) })

@@ -13,7 +13,7 @@ import { adminAccount, buildTestSettings, sdkAppId, secretKey, writeKey } from '
  * Adds a fixture for `erasures.test.ts`: a release's exports from before and after its erasures and its retention. Add one for each release
  * that changes what either does to an event.
  *
- *   node scripts/run-source.js test/released/add-erasures.ts BUILT_CHECKOUT COMMIT
+ *   node -C source --import ./test/support/programs/run-typescript.mjs test/released/add-erasures.ts BUILT_CHECKOUT COMMIT
  */
 const [checkout, commit] = process.argv.slice(2)
 const directory = mkdtempSync(join(tmpdir(), 'room-ledger-release-'))

@@ -9,12 +9,10 @@ const intendedDifferences: readonly RegExp[] = [
   /^\/problems\/[\w-]+\.answer\.(title|meaning) was "[^"]+" and is "[^"]+"$/,
   // The descriptions in event schemas may also be reworded.
   /^\/schemas\/\w+\/\d+\.answer\.(properties\.\w+\.)?description was "[^"]+" and is "[^"]+"$/,
-  // Only a command's own callback makes its credit certain.
-  /\.attribution was "unique" and is "ambiguous"$/,
-  // A pause is reported without `RETENTION_DAYS` too, so `days` and `before` can be null.
-  /^get \/v1\/status 200\.retention has lost variant 2$/,
-  // A request without a credential is not told why a projection stopped.
-  /^\/health\/ready\.answer\.(info|details)\.projections\.[\w-]+\.stateReason is gone$/,
+  // The list for dashboards names staff only on request.
+  /^\/v1\/broadcasts(\?[^.]*)?\.answer\.items\[\d+\]\.ending\.(requestedBy|reason|actor) is gone$/,
+  // Both lists share the ending's schema, in which `actor` is therefore optional.
+  /^get \/v1\/(audit\/)?broadcasts 200\.items\[\]\.ending has lost variant 2$/,
 ]
 
 export const withoutIntendedDifferences = (differences: readonly string[]): readonly string[] =>

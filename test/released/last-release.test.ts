@@ -139,14 +139,16 @@ describe('the service, for the programs of the last release', () => {
     }
   })
 
-  it('accepts an If-Match that is built from the revision', async () => {
+  it('accepts an ETag in If-Match, but no tag without its generation', async () => {
     const path = '/v1/rooms/never-used'
     await sendRequest({ method: 'POST', path: '/v1/rooms', body: { roomId: 'never-used', seatTemplate: 'Karaoke', owner: 'anna' } })
     const { revision } = (await sendRequest({ method: 'POST', path: `${path}/reconcile` })).answer
+    const apiKey = readFileSync(join(dataDirectory, 'sandbox-api-key'), 'utf8').trim()
+    const { etag } = await client.createLedgerClient({ url: getServiceUrl(), apiKey }).getRoomWithEtag({ roomId: 'never-used' })
     const rename = (tag: string) => sendRequest({ method: 'PATCH', path, headers: { 'If-Match': tag }, body: { roomName: 'Renamed' } })
 
-    expect((await rename(`"${revision + 1}"`)).status).toBe(412)
-    expect((await rename(`"${revision}"`)).status).toBe(202)
+    expect((await rename(`"${revision}"`)).status).toBe(412)
+    expect((await rename(etag)).status).toBe(202)
   })
 
   it('accepts every sandbox control request that the release accepted', async () => {

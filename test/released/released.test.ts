@@ -17,6 +17,7 @@ import { backlogRoomId, erasedAccount, expiredRoomId } from './erased-data.js'
 import { withoutIntendedDifferences } from './intended-differences.js'
 import { buildReleaseSettings } from './release-settings.js'
 import { allReleases, lastRelease, serveRelease, unpackRelease } from './releases.js'
+import { buildDestroyCallback } from '../support/steps/on-air-steps.js'
 import type { RecordedResponse } from './scenario.js'
 
 /** The wrong results that the archives before the last release have recorded. A new difference belongs in `intended-differences.ts`. */
@@ -33,6 +34,10 @@ const corrections = [
   /^\/v1\/audit\/anomalies(\?[^.]*)?\.answer\.total\.confirmed-by-reconciliation was [23] and is 1$/,
   /^\/v1\/audit\/anomalies\/open\.answer\.open was (8 and is 6|27 and is 26|29 and is 28|30 and is 29)$/,
   /^\/v1\/rooms\.answer\.items\[3\]\.flags\[0\] is gone$/,
+  // Only a command's own callback makes its credit certain.
+  /\.attribution was "unique" and is "ambiguous"$/,
+  // A request without a credential is not told why a projection stopped.
+  /^\/health\/ready\.answer\.(info|details)\.projections\.[\w-]+\.stateReason is gone$/,
   // Anomalies are now sorted newest first, so the first item differs.
   /^\/v1\/audit\/anomalies\?limit=1\.answer\.items\[0\]/,
 ]
@@ -103,15 +108,28 @@ describe.each(releases)('the service, on a data directory from release $release'
         return { status, answer }
       }
       const { items: allItems, ...page } = answer as { readonly items: readonly Record<string, string>[] }
-      const items = allItems.filter(({ kind, operation }) => kind !== 'confirmed-by-reconciliation' || operation !== 'update-room')
+      const items = allItems.filter(
+        ({ kind, operation }) => kind !== 'outside-action' && (kind !== 'confirmed-by-reconciliation' || operation !== 'update-room'),
+      )
       return { status, answer: { ...page, items: items.toSorted((a, b) => (a.roomId + a.occurredAt < b.roomId + b.occurredAt ? -1 : 1)) } }
+    }
+    // No release had the anomaly `outside-action`.
+    const { answer: outsideActions } = await sendRequest({ method: 'GET', path: '/v1/audit/anomalies?kind=outside-action&reviewed=false' })
+    const sendWithoutOutsideActions = async (request) => {
+      const response = await sendRequest(request)
+      const isCount = request.path === '/v1/audit/anomalies/open'
+      return isCount ? { ...response, answer: { ...response.answer, open: response.answer.open - outsideActions.items.length } } : response
     }
     const breaks: string[] = []
     const recorded = read<RecordedResponse[]>('answers.json').filter(({ path }) => !usesRemovedInterface(release, path))
     for (const { status, answer, isPassing, ...request } of recorded) {
       const toComparable = (response: Pick<RecordedResponse, 'status' | 'answer'>) =>
         (isPassing ? getShape : normalize)(sortAnomalies(response, request.path))
-      const differences = findResponseBreaks(toComparable({ status, answer }), toComparable(await sendRequest(request)), request.path)
+      const differences = findResponseBreaks(
+        toComparable({ status, answer }),
+        toComparable(await sendWithoutOutsideActions(request)),
+        request.path,
+      )
       breaks.push(...differences.filter((difference) => !isPassing || !/ (was|is) null/.test(difference)))
     }
     expect(withoutIntendedDifferences(release === lastRelease ? breaks : withoutCorrections(breaks))).toEqual([])
@@ -175,6 +193,9 @@ describe.each(releases)('the service, on a data directory from release $release'
     for (const { roomId } of rooms.items) {
       await sendRequest({ method: 'DELETE', path: `/v1/rooms/${encodeURIComponent(roomId)}` })
       await sendRequest({ method: 'POST', path: `/v1/rooms/${encodeURIComponent(roomId)}/reconcile` })
+      // An erasure waits for a missing destroy callback.
+      const lines = [JSON.stringify(buildDestroyCallback(roomId, Date.now()))]
+      await sendRequest({ method: 'POST', path: '/v1/callbacks/import', body: { lines, erased: [] } })
     }
     const body = { account: 'anna', reason: 'Request 19', mentions: 'replace' }
     const { answer: holds } = await sendRequest({ method: 'GET', path: '/v1/legal-holds?active=true' })

@@ -9,8 +9,8 @@ import { eventually } from '../support/runner/eventually.js'
 import { buildReleaseSettings } from './release-settings.js'
 import type { RecordedResponse } from './scenario.js'
 
-/** The commit of 0.14.0. Only its interface is promised. */
-export const lastRelease = '7c3c873'
+/** The commit of 0.15.0. Only its interface is promised. */
+export const lastRelease = 'eb771ec'
 
 /** The commits of all releases. Their data must open. */
 export const allReleases = readdirSync(import.meta.dirname)

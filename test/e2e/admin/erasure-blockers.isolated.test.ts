@@ -63,9 +63,9 @@ describe('an active room', () => {
     expect(body.remaining.join()).not.toContain('vendor still has')
   })
 
-  it('keeps its text at the vendor, which the erasure reports', async () => {
-    const { headers } = await erase('annabelle').expect(202)
-    expect((await get(headers['location']!)).remaining.join()).toContain('vendor still has')
+  it('blocks the erasure of an account in its name, unless that mention is kept', async () => {
+    expect((await erase('annabelle').send({ mentions: 'replace' }).expect(409)).body.roomIds).toEqual(['stage'])
+    await erase('annabelle').send({ mentions: 'keep' }).expect(202)
   })
 
   it('has no blocking seats while seats are not recorded', async () => {

@@ -163,8 +163,7 @@ describe('an erasure interrupted by a store failure', () => {
   it('is taken over by another instance if the instance that started it has stopped', async () => {
     const fixture = await openErasureFixture()
     await seedAccountData(fixture)
-    // Only a store with `syncRewrites` can have other instances.
-    const sharedStore = { syncRewrites: async () => -1n, ...fixture.store }
+    const sharedStore = { ...fixture.store, isShared: true }
     const survivor = createErasures(sharedStore, fixture, { takeoverCheckMs: 200 })
     await survivor.resume()
     const { faultyStore } = withWriteFault(fixture.store, { write: 3, when: 'before' })

@@ -1,10 +1,11 @@
 import { expect, it, vi } from 'vitest'
 import { CandidateIndex, ErasurePlanner, type AccountErasureService, type ErasureRequest } from '#ledger'
-import { encodeListCursor, StoreUnavailableError, type EventStore } from '#store'
+import { createNonRoomEvent, encodeListCursor, StoreUnavailableError, type EventStore } from '#store'
 import { withWriteFault } from '../../support/faults/faulty-store.js'
 import {
   erasureRequester,
   forEachWrite,
+  now,
   openErasureFixture,
   serializeEvents,
   type ErasureFixture,
@@ -12,7 +13,8 @@ import {
 import { createErasuresAlone, createInstance, request } from '../../support/fixtures/rewrite-fixture.js'
 
 const accounts = ['annabelle', 'helga', 'benjamin', 'olga', 'carla smith', 'dora@example.com', 'nobody', 'annabelle']
-const toRequests = (list: readonly string[]): readonly ErasureRequest[] => list.map((account) => ({ account, ...request }))
+const toRequests = (list: readonly string[]): readonly ErasureRequest[] =>
+  list.map((account) => ({ account, mentions: 'replace', ...request }))
 
 const createErasures = ({ dependencies, store: fixtureStore }: ErasureFixture, store: EventStore = fixtureStore): AccountErasureService =>
   createErasuresAlone({ ...dependencies, store, loadCursorEncoder: async () => () => '', retryPolicy: { initialMs: 3_600_000 } })
@@ -40,6 +42,7 @@ const recordStory = async (fixture: ErasureFixture): Promise<void> => {
   await recordFact('linked', 'RoomCreated', { owner: 'zoe', info: { coverUrl: 'https://example.com/?by=carla+smith' } })
   await recordOthers(fixture, 'c')
   await recordFact('linked', 'RoomUpdated', { info: { coverUrl: 'https://example.com/?next=%2Fdora%2540example.com' } })
+  await recordFact('linked', 'RoomDestroyed', { cause: 'DestroyByUser' })
   await recordOthers(fixture, 'd')
   await append('webhook-billing', 'Progress', { attempts: [{ eventId: createdId }] })
   await recordOthers(fixture, 'e')
@@ -120,9 +123,12 @@ it('finds the same as a search of the whole log, after earlier erasures and with
   await candidates.catchUp()
   await fixture.recordLife('late', 'benjamin')
   for (const account of accounts) {
-    expect(await candidates.scan(account)).toEqual(await new ErasurePlanner(fixture).scan({ account }))
+    const { progress: _progress, referencedIds, ...scan } = await candidates.scan(account)
+    const { referencedIds: neededIds, ...expected } = await new ErasurePlanner(fixture).scan({ account })
+    expect(scan).toEqual(expected)
+    expect(neededIds.difference(referencedIds)).toEqual(new Set())
     expect(await erasures.preview({ account }, candidates)).toEqual(await erasures.preview({ account }))
-    await erasures.erase({ account, ...request })
+    await erasures.erase({ account, mentions: 'replace', ...request })
     await erasures.waitForCompaction()
   }
 })
@@ -151,6 +157,39 @@ it('reads the events of other people once, and compacts once', async () => {
   expect(readStreams.filter((stream) => stream.startsWith('room-other'))).toHaveLength(12)
   expect(compact).toHaveBeenCalledOnce()
   expect(await erasures.list()).toMatchObject(hosts.map(() => ({ status: 'done', events: 2 })))
+})
+
+it.each(['webhook-billing', 'forward-backend'])('reads only the saves in %s that concern an account', async (stream) => {
+  const fixture = await openErasureFixture()
+  const hosts = ['annabelle', 'benjamin', 'charlotte']
+  const createdIds = await Array.fromAsync(hosts, (host) => fixture.recordLife(`live_${host}`, host))
+  const otherId = await fixture.recordLife('other', 'zoe')
+  const save = (data) => fixture.append(stream, 'Progress', data)
+  await save({ attempts: [{ eventId: createdIds[0] }] })
+  await save({ lanes: { 'room-live_benjamin': {} } })
+  const padding = Array.from({ length: 1_500 }, () => createNonRoomEvent('Progress', { attempts: [{ eventId: otherId }] }, now()))
+  await fixture.store.append(stream, padding, 'any')
+  await save({ attempts: [{ eventId: createdIds[1] }] })
+  let savesRead = 0
+  const counting = (read) =>
+    async function* (...args) {
+      for await (const event of read(...args)) {
+        savesRead += Number(event.id === padding[750].id)
+        yield event
+      }
+    }
+  const { raw } = fixture.store
+  const store = { ...fixture.store, raw: { ...raw, readAll: counting(raw.readAll), readStream: counting(raw.readStream) } }
+  const candidates = new CandidateIndex(store, hosts)
+  // This save arrives after the index has been updated for the last account.
+  const { scan } = CandidateIndex.prototype
+  candidates.scan = (account) =>
+    scan.call(candidates, account).finally(() => account === hosts[2] && save({ attempts: [{ eventId: createdIds[2] }] }))
+
+  await createErasures(fixture, store).eraseAll(toRequests(hosts), candidates)
+
+  expect(savesRead).toBe(1)
+  expect(serializeEvents(await fixture.events())).not.toMatch(new RegExp([...hosts, ...createdIds].join('|')))
 })
 
 it("finds a webhook's stream without reading its saves again", async () => {

@@ -115,7 +115,7 @@ const checkErasure = async (world: World, account: string, rooms: readonly Room[
   expect(await downloadAndVerifyExport(world, subjectQuery)).toMatchObject({ ok: true })
   const checkpoint = (await world.api('get', '/v1/audit/checkpoints/latest').expect(200)).text
 
-  const request = { account, reason: 'Requested' }
+  const request = { account, reason: 'Requested', mentions: keepsMentions ? 'keep' : 'replace' }
   const { body: preview } = await world.api('post', '/v1/erasures?dryRun=true').send(request).expect(200)
   const { body: erasure } = await world.api('post', '/v1/erasures').send(request).expect(202)
   const { items: mentions, ...mentionCounts } = preview.mentions

@@ -39,12 +39,12 @@ it('the admin account cannot be erased, and a dry run reports why', async () => 
 it("another person's active room blocks an erasure only if the erasure would change that room's ID", async () => {
   await create('live_sri_2', 'sri_2')
   await create('stage', 'sri')
-  expect((await preview('sri')).blockers).toEqual([{ cause: 'owns-active-room', roomId: 'stage' }])
+  expect((await preview('sri', { mentions: 'keep' })).blockers).toEqual([{ cause: 'owns-active-room', roomId: 'stage' }])
   await destroy('stage')
   expect((await preview('sri', { mentions: 'replace' })).blockers).toEqual([{ cause: 'renames-active-room', roomId: 'live_sri_2' }])
   await erase('sri', { mentions: 'replace' }).expect(409)
 
-  const { body } = await erase('sri').expect(202)
+  const { body } = await erase('sri', { mentions: 'keep' }).expect(202)
   expect(body.mentions).toEqual({ total: 1, kept: 1 })
   expect(body.remaining.at(-1)).toMatch(/^1 mention .*"replace"/)
   expect(JSON.stringify(body)).not.toContain('sri')
@@ -107,7 +107,7 @@ it("the access log hides an erased account in a search filter, even if another p
   await create('10086', 'ben')
   await create('hosted', '10086')
   await destroy('hosted')
-  await erase('10086').expect(202)
+  await erase('10086', { mentions: 'keep' }).expect(202)
   await world.api('get', '/v1/audit/export?format=csv&account=10086&roomId=10086').expect(200)
   expect((await get('/v1/audit/access-log?limit=1')).items[0].filter).toEqual({ format: 'csv', account: '[unknown]', roomId: '10086' })
 })

@@ -53,7 +53,7 @@ describe('erasing an account', () => {
       .expect(200)
     await create(`live_${ann}`, ann)
     await destroy(`live_${ann}`, ann)
-    await create('shared', ann)
+    await sendCallback('AfterCreateRoom', { RoomInfo: { RoomId: 'shared', Owner_Account: ann, RoomName: 'A duet' }, Operator_Account: ann })
     await changeOwner('shared', ann, 'ben')
     await create('quiet', 'carla')
     await create(`live_${ann}a`, `${ann}a`)

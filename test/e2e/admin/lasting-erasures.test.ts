@@ -30,17 +30,17 @@ const start = async () => {
 }
 
 describe('an import after an erasure', () => {
-  it('records no new line from before the erasure until it has the erased accounts, and then skips their lines', async () => {
+  it('records no new line from before the erasure until it has the erased accounts, and then records their lines without them', async () => {
     const { world, erase, importLines, expectAbsent, listRoomIds } = await start()
     const [missedCreate, destroy] = buildShow(`live_${ann}`, ann)
     const [recorded, missed] = [buildShow('hall', 'benedict'), buildShow('stage', 'cyrillus')]
     const undatedGift = { CallbackCommand: giftCommand, RoomId: 'hall', Sender_Account: ann }
     await sendCallbacks(world, destroy!, ...recorded)
-    await erase(ann)
+    await erase(ann, 'replace')
     const log = [missedCreate!, destroy!, ...recorded, ...missed, undatedGift]
 
     expect(await importLines(log)).toEqual(['rejected', 'rejected', 'duplicate', 'duplicate', 'rejected', 'rejected', 'rejected'])
-    expect(await importLines(log, [ann])).toEqual(['erased', 'erased', 'duplicate', 'duplicate', 'recorded', 'recorded', 'erased'])
+    expect(await importLines(log, [ann])).toEqual(['recorded', 'erased', 'duplicate', 'duplicate', 'recorded', 'recorded', 'erased'])
 
     expect(await listRoomIds()).toEqual(['hall', 'live_erased:1', 'stage'])
     await expectAbsent(ann)
@@ -54,13 +54,14 @@ describe('an import after an erasure', () => {
     expect(await importLines(buildShow('stage', 'benedict'), [])).toEqual(['recorded', 'recorded'])
   })
 
-  it("skips a short account's own room, but not the rooms of others that contain it by chance", async () => {
-    const { erase, importLines } = await start()
+  it("renames a short account's own room, but not the rooms of others that contain it by chance", async () => {
+    const { erase, importLines, listRoomIds } = await start()
     await erase('ann')
     const [create, destroy] = buildShow('for_ann', 'benedict')
 
-    expect(await importLines([...buildShow('live_ann', 'ann'), create!], ['ann'])).toEqual(['erased', 'erased', 'recorded'])
+    expect(await importLines([...buildShow('live_ann', 'ann'), create!], ['ann'])).toEqual(['recorded', 'recorded', 'recorded'])
     expect(await importLines([destroy!], ['ann'])).toEqual(['recorded'])
+    expect(await listRoomIds()).toEqual(['for_ann', 'live_erased:2'])
   })
 
   it.each(['without', 'through'])('keeps the name out of a period that a restore lost, %s the service', async (mode) => {
@@ -81,7 +82,7 @@ describe('an import after an erasure', () => {
         stderr: expect.stringContaining('--erased FILE'),
       })
       writeFileSync(listFile!, `${ann}\n`)
-      const summary = expect.stringMatching(/^2 recorded.* 2 erased/)
+      const summary = expect.stringMatching(/^4 recorded/)
       expect(await run(['import', logFile!, '--erased', listFile!, ...args])).toMatchObject({ code: 0, stdout: summary })
       writeFileSync(logFile!, JSON.stringify(buildDestroyCallback('stage', hourAgo)))
       writeFileSync(listFile!, '')
@@ -89,7 +90,7 @@ describe('an import after an erasure', () => {
     }
     await (mode === 'through' ? importTwice('--service', world.url, '--key-file', keyFile!) : world.restart({}, () => importTwice()))
 
-    expect(await listRoomIds()).toEqual(['hall', 'stage'])
+    expect(await listRoomIds()).toEqual(['hall', 'live_erased:2', 'stage'])
     await expectAbsent(ann)
   })
 })
@@ -149,4 +150,7 @@ it("says if a subscriber's name contains the account, without quoting it", async
 
   expect(await listSteps('benedict')).toEqual([])
   expect(await listSteps(ann)).toEqual([expect.not.stringContaining(ann)])
+
+  await world.api('delete', `/v1/consumers/payout-${ann}`).expect(204)
+  expect((await erase(ann)).remaining).toContainEqual(expect.stringContaining('name of a deleted consumer'))
 })

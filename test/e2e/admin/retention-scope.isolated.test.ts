@@ -81,7 +81,7 @@ describe('retention for a room ID that is still in use', () => {
     await expectNoFileContains(world.directory, oldOwner)
     // These fields change, because the last recorded fact belonged to a purged life.
     const lastFact = { revision: 84, position: expect.any(String), vendorHeardAt: expect.any(String) }
-    expect(await get('/v1/rooms/host')).toEqual({ ...roomBefore, ...lastFact })
+    expect(await get('/v1/rooms/host')).toEqual({ ...roomBefore, ...lastFact, coverageGaps: expect.any(Object) })
     const paths = ['/v1/broadcasts?roomId=host', '/v1/rooms/host/owners', '/v1/rooms/host/owners?limit=2', '/v1/rooms/host/history?limit=5']
     for (const path of [...paths, '/v1/accounts/ben/ownerships']) {
       expect((await getLives(path)).toSorted(), path).toEqual([3, 4])

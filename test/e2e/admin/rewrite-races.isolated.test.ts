@@ -71,7 +71,7 @@ describe('retention', () => {
     const rewrite: EventStore['rewrite'] = async (replacements) => {
       created ??= appendDrafts(store, 'room-show', [['RoomCreated', { roomId: 'show', owner: 'carla', info: {} }, 200]])
       // On SQLite, the append waits until the room has moved.
-      await (store.lockStream ? undefined : created)
+      await (store.movesStreamsAtomically ? created : undefined)
       return store.rewrite(replacements)
     }
     createInstance(fixture, { ...store, rewrite }, ['show'], { scope: 'rooms' }).retention.start()
@@ -82,7 +82,7 @@ describe('retention', () => {
       ['room-show', 'onAir-show'],
       async (name) => (await Array.fromAsync(store.readStream(name))).length,
     )
-    expect(lengths).toEqual(store.lockStream ? [1, 0] : [1_101, 1])
+    expect(lengths).toEqual(store.movesStreamsAtomically ? [1_101, 1] : [1, 0])
   })
 
   it('records what another instance empties after this one has started, if that instance then crashes', async () => {
@@ -113,7 +113,7 @@ describe('retention', () => {
       }
       return BigInt(syncCount >= 3)
     }
-    await createInstance(fixture, { ...store, syncRewrites }, [], { days: 0 }).runner.resume()
+    await createInstance(fixture, { ...store, isShared: true, syncRewrites }, [], { days: 0 }).runner.resume()
     mayContinue.resolve()
     await hasCrashed.promise
     expectErasuresRecorded(await fixture.events(), 600)

@@ -19,6 +19,7 @@ describe('the service status', () => {
       store: { ok: true },
       vendor: { reachable: true, breaker: 'closed', queued: 0, lastFailure: null },
       drift: 'running',
+      problems: [],
       checkpoint: { refused: null },
       sink: { set: false, reachedAt: null, failure: null },
       consumers: { count: 1 },
@@ -34,6 +35,8 @@ describe('the service status', () => {
     await createRoomSteps(world).setFaults({ http502: 1 })
     const { vendor } = await eventually(getStatus, (status) => !status.vendor.reachable)
     expect(vendor.lastFailure).toMatchObject({ command: 'get_room_info', cause: 'http-502' })
+    expect((await getStatus()).problems).toEqual(['vendor'])
+    expect((await world.api('get', '/v1/status/summary').expect(200)).body).toEqual({ needsAction: true })
     await createRoomSteps(world).setFaults()
   })
 

@@ -188,7 +188,7 @@ describe('the anomalies endpoint', () => {
     const page = await getPage('limit=2')
     const before = await getPage(`limit=500&cursor=${page.nextCursor}`)
     await world.restart()
-    expect(await getPage(`limit=500&cursor=${page.nextCursor}`)).toEqual(before)
+    expect(await getPage(`limit=500&cursor=${page.nextCursor}`)).toEqual({ ...before, coverageGaps: expect.any(Object) })
   })
 
   it.each([

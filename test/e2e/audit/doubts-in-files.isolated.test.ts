@@ -70,7 +70,7 @@ describe('a CSV file', () => {
       { found: 'dora', occurredAfter: toTime(1_000), occurredAt: toTime(2_000), occurredBy: toTime(2_000) },
       { found: 'ben', occurredAfter: toTime(0), occurredAt: toTime(1_000), occurredBy: toTime(1_000) },
     ])
-    expect(listLastColumns(gaps[0], 2)).toEqual(['eventIds', 'occurredBy'])
+    expect(listLastColumns(gaps[0], 4)).toEqual(['eventIds', 'occurredBy', 'owner', 'imported'])
     const lateCallbacks = await getCsv('anomalies?roomId=gaps&kind=late-callback')
     expect(lateCallbacks.map(({ occurredAfter, occurredBy }) => occurredAfter + occurredBy)).toEqual(['', '', ''])
   })

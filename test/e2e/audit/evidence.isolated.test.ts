@@ -110,9 +110,9 @@ withRequiredPrograms(['python3'], 'the evidence download', () => {
   it('lists the reported, unreported, and imported changes of a period', async () => {
     const { stdout } = (await download({ from: '2025-03-02', to: '2025-04-01' })).verify()
     expect(listRows(stdout)).toEqual([
-      '2025-03-02T00:00:00.000Z|show|noah|ida|moderator',
+      '2025-03-02T00:00:00.000Z|show|noah|ida|moderator|Neither the previous owner nor a command made this change.',
       expect.stringMatching(/^between 2025-03-02\S+ and 2025-03-03\S+\|show\|ida \(last known\)\|lena\|Unknown\|No callback reported/),
-      '2025-03-03T00:00:00.000Z|show|lena|maya|moderator|Imported from a file.',
+      '2025-03-03T00:00:00.000Z|show|lena|maya|moderator|Imported from a file. Neither the previous owner nor a command made this change.',
     ])
   })
 

@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { buildKeyEntry } from '../../support/service/keys-file.js'
+import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
 import { createWorld, eventually, type World } from '../../support/service/world.js'
 
 let world: World
@@ -16,6 +17,13 @@ const erase = (account: string, mentions: string) =>
   world.api('post', '/v1/erasures').send({ account, mentions, reason: 'T-1' }).expect(202)
 
 it('logs CSV downloads of broadcasts and their summaries, but not the JSON that pages read', async () => {
+  const start = Date.now() - 60_000
+  await sendCallbacks(
+    world,
+    buildCreateCallback('a', 'ida', start),
+    buildCreateCallback('b', 'ann', start),
+    buildDestroyCallback('b', start + 1),
+  )
   for (const query of ['?', '/summary?', '?format=csv&roomId=a&roomId=b', '/summary?format=csv&by=owner-day&owner=ida&owner=ann']) {
     await world.reader('get', `/v1/broadcasts${query}`).expect(200)
   }

@@ -174,11 +174,11 @@ describe('the room before a command', () => {
   })
 
   it('stores a search for a requester under the name that released erasers and verifiers know', async () => {
-    await get('/v1/audit/operations?requestedBy=dashboard')
+    await get('/v1/audit/operations?requestedBy=all')
 
     const [entry] = (await get('/v1/audit/access-log')).items
     const stored = (await world.store.events('auditAccess')).find(({ id }) => id === entry.eventId)
-    expect([entry.filter, stored.data.query]).toEqual([{ requestedBy: 'dashboard' }, { by: 'dashboard' }])
+    expect([entry.filter, stored.data.query]).toEqual([{ requestedBy: 'all' }, { by: 'all' }])
   })
 
   it('follows an erasure, which also removes a search for the account from the access log', async () => {

@@ -55,7 +55,8 @@ describe('the anomaly review endpoint', () => {
     const change = { RoomId: 'looked', OriginalOwner_Account: 'dora', CurrentOwner_Account: 'emil', Operator_Account: 'ben' }
     await world.callback({ CallbackCommand: 'Live.CallbackAfterChangeOwner', EventTime: startedAt + 6000, ...change }).expect(200)
     const otherEventId = (await world.store.events('room-looked')).at(-1)!.id
-    await eventually(countOpenAnomalies, (count) => count === 1)
+    // The event is an owner gap and an outside action.
+    await eventually(countOpenAnomalies, (count) => count === 2)
     const note = { note: 'One outage.' }
     await Promise.all([review(otherEventId, note).expect(201), review(otherEventId, note).expect(201)])
     const reviewInBulk = (eventIds: readonly string[], overrides = {}) =>
@@ -66,7 +67,7 @@ describe('the anomaly review endpoint', () => {
     const { items } = (await reviewInBulk([anomalyEventId, otherEventId]).expect(201)).body
     expect(items).toEqual([expect.objectContaining(note), expect.objectContaining(note)])
     const notes = (await list()).map(({ reviews }: { reviews: { note: string }[] }) => reviews.filter((entry) => entry.note === note.note))
-    expect(notes.map(({ length }: { length: number }) => length)).toEqual([1, 1, 1])
+    expect(notes.map(({ length }: { length: number }) => length)).toEqual([1, 1, 1, 1])
     expect(await countOpenAnomalies()).toBe(0)
   })
 

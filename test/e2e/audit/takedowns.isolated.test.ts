@@ -10,7 +10,7 @@ import { host, moderator, playTakedowns, takedowns } from '../../support/steps/t
 let world: World
 const get = async (path: string) => (await world.api('get', path).expect(200)).body
 const list = async (path: string) => (await get(path)).items
-const takedownFilter = `owner=${host}&ending=command,other&sort=startedAt`
+const takedownFilter = `owner=${host}&takedown=true&sort=endedAt`
 
 beforeAll(async () => {
   world = await createWorld({ RECONCILE_RATE: '0' })
@@ -28,16 +28,37 @@ const verifyEvidence = async (query: string): Promise<string> => {
 }
 
 describe('the list of broadcasts', () => {
-  it.each(['/v1/broadcasts', '/v1/audit/broadcasts'])("has every takedown of a host's rooms in one request to %s", async (path) => {
-    const items = await list(`${path}?${takedownFilter}`)
+  it.each(['/v1/broadcasts?include=requester&', '/v1/audit/broadcasts?'])(
+    "has every takedown of a host's rooms in one request to %s",
+    async (path) => {
+      const items = await list(path + takedownFilter)
 
-    expect(items.map(({ roomId, ending }) => [roomId, ending.kind, ending.reason])).toEqual(takedowns)
-    expect(items.map(({ ending }) => [ending.requestedBy?.onBehalfOf ?? ending.actor.id, ending.attribution])).toEqual([
-      [moderator, 'unique'],
-      [moderator, 'unique'],
-      ['other-program', undefined],
-      [moderator, 'ambiguous'],
-    ])
+      expect(items.map(({ roomId, ending }) => [roomId, ending.kind, ending.reason])).toEqual(takedowns)
+      expect(items.map(({ ending }) => [ending.requestedBy?.onBehalfOf ?? ending.actor.id, ending.attribution])).toEqual([
+        [moderator, 'unique'],
+        [moderator, 'unique'],
+        ['other-program', undefined],
+        [moderator, 'ambiguous'],
+      ])
+    },
+  )
+
+  it.each(['json', 'csv'])('names no staff and no reason to a dashboard, in %s', async (format) => {
+    const { text } = await world.api('get', `/v1/broadcasts?${takedownFilter}&format=${format}`).expect(200)
+
+    expect(text).toContain('by-program')
+    expect(text).not.toMatch(/mod@example|Gambling|Ticket|other-program/)
+  })
+
+  it('selects one broadcast of a room, and orders by the end', async () => {
+    expect(await list('/v1/broadcasts?roomId=by-host&life=2')).toMatchObject([{ life: 2, owners: [{ account: 'bystander' }] }])
+    const latestFirst = await list('/v1/broadcasts?takedown=true&sort=-endedAt&limit=2')
+    expect(latestFirst.map(({ roomId }) => roomId)).toEqual(['by-host', 'unreported'])
+  })
+
+  it('warns each owner of a broadcast that changed hands', async () => {
+    const rows = await list('/v1/broadcasts/summary?by=owner&sort=key')
+    expect(rows.filter((row) => row.withSeveralOwners === 1).map(({ key }) => key)).toEqual([host, 'staff'])
   })
 
   it('tells the other endings apart', async () => {
@@ -78,6 +99,9 @@ describe('the list of broadcasts', () => {
 
   it.each([
     ['/v1/broadcasts?ending=takedown', /owner, command, other, system, unknown/],
+    ['/v1/broadcasts?cause=DestroyByUsr', /DestroyByUser, DestroyBySystem, Superseded/],
+    ['/v1/broadcasts?life=1&format=csv', /requires roomId/],
+    ['/v1/owner-changes?initiator=outsider', /owner, command, other, system, unknown/],
     ['/v1/broadcasts/summary?by=cause', /ending, category/],
     ['/v1/broadcasts?endedFrom=2026-02-01&endedTo=2026-01-01', /later than endedFrom/],
   ])('rejects %s', async (path, message) => {
@@ -136,7 +160,7 @@ describe('the evidence about an account', () => {
 
     expect(report).toContain(`Only the broadcasts that this account owned: ${host}`)
     expect(/Takedowns: 4\n[^]*?Remarks\n([^]*?)\n\n/.exec(report)[1].split('\n')).toEqual([
-      expect.stringContaining(`|by-moderator|${host}|Credential all for ${moderator}|Reason: "Gambling"`),
+      expect.stringContaining(`|by-moderator|${host}|Credential all for ${moderator}|Reason: "Gambling" Ended by a command.`),
       expect.stringContaining(`|seized|staff|Credential all for ${moderator}|Reason: "Ticket 7"`),
       expect.stringContaining(`|by-program|${host}|other-program`),
       expect.stringContaining(`|Probably credential all for ${moderator}|No callback reported this end. Reason: "Spam"`),
@@ -160,7 +184,7 @@ describe('a takedown during an outage', () => {
   }
   const expectFound = async (account: string, roomId: string) => {
     await eventually(async () => (await get(`/v1/rooms/${roomId}`)).pendingOperations.length === 0)
-    expect(await list(`/v1/broadcasts?owner=${account}&ending=command`)).toMatchObject([{ roomId, ending: { reason: 'Fraud' } }])
+    expect(await list(`/v1/audit/broadcasts?owner=${account}&takedown=true`)).toMatchObject([{ roomId, ending: { reason: 'Fraud' } }])
     expect(await verifyEvidence(`account=${account}`)).toMatch(/Takedowns: 1\n[^]*Probably credential all\|.*Reason: "Fraud"/)
   }
 
@@ -205,4 +229,36 @@ it('forgets an erased requester in the endings and in the access log, and keeps 
   expect(items.map(({ roomId, ending }) => [roomId, ending.kind])).toEqual(takedowns.map(([roomId, kind]) => [roomId, kind]))
   expect(JSON.stringify([items, await list('/v1/audit/access-log?limit=500')])).not.toContain(moderator)
   expect(await verifyEvidence(`account=${host}`)).toContain('Takedowns: 4')
+})
+
+describe('the evidence for a period', () => {
+  it.each(['account=early_host&', ''])('judges the end of a broadcast that began earlier as the list does (%s)', async (selection) => {
+    const steps = createRoomSteps(world)
+    const [kicked, wished, seized, lost] = ['kicked', 'wished', 'taken', 'lost'].map((name) => `${name}-${selection.length}`)
+    await steps.setFaults()
+    for (const roomId of [kicked, wished, seized, lost]) {
+      await steps.create(roomId, { owner: 'early_host' }).set('Prefer', 'wait=10').expect(200)
+    }
+    await steps.changeOwner(seized, 'usurper').set('Prefer', 'wait=10').expect(200)
+    const from = Date.parse((await list(`/v1/owner-changes?roomId=${seized}`))[0].at) + 1
+    await eventually(async () => Date.now() > from)
+    await steps.actAtVendor('takeDown', kicked, { account: 'other-program' })
+    await steps.actAtVendor('dissolve', seized, { account: 'usurper' })
+    await steps.destroy(wished).set('On-Behalf-Of', 'early_host').set('Prefer', 'wait=10').expect(200)
+    await steps.setFaults({ drop: 1 })
+    await steps.waitForOutcome((await steps.destroy(lost).query({ reason: 'Fraud' })).body.operationId)
+    await eventually(async () => (await list(`/v1/audit/broadcasts?takedown=true&endedFrom=${from}`)).length === 3)
+
+    const report = await verifyEvidence(`${selection}from=${from}`)
+
+    expect(/Takedowns: 3\n[^]*?Remarks\n([^]*?)\n\n/.exec(report)[1].split('\n')).toEqual([
+      expect.stringMatching(`\\|${kicked}\\|early_host\\|other-program\\|.*signed statement`),
+      expect.stringMatching(`\\|${seized}\\|usurper\\|usurper\\|.*signed statement`),
+      expect.stringMatching(`\\|${lost}\\|early_host\\|.*Reason: "Fraud"`),
+    ])
+  })
+})
+
+it('rejects coHosted without an owner', async () => {
+  expect((await world.api('get', '/v1/broadcasts?coHosted=true').expect(400)).body.errors).toHaveProperty('coHosted')
 })

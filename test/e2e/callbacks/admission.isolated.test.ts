@@ -91,7 +91,7 @@ describe('a callback that arrives after an erasure', () => {
 it("does not bring back an erased gift in someone else's room whose ID keeps a mention of the sender", async () => {
   const bodies = [create('fans_of_zoe', 'ben', recent + 50), gift('fans_of_zoe', 'zoe', recent + 51)]
   await importBodies(...bodies)
-  await erase('zoe').expect(202)
+  await erase('zoe').send({ mentions: 'keep' }).expect(202)
 
   expect(await importBodies(...bodies)).toMatchObject([{ result: 'duplicate' }, { result: 'erased' }])
 })

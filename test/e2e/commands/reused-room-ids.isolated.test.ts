@@ -57,11 +57,11 @@ it.each(['retention', 'an erasure'])('gives a room a new ETag when its ID is use
   await world.api('get', `/v1/rooms/${RoomId}`).set('If-None-Match', `"${body.revision}"`).expect(200)
   await rooms
     .destroy(RoomId)
-    .set('If-Match', `"${body.revision}.g0", "${body.revision + 1}"`)
+    .set('If-Match', `"${body.revision}.g0", "${body.revision}", "${body.revision + 1}"`)
     .expect(412)
   await rooms
     .destroy(RoomId)
-    .set({ ...confirmed, 'If-Match': `W/"${body.revision}-gzip"` })
+    .set({ ...confirmed, 'If-Match': `W/${headers['etag'].slice(0, -1)}-gzip"` })
     .expect(200)
   // A room from before keeps its plain tag, and a key whose command never began can still be used.
   await handOver().expect(200)

@@ -91,6 +91,66 @@ describe('after an outage and a brief restart', () => {
     expect(text.includes('<li>The ledger may have missed')).toBe(count !== undefined)
   })
 
+  const countGaps = async (path: string) => {
+    const { body, headers } = await world.api('get', `/v1/${path}`).expect(200)
+    expect(headers['ledger-coverage-gaps']).toBe(body.coverageGaps?.count.toString())
+    return body.coverageGaps?.count ?? 0
+  }
+
+  it.each([
+    ['before', 0, 0],
+    ['reused', 0, 1],
+    ['across', 1, 1],
+    ['lost-start', 1, 1],
+    ['live', 2, 2],
+  ])(
+    'marks the room "%s" with the gaps of its life, and its history and seats with those of its trail',
+    async (roomId, ofLife, ofTrail) => {
+      const counts = await Promise.all(['', '/history', '/on-air'].map((path) => countGaps(`rooms/${roomId}${path}`)))
+
+      expect(counts).toEqual([ofLife, ofTrail, ofTrail])
+    },
+  )
+
+  it.each([
+    'rooms/live?at=',
+    'rooms/live?knownAt=',
+    'rooms/live/history?at=',
+    'rooms/live/history?to=',
+    'rooms/live/on-air?at=',
+    'rooms/live/on-air?to=',
+    'accounts/host-live/ownerships?at=',
+    'broadcasts?endedTo=',
+    'audit/broadcasts?ending=command,other&endedTo=',
+    'broadcasts/summary?endedTo=',
+    'audit/anomalies?until=',
+  ])('counts only the gaps before the time in %s', async (path) => {
+    expect([await countGaps(path + times.beforeOutage), await countGaps(path + times.inOutage)]).toEqual([0, 1])
+  })
+
+  it.each([
+    'rooms/live/history?from=',
+    'rooms/live/on-air?from=',
+    'rooms?updatedSince=',
+    'broadcasts?endedFrom=',
+    'audit/anomalies?since=',
+  ])('counts only the gaps after the time in %s', async (path) => {
+    const counts = await Promise.all([times.inOutage, times.inRestart, Date.now()].map((time) => countGaps(path + time)))
+
+    expect(counts).toEqual([2, 1, 0])
+  })
+
+  it('counts all gaps in a list without a period', async () => {
+    expect(await Promise.all(['rooms', 'accounts/host-live/ownerships', 'search?q=live'].map(countGaps))).toEqual([2, 2, 2])
+  })
+
+  it('sends a room with a gap in full, because the copy of the client may lack the mark', async () => {
+    const revalidate = async (path: string) =>
+      (await world.api('get', path).set('If-None-Match', (await world.api('get', path)).headers['etag'])).status
+
+    expect([await revalidate('/v1/rooms/live'), await revalidate('/v1/rooms/restarted')]).toEqual([200, 304])
+  })
+
   it('doubts an ended room at a later requested time, because its ID may have been used again', async () => {
     for (const path of ['/v1/rooms/before/owners?', '/v1/audit/owner?roomId=before&']) {
       expect(await get(`${path}at=${times.inOutage}`)).toMatchObject({ coverageGaps: { count: 1 } })
@@ -105,7 +165,13 @@ it('has coveredSince only if a requested time is before the record begins', asyn
   const earlier = Date.parse(since) - 1
   const lists = ['owner-changes', 'audit/owner-changes', 'broadcasts', 'broadcasts/summary'].map((path) => `${path}?from=`)
 
-  for (const path of [...lists, `broadcasts/series?step=hour&to=${Date.now()}&from=`, 'audit/owner?roomId=live&at=']) {
+  for (const path of [
+    ...lists,
+    `broadcasts/series?step=hour&to=${Date.now()}&from=`,
+    'audit/owner?roomId=live&at=',
+    'broadcasts?endedFrom=',
+    'rooms/live/history?from=',
+  ]) {
     expect(await get(`/v1/${path}${earlier}`)).toMatchObject({ coveredSince: since })
     expect(await get(`/v1/${path}${since}`)).not.toHaveProperty('coveredSince')
   }

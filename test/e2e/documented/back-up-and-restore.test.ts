@@ -165,8 +165,7 @@ withRequiredPrograms(['curl'], 'the production and backup guides', () => {
   })
 
   it('the steps for a lost ledger end the pause of erasures and of a webhook', async () => {
-    const guide = 'docs/how-to/recover-from-a-disaster.md'
-    const runStep = async (text: string) => run(`LEDGER_URL=${url} NAME=payroll\n${await readCodeBlock(guide, text)}`)
+    const runStep = async (text: string) => run(`LEDGER_URL=${url} NAME=payroll\n${await readCodeBlock(restoreGuide, text)}`)
     const erase = async () => (await call('POST', '/v1/erasures', { account: 'nobody-at-all', reason: 'Repeated' })).status
     expect((await runShell('npx room-ledger doctor')).output).toMatch(/^fix +retention +is paused/m)
     expect(await erase()).toBe(409)

@@ -68,7 +68,7 @@ describe('the guide to building a dashboard, followed in an empty project with t
     const script = `require('room-ledger-client').createLedgerClient({ url: process.env.LEDGER_URL, apiKey: process.env.API_KEY })
       .getRoom({ roomId: 'karaoke-night' }).then(({ owner }) => console.log(owner))`
 
-    expect(await run(process.execPath, '--no-experimental-require-module', '--eval', script)).toBe('carla\n')
+    expect(await run(process.execPath, '--eval', script)).toBe('carla\n')
   })
 
   it('transfers a room and follows the change', async () => {

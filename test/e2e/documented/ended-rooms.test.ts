@@ -21,7 +21,7 @@ withRequiredPrograms(['curl'], 'the list of rooms that staff have ended', () => 
     await destroy('by-staff', 'Spam,\n"again"').set('On-Behalf-Of', 'staff-17').expect(200)
     await destroy('by-key').expect(200)
     await destroy('by-leaver', 'Fraud').set('On-Behalf-Of', 'leaver').expect(200)
-    await world.api('post', '/v1/erasures').send({ account: 'leaver', reason: 'Request 17' }).expect(202)
+    await world.api('post', '/v1/erasures').send({ account: 'leaver', reason: 'Request 17', mentions: 'keep' }).expect(202)
     await steps.setFaults({ http502: 1 })
     const { body: unclear } = await steps.destroy('unclear').query({ reason: 'Gambling' }).set('On-Behalf-Of', 'staff-17').expect(202)
     await steps.actAtVendor('dissolve', 'unclear')

@@ -1,4 +1,4 @@
-import { rename, stat, writeFile } from 'node:fs/promises'
+import { rename, rm, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { readCodeBlock, startExternalProgram, writeNpx } from '../../support/programs/documented-programs.js'
@@ -34,6 +34,16 @@ withRequiredPrograms(['curl', 'openssl', 'sha256sum'], 'the guides for erasure, 
     const [, erasureId] = /"erasureId":"(.+?)"/.exec(await run('erase-a-person', '/v1/erasures"'))!
     await expect.poll(() => run('erase-a-person', '$ERASURE_ID', { ERASURE_ID: erasureId })).toContain('"status":"done"')
     expect(await run('erase-a-person', 'dryRun')).toContain('"events":0')
+  })
+
+  it('erases a list through the running service', async () => {
+    await sendCallbacks(world, ...buildBroadcast('late-show', 'cleopatra'))
+    await writeFile(join(world.directory, 'erased-accounts.txt'), 'cleopatra\n')
+    await writeFile(join(world.directory, 'admin.key'), world.secret, { mode: 0o600 })
+
+    expect(await run('erase-a-person', 'erase --file')).toContain('"status": "done"')
+    await rm(join(world.directory, 'admin.key'))
+    expect((await world.api('get', '/v1/rooms/late-show')).body.owner).toMatch(/^erased:/)
   })
 
   it('verifies evidence with the fingerprint that the operator computes, and compares it at the next audit', async () => {

@@ -187,7 +187,7 @@ it('finishes an erasure that was running during the backup, on either store', as
   onTestFinished(() => wait.mockRestore())
   await second.api('post', '/v1/erasures').set('Prefer', 'respond-async').send({ account: 'annabelle', reason: 'Requested' }).expect(202)
   await eventually(async () => wait.mock.calls.length > 0)
-  expect(await (await connect()).syncRewrites!()).toBeGreaterThanOrEqual(0n)
+  expect(await (await connect()).syncRewrites()).toBeGreaterThanOrEqual(0n)
 
   expect(await run(['backup', join(backups, 'backup')]).finally(backupEnded.resolve)).toMatchObject({ code: 0, stderr: '' })
 

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto'
+import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { downloadAndVerifyExport } from '../../support/checks/export-verification.js'
@@ -18,7 +19,11 @@ describe('two instances that write to the same stream', () => {
   let second: World
   beforeAll(async () => {
     first = await createWorld(settings, {}, 'eventstoredb')
-    second = await createWorld({ ...settings, ...first.store.env, LIVE_BASE_URL: first.sandbox.url }, {}, 'sqlite')
+    // Another secret under the same key ID would count as a rotation.
+    const shared = { ...first.store.env, LIVE_BASE_URL: first.sandbox.url, API_KEYS_FILE: join(first.directory, 'keys.json') }
+    const world = await createWorld({ ...settings, ...shared }, {}, 'sqlite')
+    const { secret } = first
+    second = { ...world, secret, api: (method, path) => world.api(method, path).set('Authorization', `Bearer ${secret}`) }
     first.store.double?.faults.always({ on: 'append', kind: 'late-commit', ms: 30 })
   })
   afterAll(async () => {

@@ -4,7 +4,7 @@ import { listUnfinishedRewrites } from '#ledger'
 import { openStore } from '#ledger/open'
 import { loadSettings } from '#platform/settings'
 import { readInstanceFile } from '../../../libs/ledger/src/coverage/instance-file.js'
-import { ErasureJournal } from '../../../libs/ledger/src/rewrite/erasure-journal.js'
+import { RewriteJournal } from '../../../libs/ledger/src/rewrite/rewrite-journal.js'
 import { startTwoInstances } from '../../support/service/two-instances.js'
 
 it.each([
@@ -24,7 +24,7 @@ it.each([
   }
 
   await world.restart({}, () =>
-    new ErasureJournal(store, now).beginBatch(
+    new RewriteJournal(store, now).beginBatch(
       randomUUID(),
       'RoomsEmptied',
       now(),

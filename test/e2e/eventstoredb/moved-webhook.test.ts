@@ -1,4 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest'
+import { callProgram } from '../../support/programs/call-program.js'
 import { startReceiver } from '../../support/servers/receiver.js'
 import { buildRevisionsByRoom, startRoomReceiver } from '../../support/servers/room-receiver.js'
 import { startTwoInstances } from '../../support/service/two-instances.js'
@@ -32,4 +33,15 @@ it.each([204, 404, 410, 503])('moves a webhook while another instance waits for 
   )
   expect(webhook).toMatchObject({ url: receiver.url, state: 'active' })
   expect(receiver.getRevisionsByRoom()).toEqual(buildRevisionsByRoom(roomIds, 3))
+})
+
+it("lets doctor say that the server's disk still has a webhook's former settings", async () => {
+  const { world, getEnv } = await startTwoInstances()
+  const receiver = await startRoomReceiver()
+  await world.api('put', '/v1/webhooks/shared').send({ url: receiver.url, from: 'now' }).expect(201)
+
+  await world.api('delete', '/v1/webhooks/shared').expect(204)
+
+  const { stdout } = await callProgram(['doctor'], getEnv(), world.directory)
+  expect(stdout).toContain("the server's disk still has a webhook's former settings")
 })

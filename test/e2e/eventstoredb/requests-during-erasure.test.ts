@@ -1,6 +1,8 @@
 import { randomBytes } from 'node:crypto'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { ListOwnerChangesHandler } from '../../../apps/service/src/audit/owners/list-owner-changes.handler.js'
+import { ErasureSync } from '../../../apps/service/src/erasure/erasure-sync.service.js'
+import { RewriteJournal } from '../../../libs/ledger/src/rewrite/rewrite-journal.js'
 import { RewriteJob } from '../../../libs/ledger/src/rewrite/rewrite-job.js'
 import { createWorld, type World } from '../../support/service/world.js'
 import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
@@ -57,6 +59,40 @@ it('does not log an account whose erasure began while the request was in flight'
   })
 
   await lookUp(account)
+
+  expect(await listLookups()).toEqual([maskedLookup])
+})
+
+/** Runs a task when the second instance has checked its next access log entry, and is about to send it to the store. */
+const beforeNextEntry = async (task: () => Promise<unknown>): Promise<void> => {
+  const waitUntilCurrent = vi.spyOn(ErasureSync.prototype, 'waitUntilCurrent')
+  await second.api('get', '/v1/rooms').expect(200)
+  const { store } = waitUntilCurrent.mock.contexts[0]
+  const { append } = store
+  const spy = vi.spyOn(store, 'append').mockImplementation(async (stream, events, expected) => {
+    if (events[0].data.query?.account) {
+      spy.mockRestore()
+      await task()
+    }
+    return append(stream, events, expected)
+  })
+}
+
+it('does not log an account whose erasure overtakes the entry on its way to the store', async () => {
+  const [isWaiting, isErased] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
+  const { begin } = RewriteJournal.prototype
+  let lookup: Promise<unknown> | undefined
+  // The entry of the erasure's own request comes before this point.
+  vi.spyOn(RewriteJournal.prototype, 'begin').mockImplementationOnce(async function (this: RewriteJournal, ...args) {
+    await beforeNextEntry(() => (isWaiting.resolve(), isErased.promise))
+    lookup = Promise.resolve(lookUp(account))
+    await isWaiting.promise
+    return begin.apply(this, args)
+  })
+
+  await erase()
+  isErased.resolve()
+  await lookup
 
   expect(await listLookups()).toEqual([maskedLookup])
 })

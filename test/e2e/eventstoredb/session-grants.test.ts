@@ -16,7 +16,7 @@ it('expires session renewals, leaves them out of copies, and reports no problem 
   const [backup, copy] = [join(backups, 'backup', 'room-ledger.db'), join(backups, 'copy.db')]
 
   // Saving gives up after a timeout, which a busy machine can exceed.
-  const saveAndInspect = () => grants.save(sessionId, 'sealed').then(() => store.inspectStream!(`sessionGrant-${sessionId}`))
+  const saveAndInspect = () => grants.save(sessionId, 'sealed').then(() => store.inspectStream(`sessionGrant-${sessionId}`))
   await expect.poll(saveAndInspect).toEqual({ restriction: 'limited', firstRevision: 0 })
 
   await expect.poll(async () => (await grants.read(sessionId)).sealed).toBe('sealed')

@@ -1,5 +1,5 @@
 import { Ajv } from 'ajv'
-import { CloudEvent } from 'cloudevents'
+import formats from 'ajv-formats'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { onAirEventTypes, roomEventTypes } from '#room'
@@ -46,7 +46,7 @@ const produceAllEventTypes = async (world: World): Promise<void> => {
   await steps
     .create(roomId, { ...info, reason: 'an evening of songs' })
     .set('Prefer', 'wait=10')
-    .set('On-Behalf-Of', 'Zoë')
+    .set('On-Behalf-Of', encodeURIComponent('Zoë'))
     .expect(200)
   await steps.update(roomId, { roomName: 'Second', notice: 'Welcome', takeSeatMode: 'ApplyToTake' })
   await steps.changeOwner(roomId, 'ben').set('Prefer', 'wait=10').expect(200)
@@ -72,6 +72,8 @@ const produceAllEventTypes = async (world: World): Promise<void> => {
   await steps.actAtVendor('dissolve', `${prefix}-lost`, { account: erasedAccount })
   await steps.reconcile(`${prefix}-lost`).expect(200)
   await steps.setFaults()
+  // An erasure waits for a missing destroy callback.
+  await sendCallback('DestroyRoom', { RoomId: `${prefix}-lost`, EventType: 'DestroyByUser' })
   await world.api('post', '/v1/erasures').send({ account: erasedAccount, reason: 'asked for' }).expect(202)
 }
 
@@ -115,11 +117,26 @@ describe('the events in the feed', () => {
     }
   })
 
-  it('survive a round trip through the CloudEvents SDK for Node', () => {
+  it('follow the JSON format of CloudEvents 1.0', () => {
+    const text = { type: 'string', minLength: 1 }
+    const validate = formats.default(new Ajv({ allowUnionTypes: true })).compile({
+      type: 'object',
+      required: ['specversion', 'id', 'source', 'type'],
+      properties: {
+        specversion: { const: '1.0' },
+        id: text,
+        source: { ...text, format: 'uri-reference' },
+        type: text,
+        subject: text,
+        time: { ...text, format: 'date-time' },
+        datacontenttype: text,
+        dataschema: { ...text, format: 'uri' },
+        data: {},
+      },
+      additionalProperties: { anyOf: [{ type: ['string', 'boolean'] }, { type: 'integer', format: 'int32' }] },
+    })
     for (const event of events) {
-      const parsed = new CloudEvent(event, true)
-      expect(parsed.validate()).toBe(true)
-      expect(JSON.parse(JSON.stringify(parsed))).toEqual(event)
+      expect([validate(event), validate.errors]).toEqual([true, null])
       expect(Object.keys(event).filter((name) => !/^[a-z\d]{1,20}$/.test(name))).toEqual([])
     }
   })
@@ -169,7 +186,7 @@ describe('the events in the feed', () => {
       timesource: 'eventTime',
     })
     expect(events.find(({ subject, data }) => subject === `${prefix}-unseen` && data['exists'] === false)).toMatchObject({
-      life: 0,
+      life: 1,
       origin: 'reconciliation',
       timesource: 'observed',
       authtype: 'system',

@@ -175,8 +175,11 @@ describe('the service, over the lifecycle of a room', () => {
           `/v1/operations?limit=500&since=${world.startedAt}`,
         ].map((path) => world.api('get', path)),
       )
-      // The restart itself is a coverage gap.
-      return responses.map(({ body, headers }) => ({ body: { ...body, coverageGaps: undefined }, etag: headers['etag'] }))
+      // The restart itself is a coverage gap, which the ETag of a list includes.
+      return responses.map(({ body, headers }) => ({
+        body: { ...body, coverageGaps: undefined },
+        etag: body.items ? undefined : headers['etag'],
+      }))
     }
     const before = await readResponses()
     const waitForProjections = () =>

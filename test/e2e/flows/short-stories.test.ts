@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { describeResults } from '../../robustness/short-stories/judge.js'
-import { playStories } from '../../robustness/short-stories/play.js'
+import { playStories } from '../../robustness/short-stories/on-service.js'
 import { describeStory, listStoriesOfAllModes } from '../../robustness/short-stories/stories.js'
 import { engineUnderTest } from '../../support/service/test-store.js'
 

@@ -22,6 +22,7 @@ const callbackRoutes = /^\/callbacks\/live(\/:pathSecret)?$/
 
 /** The scope that each other route needs. Every new route must match a pattern here. `or` means that either scope is enough. */
 const requiredScopes: readonly (readonly [scope: string, methods: RegExp, url: RegExp])[] = [
+  [allScopes.join(' or '), /GET|HEAD/i, /^\/v1\/status\/summary$/],
   ['admin or audit:read', /GET|HEAD/i, /^\/v1\/erasures\b/],
   ['rooms:read or audit:read', /GET|HEAD/i, /^\/v1\/coverage$/],
   ['admin or audit:hold', /POST/i, /^\/v1\/legal-holds\b/],
@@ -78,13 +79,13 @@ describe('the access policy', () => {
 
   it('responds with 403 to a key that has every scope except the required one', async () => {
     expect(listProtectedRoutes().filter((route) => getRequiredScope(route) === undefined)).toEqual([])
-    const getKeyWithout = (requiredScope?: string) => `all-but-${requiredScope?.replaceAll(' ', '-')}`
+    const getKeyWithout = (requiredScope?: string) => `all-but-${requiredScope?.replaceAll(' or ', '-')}`
     const file = await writeKeysFile(
       world.directory,
       Object.fromEntries(
         requiredScopes.map(([requiredScope]) => [
           getKeyWithout(requiredScope),
-          allScopes.filter((scope) => !requiredScope.split(' or ').includes(scope)),
+          [...allScopes, 'metrics:read'].filter((scope) => !requiredScope.split(' or ').includes(scope)),
         ]),
       ),
     )

@@ -23,7 +23,7 @@ const paths: Record<string, { get?: { operationId: string; parameters: Parameter
 
 const start = Date.now() - 3_600_000
 /** Their content changes with each request or restart, so only their status can be compared. */
-const selfReports = ['getMetrics', 'getReadiness', 'getStatus', 'listAccesses', 'listKeys', 'listProjections']
+const selfReports = ['getMetrics', 'getReadiness', 'getStatus', 'getStatusSummary', 'listAccesses', 'listKeys', 'listProjections']
 
 describe('while the room index is being rebuilt', () => {
   let world: World
@@ -222,7 +222,8 @@ describe('while the room index is being rebuilt', () => {
     await release()
 
     expect(head.headers.get('Content-Length')).toBe(headers['content-length'])
-    await world.api('get', '/v1/rooms?owner=nobody').set('If-None-Match', headers['etag']!).expect(200, { items: [], nextCursor: null })
+    const { body } = await world.api('get', '/v1/rooms?owner=nobody').set('If-None-Match', headers['etag']!).expect(200)
+    expect(body).toEqual({ items: [], nextCursor: null, coverageGaps: expect.any(Object) })
   })
 
   it('breaks off a download if a rebuild starts while its rows are read', async () => {

@@ -142,7 +142,10 @@ describe('a pay statement', () => {
     [`/summary?${march}&zone=Asia/Jakarta`, 'broadcast-summary_from-2026-03-01_to-2026-04-01_Asia-Jakarta.csv'],
     [`?from=${start}&zone=%2B05:30`, 'broadcasts_from-2026-03-02T153000_UTC+0530.csv'],
     ['?', 'broadcasts.csv'],
-  ])('names the file for %s after its period and zone', async (query, name) => {
+    ['/summary?by=owner-day&owner=ann', 'broadcast-summary_by-owner-day_ann.csv'],
+    [`?owner=${encodeURIComponent('主/"')}`, 'broadcasts_%E4%B8%BB--.csv'],
+    ['?takedown=true&endedFrom=2026-03-01', 'takedowns_from-2026-03-01_UTC.csv'],
+  ])('names the file for %s after its selection', async (query, name) => {
     const { headers } = await world.api('get', `/v1/broadcasts${query}&format=csv`).expect(200)
     expect(headers['content-disposition']).toBe(`attachment; filename="${name}"`)
   })

@@ -54,7 +54,7 @@ beforeAll(async () => {
   vi.setSystemTime(requested)
   await world.api('patch', '/v1/rooms/stage').send({ roomName: 'Renamed' })
   vi.setSystemTime(audited)
-  await get('/v1/audit/owner?roomId=audited').expect(200)
+  await get('/v1/audit/owner?roomId=stage').expect(200)
   vi.setSystemTime(now)
   await world
     .api('post', '/v1/coverage')
@@ -138,7 +138,7 @@ describe('a range', () => {
     ['/v1/audit/owner-changes?roomId=hall&from=', transferred, countItems],
     ['/v1/audit/activity?person=mia&from=', transferred, countItems],
     ['/v1/audit/anomalies?roomId=hall&kind=operator-new-to-room&routine=false&since=', transferred + delayMs, countItems],
-    ['/v1/audit/access-log?roomId=audited&from=', audited, ({ body }) => body.items.filter(({ at }) => at === toTimestamp(audited)).length],
+    ['/v1/audit/access-log?roomId=stage&from=', audited, ({ body }) => body.items.filter(({ at }) => at === toTimestamp(audited)).length],
     ['/v1/audit/export?roomId=hall&from=', transferred, countExported],
   ])('includes an event at its start: %s', async (path, moment, count) => {
     expect(await requestAround(path, moment, count)).toEqual([1, 1, 0])
@@ -150,7 +150,7 @@ describe('a range', () => {
     ['/v1/audit/owner-changes?roomId=hall&to=', transferred, countItems],
     ['/v1/audit/activity?person=mia&to=', transferred, countItems],
     ['/v1/audit/anomalies?roomId=hall&kind=operator-new-to-room&routine=false&until=', transferred + delayMs, countItems],
-    ['/v1/audit/access-log?roomId=audited&to=', audited, countItems],
+    ['/v1/audit/access-log?roomId=stage&to=', audited, countItems],
     ['/v1/audit/export?roomId=hall&to=', transferred, countExported],
   ])('excludes an event at its end: %s', async (path, moment, count) => {
     expect(await requestAround(path, moment, count)).toEqual([0, 0, 1])
@@ -282,14 +282,14 @@ describe("a callback's time", () => {
     expect(await mapOffsets(countPeriods)).toEqual(expected)
   })
 
-  it('proves another broadcast only with a destroy that is more than 5 s after the previous one', async () => {
+  it('proves another broadcast with any destroy that has another time than the previous one', async () => {
     const countBroadcasts = async (offset) => {
       const roomId = `twice${offset}`
-      const destroys = [destroyed, destroyed + 5_000 + offset].map((time) => buildDestroyCallback(roomId, time))
+      const destroys = [destroyed, destroyed + offset].map((time) => buildDestroyCallback(roomId, time))
       await sendCallbacks(world, buildCreateCallback(roomId, 'cy', created), ...destroys)
       return (await getItems(`/v1/broadcasts?roomId=${roomId}`)).length
     }
 
-    expect(await mapOffsets(countBroadcasts)).toEqual([1, 1, 2])
+    expect(await mapOffsets(countBroadcasts)).toEqual([2, 1, 2])
   })
 })

@@ -283,9 +283,9 @@ describe('the broadcasts API', () => {
         .query({ ...november, by: 'owner-day', format: 'csv' })
         .expect(200)
       expect(text.split('\r\n')).toEqual([
-        'key,account,day,broadcasts,seconds,distinctSeconds,onAirSeconds,viewers,giftsSent,giftCoins,giftSenders,likes,withoutStatistics,uncertain,withIdleTime,withoutOnAir,stillOpen,withOnAirWarnings,withGaps',
-        '2025-11-29/siti,siti,2025-11-29,1,1200,1200,0,0,0,3,0,0,0,0,0,1,0,0,0',
-        '2025-11-30/siti,siti,2025-11-30,2,18000,14400,0,0,0,70,0,0,0,0,1,2,0,0,0',
+        'key,account,day,broadcasts,seconds,distinctSeconds,onAirSeconds,viewers,giftsSent,giftCoins,giftSenders,likes,withoutStatistics,uncertain,withIdleTime,withoutOnAir,stillOpen,withOnAirWarnings,withGaps,withSeveralOwners',
+        '2025-11-29/siti,siti,2025-11-29,1,1200,1200,0,0,0,3,0,0,0,0,0,1,0,0,0,0',
+        '2025-11-30/siti,siti,2025-11-30,2,18000,14400,0,0,0,70,0,0,0,0,1,2,0,0,0,0',
         '',
       ])
     })

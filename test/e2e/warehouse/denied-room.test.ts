@@ -1,3 +1,5 @@
+import { rmSync } from 'node:fs'
+import { join } from 'node:path'
 import { jsonEvent } from '@eventstore/db-client'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { openWarehouse, readExpectedTables, syncAndReadTables } from '../../support/checks/warehouse.js'
@@ -5,7 +7,8 @@ import { withRequiredPrograms } from '../../support/runner/required-programs.js'
 import { startPostgres, type Postgres } from '../../support/servers/postgres.js'
 import { startRequestHook } from '../../support/servers/request-hook.js'
 import { startSharedServer } from '../../support/servers/shared-server.js'
-import { buildCreateCallback, buildDestroyCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
+import { buildTestSettings } from '../../support/service/test-settings.js'
+import { buildCreateCallback, buildDestroyCallback, buildSeatsCallback, sendCallbacks } from '../../support/steps/on-air-steps.js'
 import { createRoomSteps } from '../../support/steps/room-steps.js'
 
 const warning = 'The tables are incomplete for 1 room that the service may not read.'
@@ -16,8 +19,8 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'sync, while an ACL denies 
   beforeAll(async () => void (postgres = await startPostgres()))
   afterAll(() => postgres.close())
 
-  const setUp = async () => {
-    const server = await startSharedServer(undefined, { RECONCILE_RATE: '0' })
+  const setUp = async (settings = {}) => {
+    const server = await startSharedServer(undefined, { RECONCILE_RATE: '0', ...settings })
     onTestFinished(() => server.close())
     const warehouse = await openWarehouse(postgres)
     onTestFinished(() => warehouse[Symbol.asyncDispose]())
@@ -138,6 +141,48 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'sync, while an ACL denies 
     expect(await warehouse.sync(world)).toContain(warning)
 
     expect(await readAllRows()).not.toContain('expired-host')
+  })
+
+  it('keeps the events of a permanently deleted room after retention, as the feed does', async () => {
+    const { server, world, warehouse, recordBroadcast } = await setUp()
+    await recordBroadcast('deleted', 'anna', Date.now() - 40 * dayMs)
+    await recordBroadcast('expired', 'ben', Date.now() - 40 * dayMs)
+    await server.create('newest')
+    await warehouse.sync(world)
+    await server.admin.tombstoneStream('room-deleted')
+    await world.restart({ RETENTION_DAYS: '30' })
+    await expect.poll(async () => (await server.get('/v1/events/status')).retentionBatches).toBeGreaterThan(0)
+
+    await warehouse.sync(world)
+
+    const tables = await warehouse.readTables()
+    expect(tables).toEqual(await readExpectedTables(world))
+    expect(tables.events.join()).toContain('deleted')
+  })
+
+  it.each(['before', 'after'])('copies time on air if the index is rebuilt %s its ACL is corrected', async (order) => {
+    const { server, world, warehouse, recordBroadcast, expectSyncedTables } = await setUp({ LIVE_RECORD_ON_AIR: 'true' })
+    const startedAt = Date.now() - 60_000
+    await sendCallbacks(world, buildSeatsCallback('hall', { 0: 'anna' }, startedAt + 100))
+    await recordBroadcast('hall', 'anna', startedAt)
+    await server.create('newest')
+    await server.admin.setStreamMetadata('onAir-hall', { acl: { readRoles: ['$admins'] } })
+    await expect.poll(async () => (await server.get('/v1/status')).streamProblems).toHaveLength(1)
+    await warehouse.sync(world)
+    expect(await warehouse.query('SELECT FROM on_air')).toEqual([])
+    // A poll also returns the rooms that changed at the very time where it begins.
+    await server.create('later')
+    await warehouse.sync(world)
+    const allow = () => server.admin.setStreamMetadata('onAir-hall', {})
+
+    await world.restart({}, async () => {
+      await (order === 'after' && allow())
+      rmSync(join(buildTestSettings(world.directory).DATA_DIR, 'derived'), { recursive: true })
+    })
+    await (order === 'before' && allow())
+    await expect.poll(async () => (await server.get('/v1/broadcasts?roomId=hall')).items).toMatchObject([{ onAirSeconds: 0.9 }])
+
+    await expectSyncedTables()
   })
 
   it('does not warn about a room whose newest fact belongs to an expired broadcast', async () => {

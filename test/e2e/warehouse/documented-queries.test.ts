@@ -84,7 +84,7 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], "the manual's queries on th
 
   it.each(tools)('lists the same owner changes as the API, with the dates of %s', async (tool) => {
     expectSameRows(
-      (await runQuery('Owner changes', tool)).map((row) => [row.at.toISOString(), row.room_id, row.from, row.to]),
+      (await runQuery('Owner changes', tool)).map((row) => [row.at.toISOString(), row.room_id, row.from_owner, row.to_owner]),
       (await list(`/v1/owner-changes?${lastWeek}`)).map((change) => [change.at, change.roomId, change.from, change.to]),
     )
   })

@@ -1,3 +1,5 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { callProgram } from '../../support/programs/call-program.js'
 import { findFreePort } from '../../support/runner/free-port.js'
@@ -42,6 +44,21 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'the failures of sync', () 
       expect(result.output).not.toContain('hunter2')
     }
     expect(await warehouse.query('SELECT current_schema')).toEqual([{ current_schema: null }])
+  })
+
+  it('reads the password from PGPASSFILE without a warning, and asks for a missing one', async () => {
+    const port = await findFreePort()
+    const server = await startPostgres({ port })
+    onTestFinished(() => server.close())
+    server.query(`ALTER ROLE loader PASSWORD 'hunter2'`)
+    const PGPASSFILE = join(world.directory, 'pgpass')
+    await using warehouse = await openWarehouse({ ...server, env: { ...server.env, PGPASSFILE } })
+    const flags = ['--to', `postgres://127.0.0.1:${port}`]
+
+    writeFileSync(PGPASSFILE, `127.0.0.1:${port}:*:loader:hunter2\n`, { mode: 0o600 })
+    expect(await warehouse.sync(world, flags)).not.toMatch(/deprecat/i)
+    writeFileSync(PGPASSFILE, '')
+    expect(await warehouse.run(world, flags)).toMatchObject(expectFailure('requires a password'))
   })
 
   it.each([

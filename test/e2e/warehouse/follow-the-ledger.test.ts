@@ -333,6 +333,27 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'sync through changes of th
     expect(await syncAndCompare()).not.toContain('lost-')
   })
 
+  it.each(['/v1/rooms', '/v1/broadcasts'])('drops a page of %s, if a snapshot loses its events before it is committed', async (path) => {
+    const { world, warehouse, recordOldBroadcast, takeSnapshot, revertToSnapshot, syncAndCompare } = await setUp()
+    await recordOldBroadcast('kept', 'ben')
+    await takeSnapshot()
+    let previousPath, recording, reverting
+    using hook = await startRequestHook(world.url, async ({ pathname, searchParams }, body) => {
+      // This is the last request of the commit before the page.
+      const isBeforePage = searchParams.get('after') === 'now' && previousPath === (path === '/v1/rooms' ? 'marks' : 'rooms')
+      previousPath =
+        { 1: 'marks', 500: 'rooms' }[pathname === '/v1/rooms' && searchParams.has('recordedSince') && searchParams.get('limit')] ??
+        previousPath
+      await (isBeforePage && (recording ??= recordOldBroadcast('lost-room', 'lost-host')))
+      await (pathname === path && body.includes('lost-room') && (reverting ??= revertToSnapshot()))
+    })
+
+    await warehouse.sync({ url: hook.url, secret: world.secret })
+
+    expect(reverting).toBeDefined()
+    expect(await syncAndCompare()).not.toContain('lost-')
+  })
+
   it('loads nothing again if rows were newer than the feed, and their events still exist', async () => {
     const { world, warehouse, recordOldBroadcast, syncAndCompare } = await setUp()
     await recordOldBroadcast('first', 'ben')

@@ -97,6 +97,22 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'host_days', () => {
     expect(Object.keys(statement[0]).filter((column) => !statement.some((row) => row[column]))).toEqual([])
   })
 
+  it('has no row without a day if it gets no dates', async () => {
+    // From PostgreSQL 17, only a plan for these very arguments drops a test against an unbounded range.
+    await warehouse.query('SET plan_cache_mode = force_custom_plan')
+    expect(await warehouse.query(`SELECT key FROM host_days('Asia/Shanghai') WHERE day IS NULL`)).toEqual([])
+  })
+
+  it.each(['Asia/Jakarta', 'Asia/Shanghai'])('has the same tables and rows with a local DateStyle in %s', async (zone) => {
+    await using local = await openWarehouse(postgres)
+    const options = encodeURIComponent(`-c DateStyle=SQL,DMY -c TimeZone=${zone}`)
+    await local.sync(world, ['--to', `postgres://?options=${options}`])
+    await local.query(`SET DateStyle = 'German'`)
+
+    const statement = `SELECT key, seconds, with_gaps FROM host_days('UTC', '2025-11-01', '2025-11-03')`
+    expect(await local.query(statement)).toEqual(await warehouse.query(statement))
+  })
+
   it('gives the days on which the clocks go forward their true length', async () => {
     for (const zone of ['Europe/Berlin', 'America/Nuuk', 'Asia/Beirut']) {
       const args = [zone, '2026-03-28', '2026-03-29']

@@ -56,6 +56,24 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'the migration of the table
     expect(await warehouse.readHostDays(...week)).toEqual(await readPayStatement(world, ...week))
   })
 
+  it('gives host_days a new column, and keeps its grants and the views that use it', async () => {
+    await using warehouse = await openReleasedWarehouse('viewed')
+    const formerMigration = migrations[1].replaceAll(/,\s+(with_several_owners bigint|coalesce\(with_several_owners, 0\))/g, '')
+    await warehouse.query(`${formerMigration}; UPDATE sync_state SET format = 2;
+      CREATE VIEW pay AS SELECT * FROM host_days('UTC');
+      CREATE ROLE clerk; CREATE ROLE stranger; REVOKE ALL ON FUNCTION host_days FROM PUBLIC; GRANT EXECUTE ON FUNCTION host_days TO clerk`)
+
+    await warehouse.sync(world)
+
+    const statement = await warehouse.query(`SELECT * FROM host_days('UTC') WHERE day < '2026-04-01'`)
+    expect(statement[0]).toHaveProperty('with_several_owners')
+    expect(await warehouse.query(`SELECT * FROM pay WHERE day < '2026-04-01'`)).toEqual(
+      statement.map((row) => ({ ...row, with_several_owners: undefined })),
+    )
+    const mayCall = `SELECT has_function_privilege(name, 'host_days'::regproc, 'EXECUTE') AS may FROM unnest(ARRAY['clerk', 'stranger']) AS name`
+    expect(await warehouse.query(mayCall)).toEqual([{ may: true }, { may: false }])
+  })
+
   it("does not take an analyst's table for its own after sync_state was emptied", async () => {
     await using warehouse = await openReleasedWarehouse('emptied')
     await warehouse.query(`TRUNCATE sync_state; CREATE TABLE operations AS SELECT 'ours' AS room_id`)

@@ -62,6 +62,11 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'the commands and the histo
     for (const callbacks of arrivals) {
       await sendCallbacks(world, ...callbacks)
       await expectSyncedTables()
+      for (const at of [400_000, 650_000, 1_500_000].map((ms) => new Date(start + ms).toISOString())) {
+        const query = (await readCodeBlock(guide, '-- Title at a past time')).replace('hall', 'late').replace('2026-12-01 10:25Z', at)
+        const { body: room } = await world.api('get', '/v1/rooms/late').query({ at })
+        expect((await warehouse.query(query))[0]?.title ?? null).toBe(room.info.roomName ?? null)
+      }
     }
   })
 

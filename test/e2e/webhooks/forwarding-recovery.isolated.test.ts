@@ -1,5 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { startService } from '../../../apps/service/src/startup/start.js'
+import { callProgram } from '../../support/programs/call-program.js'
 import { startDocumentedReceiver } from '../../support/servers/documented-receiver.js'
 import { findFilesContaining } from '../../support/checks/file-search.js'
 import { expectBlockedRooms, expectTransfers, readForward, reportTransfer, skipMinutes } from '../../support/steps/forwarding-steps.js'
@@ -53,6 +54,41 @@ it('renews signatures with --inbox-only, and does not repeat those callbacks to 
   await reportTransfer(world, 'hall', 'ben')
 
   await expectTransfers(facts, { hall: ['ann', 'ben'] })
+})
+
+it('lists the backlogs that a start leaves behind, and fails doctor, until they are delivered or skipped', async () => {
+  const { world, port } = await setUp('/callbacks')
+  let forwarding = {}
+  const restartWith = (...paths) =>
+    world.restart((forwarding = { LIVE_CALLBACK_FORWARD_URL: paths.map((path) => `http://127.0.0.1:${port}${path}`).join() }))
+  const listForwards = async () => (await world.api('get', '/v1/forwards').expect(200)).body.items
+  const listRemoved = async () => (await listForwards()).filter(({ removed }) => removed).map(({ name }) => name)
+  const runDoctor = async () => {
+    const env = {
+      ...buildTestSettings(world.directory, world.sandbox.url),
+      ...world.store.env,
+      ...forwarding,
+      PORT: new URL(world.url).port,
+    }
+    const { stdout } = await callProgram(['doctor'], env, world.directory)
+    return stdout.match(/(?<=^fix +forwarding +callbacks are still waiting for the backend )[^,]+/gim) ?? []
+  }
+  await restartWith('/callbacks', '/b')
+  const [first, second] = (await listForwards()).map(({ name }) => name)
+  await reportTransfer(world, 'hall', 'ann')
+  await expectBlockedRooms(world, 1)
+
+  await restartWith('/c', '/d')
+  expect((await listRemoved()).toSorted()).toEqual([first, second].toSorted())
+  await restartWith()
+  expect((await runDoctor()).toSorted()).toEqual([first, second].toSorted())
+
+  await world.api('post', `/v1/forwards/${second}/skip`).send({ callback: 'now' }).expect(200)
+  expect(await listRemoved()).toEqual([first])
+  await restartWith('/callbacks')
+  await expectTransfers(await startDocumentedReceiver(port, token), { hall: ['ann'] })
+  await restartWith()
+  expect([await listRemoved(), await runDoctor()]).toEqual([[], []])
 })
 
 it("delivers a backlog after the steps that the start's warning advises", async () => {

@@ -17,7 +17,16 @@ const histories = {
   narrowed: { isReported: true, versions: [{ scopes: ['admin', 'rooms:read'] }] },
   replaced: { isReported: true, versions: [null, { secret: 'successor' }] },
   inherited: { isReported: true, versions: [null, { secret: 'successor', scopes: ['events:read'] }] },
-  rotated: { isReported: false, versions: [{ secret: 'rotated' }] },
+  leaked: { isReported: true, versions: [{ secret: 'rotated' }] },
+  rotated: { isReported: false, versions: [{ secret: 'rotated', keeps: true }] },
+  // The permission to keep the webhooks of the first secret does not cover the second.
+  twice: {
+    isReported: true,
+    versions: [
+      { secret: 'second', keeps: true },
+      { secret: 'third', keeps: true },
+    ],
+  },
   trimmed: { isReported: false, versions: [{ scopes: ['events:read'] }] },
   reinstated: { isReported: false, versions: [{ scopes: ['admin'] }, {}] },
 }
@@ -42,7 +51,10 @@ describe('a webhook whose key loses its access', () => {
   const applyKeys = async (step: number): Promise<void> => {
     const keys = Object.entries(histories).flatMap(([id, { versions }]) => {
       const version = [{}, ...versions].slice(0, step + 1).at(-1)
-      return version ? [buildKeyEntry(version.secret ? `${id}-${version.secret}` : id, version.scopes ?? fullScopes, id)] : []
+      const keeping = version?.keeps && { keepsWebhooksOf: buildKeyEntry(id, []).sha256 }
+      return version
+        ? [{ ...buildKeyEntry(version.secret ? `${id}-${version.secret}` : id, version.scopes ?? fullScopes, id), ...keeping }]
+        : []
     })
     await writeFile(
       join(world.directory, 'keys.json'),
@@ -106,15 +118,16 @@ describe('a webhook whose key loses its access', () => {
 
     const { stdout } = await callProgram(['doctor'], env, world.directory)
 
-    const notes = Array.from(stdout.matchAll(/^note +webhooks +(\S+) .*? API key (\w+)/gm), ([, name, id]) => `${name} ${id}`)
-    expect(notes).toHaveLength(14)
+    const notes = Array.from(stdout.matchAll(/^note +webhooks +(\S+) depends on the API key (\w+)/gm), ([, name, id]) => `${name} ${id}`)
+    expect(notes).toHaveLength(20)
+    expect(stdout).toMatch(/^note +webhooks +created-by-reinstated is paused, because the API key reinstated lost access/m)
     expect(notes.toSorted()).toEqual(items.flatMap(({ name, removedKeys }) => removedKeys.map((id) => `${name} ${id}`)).toSorted())
   })
 
   it('keeps its events until another credential resumes it and takes the place of the key', async () => {
     const countDeliveries = (name: string) => receiver.deliveries.filter(({ url }) => url.endsWith(`/${name}`)).length
     const namesOf = (ids: readonly string[]) => ids.flatMap((id) => [`created-by-${id}`, `headers-by-${id}`])
-    const paused = namesOf(['removed', 'narrowed', 'replaced', 'reinstated'])
+    const paused = namesOf(['removed', 'narrowed', 'replaced', 'reinstated', 'leaked', 'twice'])
 
     await sendCallbacks(world, buildCreateCallback('after-the-removal', 'anna', Date.now()))
 

@@ -33,6 +33,13 @@ const normalizeValue = (value: unknown): unknown => {
 const toSnakeCase = (name: string): string => name.replaceAll(/[A-Z]/g, '_$&').toLowerCase()
 const sortByKey = (rows) => rows.toSorted((a, b) => (a.key < b.key ? -1 : 1))
 
+const flattenPeople = ({ actor, requestedBy }) => ({
+  actorId: actor?.id,
+  requestedById: requestedBy?.id,
+  onBehalfOf: requestedBy?.onBehalfOf,
+})
+const withFlatPeople = (item) => ({ ...item, ...flattenPeople(item) })
+
 /** Makes API items and table rows comparable. */
 const normalizeRows = (rows: readonly object[]): string[] =>
   rows
@@ -74,18 +81,24 @@ export const readExpectedTables = async ({ url, secret }: ServiceAccess): Promis
   const tables = {
     events: events.map((event) => ({ ...event, ...omittedEventFields })),
     rooms,
-    broadcasts: (await list('listBroadcasts')).map((broadcast) => ({
+    broadcasts: (await list('listBroadcasts', { include: 'requester' })).map((broadcast) => ({
       ...broadcast,
+      ...flattenPeople(broadcast.ending ?? {}),
+      endingKind: broadcast.ending?.kind,
       ...broadcast.statistics,
       ...(broadcast.status === 'live' && { secondsAtLeast: null, onAir: null, onAirSeconds: null }),
       seatsRecorded: broadcast.onAirSeconds !== null,
       creditedOwner: findLongestServingOwner(getKnownOwnerPeriods(broadcast)),
     })),
     ownerships: await listEach('listOwnerships', 'account', new Set(trails.map(({ to }) => to))),
-    owner_changes: await list('listOwnerChanges'),
+    owner_changes: (await list('listOwnerChanges')).map((change) => ({
+      ...withFlatPeople(change),
+      fromOwner: change.from,
+      toOwner: change.to,
+    })),
     on_air: await listEach('listOnAir', 'roomId', roomIds),
-    operations: await list('listOperations', { include: 'room' }),
-    room_history: await listEach('getRoomHistory', 'roomId', roomIds),
+    operations: (await list('listOperations', { include: 'room' })).map(withFlatPeople),
+    room_history: (await listEach('getRoomHistory', 'roomId', roomIds)).map(withFlatPeople),
     coverage_gaps: await list('listCoverageGaps'),
   }
   return Object.fromEntries(Object.entries(tables).map(([name, rows]) => [name, normalizeRows(rows)]))
@@ -111,8 +124,6 @@ export const openWarehouse = async ({ env }: Postgres, schema = `Ledger "${rando
   client.setTypeParser(types.builtins.INT8, Number)
   await client.connect()
   await client.query(`SET search_path = ${escapeIdentifier(schema)}`)
-  const warnings: string[] = []
-  client.on('notice', ({ severity, message }) => severity === 'WARNING' && warnings.push(message!))
   const query = async (sql: string, ...values: unknown[]) => (await client.query(sql, values)).rows
   const start = ({ url, secret }: ServiceAccess, flags: readonly string[] = [], build?: string) => {
     const keyFile = join(env.PGHOST, `${randomUUID()}.key`)
@@ -127,8 +138,6 @@ export const openWarehouse = async ({ env }: Postgres, schema = `Ledger "${rando
   }
   return {
     query,
-    /** Returns the warnings that PostgreSQL has sent since the last call. */
-    takeWarnings: (): string[] => warnings.splice(0),
     start,
     run,
     /** Returns the command's output. @throws Error if it fails */

@@ -31,7 +31,7 @@ export const withWriteFault = (store: EventStore, { write, when, isPersistent = 
     // Only the first job of a ledger writes this mark, so counting it would make the numbers depend on earlier jobs.
     append: (stream, ...args) => (stream === roomMovesStream ? store.append : wrap(store.append))(stream, ...args),
     rewrite: wrap(store.rewrite),
-    ...(store.compact && { compact: wrap(store.compact) }),
+    compact: store.keepsOriginals ? store.compact : wrap(store.compact),
   }
   return { faultyStore, hasFailed: (): boolean => writeCount >= write, repair: (): void => void (isBroken = false) }
 }

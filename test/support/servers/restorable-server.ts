@@ -1,7 +1,7 @@
 import { cp, mkdtemp, rename, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { onTestFinished } from 'vitest'
+import { expect, onTestFinished } from 'vitest'
 import { startDouble } from '../../double/index.js'
 import { createKillableServer } from '../../chaos/harness/killable-server.js'
 import { findFreePort } from '../runner/free-port.js'
@@ -12,7 +12,7 @@ export const startRestorableServer = async () => {
   if (command === undefined) {
     const double = await startDouble()
     onTestFinished(() => double.close())
-    return { url: double.url, backUp: async () => double.backUp() }
+    return { url: double.url, backUp: async () => double.backUp(), scavenge: async () => double.scavenge() }
   }
   const directory = await mkdtemp(join(tmpdir(), 'room-ledger-'))
   const [data, backup] = [join(directory, 'data'), join(directory, 'backup')]
@@ -35,5 +35,11 @@ export const startRestorableServer = async () => {
       await server.start()
     }
   }
-  return { url: server.url, backUp }
+  const scavenge = async () => {
+    const url = `http://${new URL(server.url).host}/admin/scavenge`
+    await fetch(`${url}?threshold=-1`, { method: 'POST' })
+    const readLast = async () => (await fetch(`${url}/last`, { headers: { Accept: 'application/json' } })).json()
+    await expect.poll(readLast).toMatchObject({ scavengeResult: 'Success' })
+  }
+  return { url: server.url, backUp, scavenge }
 }

@@ -76,7 +76,8 @@ export const playErasureStory = async ({ url, secret }): Promise<string[]> => {
 
   const exports = [await call('/v1/audit/export')]
   for (const account of storyAccounts) {
-    await call('/v1/erasures', { account, reason: account === host ? `Request sent by ${secondHost}` : 'Request 17' })
+    const mentions = Buffer.byteLength(account) < 8 ? 'keep' : 'replace'
+    await call('/v1/erasures', { account, mentions, reason: account === host ? `Request sent by ${secondHost}` : 'Request 17' })
     await eventually(
       async () => JSON.parse(await call('/v1/erasures')).items,
       (erasures) => erasures.every(({ status }) => status === 'done'),

@@ -74,8 +74,8 @@ export const startRestorableWorld = async (engine?: typeof engineUnderTest, sett
           .expect(201)
       ).body,
     release: ({ holdId }) => world.api('post', `/v1/legal-holds/${holdId}/release`).send({ reason: 'Settled' }).expect(200),
-    erase: async (account: string) => {
-      const { body } = await world.api('post', '/v1/erasures').send({ account, reason: 'Requested' }).expect(202)
+    erase: async (account: string, mentions?: string) => {
+      const { body } = await world.api('post', '/v1/erasures').send({ account, reason: 'Requested', mentions }).expect(202)
       await eventually(async () => (await get(`/v1/erasures/${body.erasureId}`)).status === 'done')
       return body
     },

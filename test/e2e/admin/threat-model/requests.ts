@@ -52,6 +52,7 @@ export const buildRequests = ({ ids, gap, cursor, headers, webhookUrl }: MarkedL
     listAccesses: { query: 'limit=500&automatic=true' },
     reviewAnomalies: { body: { note: reason, eventIds: [ids.eventId] } },
     reviewAnomaly: { body: { note: reason } },
+    eraseAccounts: { query: 'dryRun=true', body: { accounts: ['mark'], reason } },
     eraseAccount: { query: 'dryRun=true', body: { account: 'mark', reason } },
     placeLegalHold: { body: { roomId: 'other', reason } },
     releaseLegalHold: { body: { reason } },

@@ -1,0 +1,280 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import {
+  buildCreateCallback,
+  buildDestroyCallback,
+  buildMemberCallback,
+  buildSeatsCallback,
+  sendCallbacks,
+} from '../../support/steps/on-air-steps.js'
+import { expectErased, startOwnRestorableWorld } from '../../support/steps/restore-steps.js'
+
+const ann = 'annabelle'
+const start = Date.now() - 5 * 3_600_000
+const at = (minutes: number): number => start + Math.round(minutes * 60_000)
+const create = (roomId: string, owner: string, minutes: number, RoomName = 'A show') => {
+  const body = buildCreateCallback(roomId, owner, at(minutes))
+  return { ...body, RoomInfo: { ...body.RoomInfo, RoomName } }
+}
+const handOver = (RoomId: string, from: string, to: string, minutes: number) => ({
+  CallbackCommand: 'Live.CallbackAfterChangeOwner',
+  RoomId,
+  OriginalOwner_Account: from,
+  CurrentOwner_Account: to,
+  EventTime: at(minutes),
+})
+const log = [
+  create(`live_${ann}`, ann, 0),
+  create('hall', 'benedict', 1),
+  create('stage', 'carolina', 2, `With ${ann} tonight`),
+  buildSeatsCallback('stage', { 0: 'carolina', 1: ann }, at(2)),
+  handOver('hall', 'benedict', ann, 11),
+  buildMemberCallback('stage', 'Leave', [ann, 'carolina'], at(32)),
+  handOver(`live_${ann}`, ann, 'dorothea', 40),
+  handOver('hall', ann, 'benedict', 51),
+  buildDestroyCallback(`live_${ann}`, at(60)),
+  buildDestroyCallback('hall', at(61)),
+  buildDestroyCallback('stage', at(62)),
+]
+
+const startWorld = async () => {
+  const steps = await startOwnRestorableWorld({ LIVE_RECORD_ON_AIR: 'true', RECONCILE_RATE: '0' })
+  const importLines = async (bodies: readonly object[], options: object = { erased: [ann] }) => {
+    const lines = bodies.map((body) => JSON.stringify(body))
+    const { body } = await steps.world
+      .api('post', '/v1/callbacks/import')
+      .send({ lines, ...options })
+      .expect(200)
+    return body.results.map(({ result }) => result)
+  }
+  const expectTrueFigures = async () => {
+    const { items } = await steps.get('/v1/broadcasts/summary?by=owner')
+    const figures = items.map(({ key, seconds, onAirSeconds }) => [key.split(':')[0], seconds, onAirSeconds ?? 0]).toSorted()
+    expect(figures).toEqual([
+      ['benedict', 1_200, 0],
+      ['carolina', 3_600, 1_800],
+      ['dorothea', 1_200, 0],
+      ['erased', 4_800, 1_800],
+    ])
+    expect(await steps.get('/v1/rooms/hall/owners')).toMatchObject({ continuous: true })
+    expect((await steps.download('/v1/audit/export')).text).not.toContain(ann)
+  }
+  return { ...steps, importLines, expectTrueFigures }
+}
+
+it("keeps other hosts' figures right if each line comes in its own request, and adds nothing when the log comes again", async () => {
+  const steps = await startWorld()
+  const { world, get, erase, importLines, expectTrueFigures } = steps
+  await erase(ann)
+
+  for (const line of log) {
+    expect(await importLines([line])).toEqual(['recorded'])
+  }
+
+  await expectTrueFigures()
+  expect((await get('/v1/rooms/stage')).info.roomName).toBe('With erased:2 tonight')
+  await world.restart()
+  expect(await importLines(log)).not.toContain('recorded')
+  await sendCallbacks(world, ...log)
+  await expectTrueFigures()
+  await expectErased(steps, ann)
+})
+
+it('continues the erased broadcasts that the log overlaps, also without the service', async () => {
+  const { world, backups, run, erase, listRoomIds, expectTrueFigures } = await startWorld()
+  const missed = [log[6], log[7]]
+  await sendCallbacks(world, ...log.filter((line) => !missed.includes(line)))
+  await world.api('post', '/v1/erasures').send({ account: ann, reason: 'Requested', mentions: 'replace' }).expect(202)
+  await erase('nobody')
+  const [logFile, listFile] = [join(backups, 'log.ndjson'), join(backups, 'erased.txt')]
+  writeFileSync(logFile, log.map((body) => JSON.stringify(body)).join('\n'))
+  writeFileSync(listFile, `${ann}\n`)
+
+  await world.restart({}, async () => {
+    for (const summary of [/^2 recorded/, /^0 recorded/]) {
+      expect(await run(['import', logFile, '--erased', listFile])).toMatchObject({ code: 0, stdout: expect.stringMatching(summary) })
+    }
+  })
+
+  expect(await listRoomIds()).toEqual(['hall', 'live_erased:1', 'stage'])
+  await expectTrueFigures()
+})
+
+it('keeps two erased hosts apart who did the same at the same moment, and leaves a room whose ID is an erased number', async () => {
+  const { importLines, listRoomIds } = await startWorld()
+  const erased = [ann, '10000042']
+
+  for (const line of [create(`live_${ann}`, ann, 0), create('live_10000042', '10000042', 0), create('10000042', 'benedict', 1)]) {
+    expect(await importLines([line], { erased })).toEqual(['recorded'])
+  }
+
+  expect(await listRoomIds()).toEqual(['10000042', 'live_erased:1', 'live_erased:2'])
+})
+
+it('asks for the list again after an import has erased an account that the ledger never had', async () => {
+  const { importLines, expectTrueFigures } = await startWorld()
+  await importLines(log)
+
+  expect(await importLines(log, {})).not.toContain('recorded')
+
+  await expectTrueFigures()
+})
+
+it.each([
+  ['replace', 'With erased:1'],
+  ['keep', 'With ann'],
+])('follows the choice to %s mentions', async (mentions, roomName) => {
+  const { get, importLines } = await startWorld()
+
+  await importLines([create('stage', 'carolina', 0, 'With ann')], { erased: ['ann'], mentions })
+
+  expect((await get('/v1/rooms/stage')).info.roomName).toBe(roomName)
+})
+
+describe.each([
+  ['no list', {}],
+  ['an empty list', { erased: [] }],
+  ['a list without the account', { erased: ['somebody'] }],
+])('a later import with %s', (_, options) => {
+  it('skips the lines that are recorded under a placeholder', async () => {
+    const { importLines, expectTrueFigures } = await startWorld()
+    await importLines(log)
+
+    expect(await importLines(log, options)).toEqual(log.map((line) => (JSON.stringify(line).includes(ann) ? 'erased' : 'duplicate')))
+
+    await expectTrueFigures()
+  })
+})
+
+it('records the line of a host who did the same at the same moment as an erased one', async () => {
+  const { importLines, listRoomIds } = await startWorld()
+
+  await importLines([create(`live_${ann}`, ann, 0)])
+  await importLines([create('live_benedict', 'benedict', 0)])
+
+  expect(await listRoomIds()).toEqual(['live_benedict', 'live_erased:1'])
+})
+
+describe.each(['an import', 'an erasure'])('after %s has erased a host, and a restart', (cause) => {
+  const show = [create(`live_${ann}`, ann, 0), buildDestroyCallback(`live_${ann}`, at(60))]
+  const twin = create('live_benedict', 'benedict', 0)
+  const startAfterRestart = async (otherCallbacks: readonly object[] = []) => {
+    const steps = await startWorld()
+    await sendCallbacks(steps.world, ...otherCallbacks)
+    if (cause === 'an import') {
+      await steps.importLines(show)
+    } else {
+      await sendCallbacks(steps.world, ...show)
+      await steps.erase(ann)
+    }
+    await steps.world.restart()
+    return steps
+  }
+
+  it("rejects another host's line that fits the same erased callback, unless that host is listed too", async () => {
+    const { world, importLines, listRoomIds } = await startAfterRestart()
+    const lines = [twin, ...show].map((body) => JSON.stringify(body))
+
+    const { body } = await world
+      .api('post', '/v1/callbacks/import')
+      .send({ lines, erased: [ann] })
+      .expect(200)
+
+    expect(body.results).toMatchObject([
+      { result: 'rejected', why: expect.stringContaining('seems to be about another account') },
+      { result: 'erased' },
+      { result: 'erased' },
+    ])
+    expect(await importLines([twin])).toEqual(['rejected'])
+    expect(await importLines([...show, twin], { erased: [ann, 'benedict'] })).toEqual(['erased', 'erased', 'erased'])
+    expect(await listRoomIds()).toEqual(['live_erased:1'])
+  })
+
+  it("accepts another host's line that is recorded, or that has an erased callback of its own", async () => {
+    const { erase, importLines } = await startAfterRestart([twin, buildDestroyCallback('live_benedict', at(30))])
+
+    expect(await importLines([...show, twin])).toEqual(['erased', 'erased', 'duplicate'])
+    await erase('benedict')
+    expect(await importLines([show[1]!, twin])).toEqual(['erased', 'erased'])
+  })
+})
+
+it('asks whether to rename a room whose ID is an erased number, if no line shows its owner', async () => {
+  const { importLines, listRoomIds } = await startWorld()
+  const [lines, erased] = [[buildDestroyCallback('10000042', at(60))], ['10000042']]
+
+  expect(await importLines(lines, { erased })).toEqual(['rejected'])
+  expect(await importLines(lines, { erased, mentions: 'keep' })).toEqual(['recorded'])
+
+  expect(await listRoomIds()).toEqual(['10000042'])
+})
+
+describe('an account that came back after its erasure', () => {
+  const room = `live_${ann}`
+  const oldShow = [create(room, ann, 0), handOver(room, ann, 'dorothea', 10), buildDestroyCallback(room, at(20))]
+  const startAfterErasure = async () => {
+    vi.useFakeTimers({ toFake: ['Date'], shouldAdvanceTime: true, advanceTimeDelta: 1 })
+    onTestFinished(() => void vi.useRealTimers())
+    const steps = await startWorld()
+    await sendCallbacks(steps.world, ...oldShow)
+    await steps.erase(ann)
+    const minutes = (Date.now() - start) / 60_000 + 2
+    await steps.world.restart({}, () => vi.setSystemTime(at(minutes + 1)))
+    const newShow = [
+      create(room, ann, minutes),
+      handOver(room, ann, 'benedict', minutes + 0.1),
+      buildDestroyCallback(room, at(minutes + 0.2)),
+    ]
+    const listOwners = async () => {
+      const { items } = await steps.get('/v1/broadcasts')
+      return items.map(({ roomId, owners }) => `${roomId}: ${owners.map(({ account }) => account).join(', ')}`).toSorted()
+    }
+    return { ...steps, newShow, listOwners }
+  }
+  const trueOwners = [`${room}: ${ann}, benedict`, 'live_erased:1: erased:1, dorothea']
+
+  it.each([
+    ['has a part of the new broadcast', [0, 2], []],
+    ['has a part of the new broadcast, and the log has the old one too', [1], oldShow],
+    ['has missed the new broadcast, and the log has the old one too', [], oldShow],
+  ])('keeps its name in new lines if the ledger %s', async (_, receivedIndexes, oldLines) => {
+    const { world, newShow, importLines, listOwners } = await startAfterErasure()
+    await sendCallbacks(world, ...receivedIndexes.map((index) => newShow[index]))
+
+    await importLines([...oldLines, ...newShow])
+
+    expect(await listOwners()).toEqual(trueOwners)
+  })
+
+  it('stays erased in old lines, which do not join its new room', async () => {
+    const { world, get, download, newShow, importLines, listOwners } = await startAfterErasure()
+    await sendCallbacks(world, ...newShow)
+
+    await importLines([{ ...buildDestroyCallback(room, at(-10)), Operator_Account: ann }, create('hall', ann, 30)])
+
+    expect(await listOwners()).toEqual(expect.arrayContaining([...trueOwners, 'hall: erased:2']))
+    expect((await get(`/v1/broadcasts?roomId=${room}`)).items).toHaveLength(1)
+    expect((await download(`/v1/rooms/${room}/history`)).text).not.toContain('erased:')
+  })
+
+  it('stays erased in all lines once it has been erased again', async () => {
+    const { world, erase, download, importLines } = await startAfterErasure()
+    const minutes = (Date.now() - start) / 60_000
+    await sendCallbacks(world, create('stage', ann, minutes), buildDestroyCallback('stage', at(minutes) + 1))
+    await erase(ann)
+
+    expect(await importLines([...oldShow, create('hall', ann, minutes)])).toEqual(['erased', 'erased', 'erased', 'recorded'])
+
+    expect((await download('/v1/audit/export')).text).not.toContain(ann)
+  })
+})
+
+it('erases an account in lines after the latest erasure, if the ledger has lost that of the account', async () => {
+  const { erase, importLines, listRoomIds } = await startWorld()
+  await erase('somebody')
+
+  await importLines([create(`live_${ann}`, ann, (Date.now() + 20_000 - start) / 60_000)])
+
+  expect(await listRoomIds()).toEqual(['live_erased:2'])
+})
