@@ -4,7 +4,11 @@ import { setTimeout as delay } from 'node:timers/promises'
 export const erase = async ({ url, secret }: { readonly url: string; readonly secret: string }, account: string, prefer = '') => {
   const startedAt = performance.now()
   const headers = { authorization: `Bearer ${secret}`, 'content-type': 'application/json', prefer }
-  const response = await fetch(`${url}/v1/erasures`, { method: 'POST', headers, body: JSON.stringify({ account, reason: 'Measured' }) })
+  const response = await fetch(`${url}/v1/erasures`, {
+    method: 'POST',
+    headers,
+    body: JSON.stringify({ account, reason: 'Measured', mentions: 'replace' }),
+  })
   if (response.status !== 202) {
     throw new Error(`The erasure request was rejected: ${await response.text()}`)
   }

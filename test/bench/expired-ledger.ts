@@ -3,7 +3,7 @@ import { initializeLedger } from '#ledger'
 import { emptiedEventType, livesEmptiedEventType, roomStreamPrefix, toRoomStreamName } from '#room'
 import { createNonRoomEvent, type EventReplacement, type EventStore, type RecordedEvent } from '#store'
 import { markRoomMoved } from '../../libs/ledger/src/common/history-marks.js'
-import { ErasureJournal } from '../../libs/ledger/src/rewrite/erasure-journal.js'
+import { RewriteJournal } from '../../libs/ledger/src/rewrite/rewrite-journal.js'
 import { createErasureMetadata, ErasureRecorder } from '../../libs/ledger/src/rewrite/erasure-recorder.js'
 import { eventsPerPage } from '../../libs/ledger/src/stored-events/stream-pages.js'
 import { expiredRoomStreamPrefix } from '../../libs/ledger/src/common/streams.js'
@@ -22,7 +22,7 @@ const now = (): string => new Date().toISOString()
 export const seedExpiredRooms = async (store: EventStore, rooms: number): Promise<void> => {
   await initializeLedger(store, { sdkAppId, isSandbox: false }, now)
   await markRoomMoved(store, now)
-  const journal = new ErasureJournal(store, now)
+  const journal = new RewriteJournal(store, now)
   const recorder = new ErasureRecorder(store, { sdkAppId, now }, livesEmptiedEventType)
   const cutoff = new Date(Date.now() - 30 * 86_400_000).toISOString()
   for (let first = 0; first < rooms; first += roomsPerBatch) {

@@ -18,6 +18,8 @@ export interface Service {
   /** Waits until all derived data has caught up with the log. */
   caughtUp(): Promise<void>
   get(path: string): Promise<Response>
+  /** Sends a request that changes something, and throws if it fails. */
+  send(method: string, path: string, body?: object): Promise<void>
   suspend(): void
   resume(): void
   /** Suspends the service while something else is measured, then waits until it has processed the resulting events. */
@@ -58,6 +60,13 @@ export const startService = async (directory: string, env: Readonly<Record<strin
     memoryMb: () => readResidentMb(program.pid),
     readLog: program.output,
     get,
+    send: async (method, path, body) => {
+      const headers = { Authorization: `Bearer ${secret}`, ...(body && { 'Content-Type': 'application/json' }) }
+      const response = await fetch(url + path, { method, headers, ...(body && { body: JSON.stringify(body) }) })
+      if (!response.ok) {
+        throw new Error(await response.text())
+      }
+    },
     caughtUp: waitUntilCaughtUp,
     suspend,
     resume,

@@ -31,17 +31,10 @@ export const measureDeliveries = async (bench: Bench): Promise<readonly Measurem
     return rate
   }
   const createWebhookRound = (webhookOptions: object) => async (): Promise<number> => {
-    const requestWebhook = async (method: string, body?: object): Promise<void> => {
-      const headers = { Authorization: `Bearer ${service.secret}`, ...(body && { 'Content-Type': 'application/json' }) }
-      const response = await fetch(`${service.url}/v1/webhooks/bench`, { method, headers, ...(body && { body: JSON.stringify(body) }) })
-      if (!response.ok) {
-        throw new Error(await response.text())
-      }
-    }
     const countPromise = countDeliveries({ seconds })
-    await requestWebhook('PUT', { url, from: 'start', ...webhookOptions })
+    await service.send('PUT', '/v1/webhooks/bench', { url, from: 'start', ...webhookOptions })
     const { rate } = await countPromise
-    await requestWebhook('DELETE')
+    await service.send('DELETE', '/v1/webhooks/bench')
     await waitUntilIdle(service.pid)
     return rate
   }

@@ -19,9 +19,10 @@ import { measureForwarding } from './forwards.js'
 import { measureIdleService } from './idle-service.js'
 import { measureIdleWatches } from './idle-watches.js'
 import { measureInboxDrain, measureInboxOverhead } from './inbox.js'
-import { measureListErasure, measureManyRoomsErasure } from './large-erasures.js'
+import { measureErasureAfterDeliveries, measureListErasure, measureManyRoomsErasure } from './large-erasures.js'
 import { measureGiftErasure, measureLongRoomErasure } from './long-streams.js'
 import { measureOperationLists } from './operations.js'
+import { measureLongRoomSync, measureLostCallbacks, measureOpenCommands, measureWideSeries } from './lasting-costs.js'
 import { measureLongHistories } from './past.js'
 import { measureReadModels } from './read-models.js'
 import { measureReads } from './reads.js'
@@ -93,8 +94,13 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
   'erasure-long-room': measureLongRoomErasure,
   'erasure-gifts': measureGiftErasure,
   'erasure-list': measureListErasure,
+  'erasure-deliveries': measureErasureAfterDeliveries,
   'erasure-many-rooms': measureManyRoomsErasure,
+  'lost-callbacks': measureLostCallbacks,
+  'open-commands': measureOpenCommands,
+  'wide-series': measureWideSeries,
   sync: measureSync,
+  'sync-long-room': measureLongRoomSync,
   'catch-up': measureCatchUp,
   'fan-out': measureFanOut,
   console: measureConsole,

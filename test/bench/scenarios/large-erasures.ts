@@ -5,8 +5,10 @@ import { activitySettings } from '../../support/activity/activity.js'
 import { getHost } from '../../support/activity/generate-activity.js'
 import { readCpuTimeMs } from '../../support/programs/process-stats.js'
 import { runProgram } from '../../support/programs/program.js'
-import { buildTestSettings, writeKey } from '../../support/service/test-settings.js'
+import { startReceiver } from '../../support/servers/receiver.js'
+import { buildTestSettings, createApiCaller, writeKey } from '../../support/service/test-settings.js'
 import { buildCreateCallback, buildDestroyCallback } from '../../support/steps/on-air-steps.js'
+import { createCallbackClient } from '../../support/vendors/vendor-load.js'
 import { activityEnd, buildDerivedFiles, generateAgedLines } from '../aged-ledger.js'
 import type { Bench } from '../bench.js'
 import { erase } from '../erase.js'
@@ -25,7 +27,7 @@ const eraseList = async (bench: Bench, ledgerDirectory: string, accounts: readon
   await writeKey(directory)
   await writeFile(join(directory, 'accounts.txt'), accounts.join('\n'))
   const env = { ...buildTestSettings(directory), ...activitySettings }
-  const program = runProgram(['erase', '--file', 'accounts.txt', '--reason', 'Measured'], env, directory, checkout)
+  const program = runProgram(['erase', '--file', 'accounts.txt', '--reason', 'Measured', '--mentions', 'replace'], env, directory, checkout)
   let cpuMs = 0
   // The process has no entry in /proc once it has ended.
   using _sampler = setInterval(() => (cpuMs = program.hasEnded() ? cpuMs : readCpuTimeMs(program.pid)), 20)
@@ -61,6 +63,50 @@ export async function* measureListErasure(bench: Bench): AsyncGenerator<Measurem
         baseline: { name: 'one host', values: rounds.map(({ one }) => one[field]) },
         target: { atMost: length / 5 },
       }
+    }
+  }
+}
+
+/** Erases hosts after ten webhooks have received each callback on its own. The `--release` checkout delivers them, if given. */
+export async function* measureErasureAfterDeliveries(bench: Bench): AsyncGenerator<Measurement> {
+  const webhooks = 10
+  for (const deliveries of bench.isQuick ? [5_000] : [5_000, 50_000]) {
+    const directory = await bench.createDirectory('delivered')
+    const service = await bench.service(directory, { ...activitySettings, DELIVERY_ALLOW: '127.0.0.1' }, bench.release)
+    const receiver = await startReceiver()
+    for (let index = 0; index < webhooks; index += 1) {
+      await createApiCaller(service.secret)(`${service.url}/v1/webhooks/hook${index}`, 'PUT', { url: receiver.url, from: 'now' })
+    }
+    const vendor = createCallbackClient(service.url, 1)
+    const hosts = Array.from({ length: deliveries / webhooks / 2 }, (_, index) => `host-${100_000 + index}`)
+    for (const host of hosts) {
+      for (const callback of [
+        buildCreateCallback(`live_${host}`, host, Date.now()),
+        buildDestroyCallback(`live_${host}`, Date.now() + 1),
+      ]) {
+        const expected = receiver.deliveries.length + webhooks
+        await vendor.send(callback)
+        while (receiver.deliveries.length < expected) {
+          await delay(1)
+        }
+      }
+    }
+    await service.stop()
+    await receiver.close()
+
+    const rounds = []
+    for (let round = 0; round < bench.rounds; round += 1) {
+      rounds.push({
+        one: await eraseList(bench, directory, hosts.slice(0, 1)),
+        list: await eraseList(bench, directory, hosts.slice(0, 20)),
+      })
+    }
+    yield {
+      what: `erasing a list of 20 hosts after ${deliveries.toLocaleString('en')} deliveries: CPU time`,
+      unit: 's',
+      values: rounds.map(({ list }) => list.cpuSeconds),
+      baseline: { name: 'one host', values: rounds.map(({ one }) => one.cpuSeconds) },
+      target: { atMost: 3 },
     }
   }
 }

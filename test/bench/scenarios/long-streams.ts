@@ -85,7 +85,12 @@ const eraseUnderTraffic = async (service: Service, what: string, account: string
   const cpuBefore = readCpuTimeMs(service.pid)
   {
     using _traffic = setInterval(() => latencies.push(sendCallback(service, buildUpdate(busyRoomId, Date.now(), 'ben'))), 50)
-    const { status, body } = await call(`${service.url}/v1/erasures`, 'POST', { account, reason: 'Measured' }, { Prefer: 'respond-async' })
+    const { status, body } = await call(
+      `${service.url}/v1/erasures`,
+      'POST',
+      { account, reason: 'Measured', mentions: 'replace' },
+      { Prefer: 'respond-async' },
+    )
     if (status !== 202) {
       throw new Error(`The erasure request was rejected: ${JSON.stringify(body)}`)
     }

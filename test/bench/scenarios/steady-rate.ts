@@ -19,11 +19,15 @@ const openRooms = 500
 const warmUpSlices = 4
 const readers = 32
 const listsPerReader = 30
+const webhookPath = '/v1/webhooks/bench'
+const localDeliveries = { DELIVERY_ALLOW: '127.0.0.1' }
 
 /** Measures the everyday load of an application on an aged ledger. The baseline is the `--release` checkout, if given. */
 export const measureSteadyRate = (bench: Bench): Promise<Measurement[]> =>
   compareBuilds(bench, (build) =>
-    measureBuild(bench, async () => bench.service(await copyIndexedLedger(bench, bench.events / 10, build), activitySettings, build)),
+    measureBuild(bench, async () =>
+      bench.service(await copyIndexedLedger(bench, bench.events / 10, build), { ...activitySettings, ...localDeliveries }, build),
+    ),
   )
 
 export const measureSteadyRateOnEventStore = async (bench: Bench): Promise<Measurement[]> => {
@@ -33,7 +37,7 @@ export const measureSteadyRateOnEventStore = async (bench: Bench): Promise<Measu
     return []
   }
   return compareBuilds(bench, (build) => {
-    const settings = { EVENT_STORE_URL: server, EVENT_STORE_PREFIX: `steady${randomBytes(4).toString('hex')}` }
+    const settings = { ...localDeliveries, EVENT_STORE_URL: server, EVENT_STORE_PREFIX: `steady${randomBytes(4).toString('hex')}` }
     return measureBuild(bench, async () => bench.service(await bench.createDirectory('steady'), settings, build))
   })
 }
@@ -83,12 +87,19 @@ async function* measureBuild(bench: Bench, startService: () => Promise<Service>)
   yield
 
   // This load is light, so both builds take it at once, and a change of the machine's speed affects them equally.
-  const readerPhase = Promise.all([sendSteadily(), timeListEachSecond()])
-  yield
-  const [cpuMsWithReader, listMs] = await readerPhase
   const quietPhase = sendSteadily()
   yield
   const cpuMs = await quietPhase
+  const receiver = await bench.child('baselines/receiver.ts').request<{ url: string }>({})
+  await service.send('PUT', webhookPath, { url: receiver.url, from: 'now' })
+  yield
+  const webhookPhase = sendSteadily()
+  yield
+  const cpuMsWithWebhook = await webhookPhase
+  const everydayPhase = Promise.all([sendSteadily(), timeListEachSecond()])
+  yield
+  const [everydayCpuMs, listMs] = await everydayPhase
+  await service.send('DELETE', webhookPath)
   yield
 
   const cachedListMs = await repeat(40, timeList)
@@ -105,6 +116,15 @@ async function* measureBuild(bench: Bench, startService: () => Promise<Service>)
     // The server's projections must not slow down the other build's burst.
     await service.caughtUp()
   }
+  // The rate needs a machine of its own, but CPU times are comparable only if both builds work at once.
+  const sharedBursts: CallbackLoad[] = []
+  while (sharedBursts.length < bursts.length) {
+    yield
+    const burst = sendBurst(burstOptions)
+    yield
+    sharedBursts.push(await burst)
+    await service.caughtUp()
+  }
   const peakMb = readPeakResidentMb(service.pid)
   await vendor.close()
   await service.stop()
@@ -112,8 +132,14 @@ async function* measureBuild(bench: Bench, startService: () => Promise<Service>)
   const label = `${callbacksPerSecond} callbacks a second`
   return [
     { what: `${label}: CPU time per callback`, unit: 'ms', values: [cpuMs], target: noRegression },
-    { what: `${label}, with a list each second: CPU time per callback`, unit: 'ms', values: [cpuMsWithReader] },
-    { what: `${label}, with a list each second: its p95`, unit: 'ms', values: [percentile(listMs, 0.95)] },
+    { what: `${label}, with a webhook: CPU time per callback`, unit: 'ms', values: [cpuMsWithWebhook], target: noRegression },
+    {
+      what: `${label}, with a webhook and a list each second: CPU time per callback`,
+      unit: 'ms',
+      values: [everydayCpuMs],
+      target: noRegression,
+    },
+    { what: `${label}, with a webhook and a list each second: the list's p95`, unit: 'ms', values: [percentile(listMs, 0.95)] },
     { what: 'a list on an idle ledger: p50', unit: 'ms', values: [percentile(cachedListMs, 0.5)] },
     {
       what: `a list on an idle ledger: rate with ${readers} readers`,
@@ -122,7 +148,7 @@ async function* measureBuild(bench: Bench, startService: () => Promise<Service>)
     },
     { what: 'from a callback to the feed: p50', unit: 'ms', values: [percentile(feedMs, 0.5)] },
     { what: 'bursts: callbacks per second', unit: '/s', values: [mean(bursts.map(({ rate }) => rate))] },
-    { what: 'bursts: CPU time per callback', unit: 'ms', values: [mean(bursts.map((burst) => burst.cpuMs))], target: noRegression },
+    { what: 'bursts: CPU time per callback', unit: 'ms', values: [mean(sharedBursts.map((burst) => burst.cpuMs))], target: noRegression },
     { what: 'peak memory', unit: 'MB', values: [peakMb], target: noRegression },
   ]
 }
