@@ -1,6 +1,7 @@
 import { EventStoreDBClient } from '@eventstore/db-client'
 import type { Logger } from 'pino'
 import { withTimeout } from '#async'
+import { ChannelTracker } from './channel-tracker.js'
 import { disableGrpcCompression } from './compression.js'
 import { enableGrpcConnectionTimeouts } from './connection-timeouts.js'
 import { disableGrpcSniForIpAddresses } from './server-name.js'
@@ -49,7 +50,8 @@ export interface EsdbConnection {
  */
 export const openEsdbConnection = (connectionString: string, logger?: Logger, requiresLeader = true): EsdbConnection => {
   const closing = new AbortController()
-  let client = createClient(connectionString, logger)
+  const channels = new ChannelTracker()
+  let client = channels.track(createClient(connectionString, logger))
   let clientCreatedAt = performance.now()
   return {
     get client() {
@@ -65,12 +67,13 @@ export const openEsdbConnection = (connectionString: string, logger?: Logger, re
         return
       }
       // Do not dispose of the old client, because its pending calls would then hang forever. They finish on their own.
-      client = createClient(connectionString)
+      client = channels.track(createClient(connectionString))
       clientCreatedAt = performance.now()
     },
     close: async () => {
       closing.abort()
       await withTimeout(closeTimeoutMs, () => client.dispose(), { fallback: undefined })
+      channels.closeAll()
     },
   }
 }
