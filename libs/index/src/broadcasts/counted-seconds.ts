@@ -1,5 +1,6 @@
 import type { Interval } from '#room'
 import type { BroadcastColumns } from './broadcast-columns.js'
+import { createOwnerTest } from './owner-filter.js'
 import { getEndOrNow, getOwnerPeriods } from './totals/totals-query.js'
 
 /**
@@ -14,10 +15,14 @@ export const measureCountedSeconds = (
 ): Float64Array => {
   const { columns } = broadcasts
   const owners = broadcasts.findStringIds(owner)
+  const isOwned = createOwnerTest(broadcasts, owner, new Set())
   const measure = (from: number, to: number): number =>
     Math.max(0, Math.min(getEndOrNow(from, to, now), range.to, now) - Math.max(from, range.from)) / 1000
   const seconds = new Float64Array(broadcasts.size())
   for (const broadcast of broadcasts.findCandidates(range.from, range.to)) {
+    if (!isOwned(broadcast)) {
+      continue
+    }
     seconds[broadcast] = owners
       ? getOwnerPeriods(broadcasts, broadcast).reduce(
           (sum, { account, from, to }) => sum + (owners.has(account) ? measure(from, to) : 0),
