@@ -6,6 +6,16 @@ import { root, type Mount } from './support/compose-model.js'
 
 const { version } = JSON.parse(readFileSync(`${root}package.json`, 'utf8')) as { version: string }
 
+it.each([
+  ['docker-compose.yml', '26.0.4'],
+  ['.github/workflows/ci.yml', '26.0.4'],
+  ['docker-compose.eventstoredb-24.yml', '24.10.10'],
+])('runs a server in %s that has the fixes to projections of %s', (file, fixedIn) => {
+  const [, pinned] = /(?:kurrentdb|eventstoredb-ee):([\d.]+)/.exec(readFileSync(`${root}${file}`, 'utf8'))!
+
+  expect(pinned.localeCompare(fixedIn, 'en', { numeric: true })).toBeGreaterThanOrEqual(0)
+})
+
 describe.each([
   ['docker compose up', []],
   ['docker compose --profile cluster up', ['cluster']],

@@ -6,7 +6,8 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
+import { EventStoreDBClient } from '@eventstore/db-client'
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { findFreePort } from '../../../test/support/runner/free-port.js'
 import { openEventStoreDb } from '#store/eventstoredb'
 import { openSqliteEventStore } from '#store/sqlite'
@@ -239,6 +240,19 @@ describe("the doctor's EventStoreDB check", () => {
     }
     await deploy()
     await expect.poll(check).toMatchObject([{}, { message: 'room-history is running' }, { message: 'owner-trail is running' }])
+  })
+
+  it('names the remedy for a projection that never finishes stopping', async () => {
+    await deploy()
+    const { getProjectionStatus } = EventStoreDBClient.prototype
+    using _status = vi.spyOn(EventStoreDBClient.prototype, 'getProjectionStatus').mockImplementation(async function (name, options) {
+      const details = await getProjectionStatus.call(this, name, options)
+      return name === 'owner-trail' ? { ...details, status: 'Stopping/Running' } : details
+    })
+
+    expect((await check()).filter(({ verdict }) => verdict === 'fix')).toMatchObject([
+      { message: expect.stringMatching(/^owner-trail has not finished stopping.*POST \/projections\/restart/) },
+    ])
   })
 
   it('reports denied access and an unreachable server without revealing the password', async () => {

@@ -102,6 +102,18 @@ it('erases the accounts listed in a file, skips an account in use, and prevents 
 })
 
 it.each([
+  ['import', 'callbacks.ndjson', '--erased', 'list.txt'],
+  ['erase', '--file', 'list.txt', '--reason', 'Request 12'],
+])('stops %s if a line was appended to a UTF-16 list in another encoding', async (...args) => {
+  const { directory, run } = createLedger()
+  writeFileSync(join(directory, 'callbacks.ndjson'), buildOwnerChange('a', 'dora', 1774546155000))
+  await run('import', 'callbacks.ndjson')
+  writeFileSync(join(directory, 'list.txt'), Buffer.concat([Buffer.from('\uFEFFhost_20417\r\n', 'utf16le'), Buffer.from('host_2041\n')]))
+
+  expect(await run(...args)).toMatchObject({ code: 1, stdout: '', stderr: expect.stringContaining('has another encoding than the file') })
+})
+
+it.each([
   ['is empty', Buffer.from('\n \n'), 'contains no accounts'],
   ['is a table', Buffer.from('ann\t2026-01-01'), 'Line 1 of list.txt contains a tab'],
   ['is in another encoding', Buffer.from('616e6e0ad5c5c8fd', 'hex'), 'Line 2 of list.txt is not valid UTF-8'],
