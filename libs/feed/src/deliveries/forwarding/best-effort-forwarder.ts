@@ -14,6 +14,12 @@ const overheadBytes = 4 * 1024
 /** `taken`: the target accepted the callback. `failed`: one attempt failed. `lost`: the callback was dropped and will not be retried. */
 export type ForwardResult = 'taken' | 'failed' | 'lost'
 
+interface PendingCallback {
+  readonly size: number
+  /** Ends the wait for a retry. Each callback has its own, because adding a listener to a signal takes longer with each one that it has. */
+  readonly wake: AbortController
+}
+
 /**
  * Forwards the callbacks that the ledger does not store to one target. They wait in memory, where they take no space from the inbox, and
  * leave no viewer's name on the disk.
@@ -24,12 +30,13 @@ export const createBestEffortForwarder = (
   onResult: (result: ForwardResult) => void,
   shutdownSignal: AbortSignal,
 ) => {
-  /** Each callback has its own signal, because adding a listener to a signal takes longer with each listener that it has. */
-  const pending = new Map<AbortController, Promise<void>>()
+  const pending = new Map<PendingCallback, Promise<void>>()
+  /** The callbacks that wait for a retry, beginning with the one that has waited longest. */
+  const waiting = new Set<PendingCallback>()
   let pendingBytes = 0
-  shutdownSignal.addEventListener('abort', () => pending.keys().forEach((controller) => controller.abort()))
+  shutdownSignal.addEventListener('abort', () => pending.keys().forEach(({ wake }) => wake.abort()))
 
-  const sendWithRetries = async (callback: ForwardedCallback, signal: AbortSignal): Promise<void> => {
+  const sendWithRetries = async (callback: ForwardedCallback, entry: PendingCallback): Promise<void> => {
     const deadline = performance.now() + retryPeriodMs
     for (let failures = 1; ; failures += 1) {
       const isLastAttempt = shutdownSignal.aborted || performance.now() >= deadline
@@ -41,22 +48,40 @@ export const createBestEffortForwarder = (
       if (isLastAttempt) {
         return onResult('lost')
       }
-      await pauseFor(Math.max(backoffDelay(failures, retryBackoff), result.retryAfter ?? 0), signal)
+      waiting.add(entry)
+      await pauseFor(Math.max(backoffDelay(failures, retryBackoff), result.retryAfter ?? 0), entry.wake.signal)
+      const wasEvicted = !waiting.delete(entry)
+      if (wasEvicted) {
+        return onResult('lost')
+      }
+    }
+  }
+  const release = (entry: PendingCallback): void => {
+    pendingBytes -= pending.delete(entry) ? entry.size : 0
+  }
+  /** A callback that the target keeps rejecting must not take the place of one that it would accept. */
+  const makeRoom = (size: number): void => {
+    for (const entry of waiting) {
+      if (pendingBytes + size <= maxPendingBytes) {
+        return
+      }
+      waiting.delete(entry)
+      release(entry)
+      entry.wake.abort()
     }
   }
   return {
     send: (callback: ForwardedCallback): void => {
-      const size = callback.body.length + overheadBytes
-      if (pendingBytes + size > maxPendingBytes) {
+      const entry = { size: callback.body.length + overheadBytes, wake: new AbortController() }
+      makeRoom(entry.size)
+      if (pendingBytes + entry.size > maxPendingBytes) {
         return onResult('lost')
       }
-      pendingBytes += size
-      const controller = new AbortController()
-      const done = sendWithRetries(callback, controller.signal).finally(() => {
-        pendingBytes -= size
-        pending.delete(controller)
-      })
-      pending.set(controller, done)
+      pendingBytes += entry.size
+      pending.set(
+        entry,
+        sendWithRetries(callback, entry).finally(() => release(entry)),
+      )
     },
     /** Waits until every pending callback has been accepted or dropped. */
     drain: async (): Promise<void> => void (await Promise.all(pending.values())),

@@ -69,6 +69,27 @@ describe('the best-effort forwarder', () => {
     expect(results.at(-1)).toBe(outcome)
   })
 
+  it('gives up rejected callbacks to make room for new ones', async () => {
+    const results: string[] = []
+    const forwarder = createBestEffortForwarder(
+      async ({ query }) => ({ status: query === 'member' ? 404 : 200 }),
+      (result) => results.push(result),
+      new AbortController().signal,
+    )
+    const body = 'x'.repeat(252 * 1024)
+    const sendMany = async (query: string, count: number) => {
+      Array.from({ length: count }, () => forwarder.send({ ...callback, query, body }))
+      await vi.advanceTimersByTimeAsync(20_000)
+    }
+    await sendMany('member', 256)
+
+    await sendMany('battle', 20)
+
+    expect(results.filter((result) => result !== 'failed').toSorted()).toEqual([...Array(20).fill('lost'), ...Array(20).fill('taken')])
+    await vi.advanceTimersByTimeAsync(11 * minuteMs)
+    expect(results.filter((result) => result === 'lost')).toHaveLength(256)
+  })
+
   it('drops callbacks instead of exhausting memory when the target hangs', async () => {
     const results: string[] = []
     const pendingResponse = Promise.withResolvers<{ status: number }>()
