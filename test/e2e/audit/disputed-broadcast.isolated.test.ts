@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { TextWriter, Uint8ArrayReader, ZipReader } from '@zip.js/zip.js'
+import { parse } from 'csv-parse/sync'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { createWorld, type World } from '../../support/service/world.js'
 import { createAuditSteps } from '../../support/steps/audit-steps.js'
@@ -61,6 +62,31 @@ it('explains one broadcast in its evidence and in its report, and discloses no o
     expect(words).toContain('first_guest was on air')
   }
   expect(text + page).not.toMatch(/"bob"|>bob<|second_guest/)
+})
+
+it("rejects a report whose time is in another broadcast, because it would name that one's owner", async () => {
+  const { items } = (await world.api('get', '/v1/broadcasts?roomId=stage&sort=startedAt').expect(200)).body
+  const requestReport = (life: number) => world.api('get', '/v1/audit/report').query({ roomId: 'stage', life, at: items[1].endedAt })
+
+  expect((await requestReport(1).expect(400)).body.errors).toEqual({ at: ['is in broadcast 2, but life is 1'] })
+  await requestReport(2).expect(200)
+})
+
+it("leaves the host's totals and ending out of a co-host's file", async () => {
+  const readRow = async (owner: string) => {
+    const { text } = await world.api('get', `/v1/broadcasts?owner=${owner}&coHosted=true&format=csv`).expect(200)
+    return parse(text, { bom: true, columns: true })[0]
+  }
+
+  expect(await readRow('first_guest')).toMatchObject({
+    roomId: 'stage',
+    isCoHosted: 'true',
+    giftCoins: '',
+    onAir: '',
+    ending: '',
+    isTakedown: '',
+  })
+  expect(await readRow('ann')).toMatchObject({ roomId: 'stage', isCoHosted: 'false', giftCoins: '4484', ending: 'owner' })
 })
 
 it('still proves that the evidence of a room has all of its events', async () => {

@@ -50,6 +50,39 @@ const columns: CsvColumns<Broadcast> = {
   isCoHosted: ({ isCoHosted }) => isCoHosted,
 }
 
+/** A co-host's file is passed to that co-host, who must not learn another host's earnings, guests, or takedowns from it. */
+const coHostColumns = new Set([
+  'roomId',
+  'life',
+  'roomName',
+  'status',
+  'startedAt',
+  'startedAfter',
+  'startedBy',
+  'endedAt',
+  'endedAfter',
+  'endedBy',
+  'seconds',
+  'owners',
+  'uncertain',
+  'recordedAt',
+  'secondsAtLeast',
+  'secondsInRange',
+  'onAirWarnings',
+  'overlapsGap',
+  'ownerSeconds',
+  'ownerHasTotals',
+  'ownerOnAirSeconds',
+  'isCoHosted',
+])
+
+const visibleColumns: CsvColumns<Broadcast> = Object.fromEntries(
+  Object.entries(columns).map(([name, read]) => [
+    name,
+    coHostColumns.has(name) ? read : (broadcast: Broadcast) => (broadcast.isCoHosted ? undefined : read(broadcast)),
+  ]),
+)
+
 /** Yields a header line and one line per broadcast. An unknown value is an empty cell. */
 export const broadcastsToCsv = (broadcasts: AsyncIterable<Broadcast> | Iterable<Broadcast>, options?: CsvOptions): AsyncGenerator<string> =>
-  writeCsvTable(columns, broadcasts, options)
+  writeCsvTable(visibleColumns, broadcasts, options)

@@ -13,7 +13,9 @@ class BroadcastFiltersDto extends BroadcastFilterDto {
   )
   cause?: string
 
-  @QueryBoolean("Adds other people's broadcasts in which `owner` was on air within the range, marked with `isCoHosted`. Requires `owner`.")
+  @QueryBoolean(
+    "Adds other people's broadcasts in which `owner` was on air within the range, marked with `isCoHosted`. In CSV, those rows lack the totals, the guests, and the ending. Requires `owner`.",
+  )
   coHosted?: boolean
 
   @OptionalTime('Only broadcasts with an event recorded at or after this time.')
