@@ -151,12 +151,16 @@ const problem: JsonSchema = {
     roomIds: { type: 'array', items: text, description: 'The first rooms in which a hold or a live broadcast prevents an erasure.' },
     mentions: {
       type: 'object',
-      description: "The mentions in other people's rooms that an erasure needs a choice about. `items` has the first 100.",
+      description: "The mentions in other people's data that an erasure needs a choice about. `items` has the first 100.",
       properties: {
         total: { type: 'integer' },
         items: {
           type: 'array',
-          items: { type: 'object', properties: { roomId: text, field: text, excerpt: text }, required: ['roomId', 'field', 'excerpt'] },
+          items: {
+            type: 'object',
+            properties: { roomId: { type: ['string', 'null'] }, field: text, excerpt: text },
+            required: ['roomId', 'field', 'excerpt'],
+          },
         },
       },
       required: ['total', 'items'],

@@ -25,6 +25,7 @@ describe('an erasure without a choice about mentions', () => {
   it.each([
     ['7304418', show('hall', 'benedict', 'With 7304418'), { roomId: 'hall', field: 'roomName' }],
     ['10000042', [create('10000042', 'benedict')], { roomId: '10000042', field: 'roomId' }],
+    ['42', [...show('stage', '42'), ...show('stage', 'benedict', 'Top 42 songs')], { roomId: 'stage', field: 'roomName' }],
   ])('asks if another room mentions %s, and changes nothing', async (account, callbacks, mention) => {
     const { world, get, send, listBlockers } = await start()
     await sendCallbacks(world, ...show(`live_${account}`, account), ...callbacks)
@@ -51,9 +52,22 @@ describe('an erasure without a choice about mentions', () => {
     expect((await get(`/v1/rooms/${RoomId}`)).info.roomName).toBe(info.RoomName)
   })
 
+  it('asks about a callback without a room, and about the reason of an unrelated hold', async () => {
+    const { world, send, listBlockers, readExport } = await start()
+    const message = { CallbackCommand: 'C2C.CallbackAfterSendMsg', From_Account: 'carol', Text: 'Pay 42 coins', EventTime: (time += 1_000) }
+    await sendCallbacks(world, ...show('live_42', '42'), ...show('hall', 'benedict'), message)
+    await world.api('post', '/v1/legal-holds').send({ roomId: 'hall', reason: 'Case 2026-42' }).expect(201)
+
+    expect((await send('42').expect(409)).body).toMatchObject({ type: '/problems/mentions-undecided', mentions: { total: 2 } })
+    expect(await listBlockers('42')).toEqual([{ cause: 'mentions-undecided', roomId: null }])
+
+    await send('42', 'keep').expect(202)
+    expect(await readExport()).toContain('Pay 42 coins')
+  })
+
   it("replaces the mentions in the account's own rooms and in the access log, however short the account is", async () => {
     const { world, send, readExport } = await start()
-    await sendCallbacks(world, ...show('hall', 'zed'), ...show('hall', 'benedict', 'After zed'))
+    await sendCallbacks(world, ...show('live_zed', 'zed'), ...show('live_zed', 'benedict', 'After zed'))
     await world.api('get', '/v1/audit/owner-changes').set('X-Request-Id', 'ticket-zed').expect(200)
 
     expect((await send('zed').expect(202)).body.mentions).toEqual({ total: 2, kept: 0 })

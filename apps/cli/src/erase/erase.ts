@@ -98,7 +98,7 @@ const explainRejection = ({ refused, roomIds, holdIds }: Rejection): string => {
     return 'Erasures are paused, because legal holds may have been lost. In the running service, place any missing holds, and call POST /v1/retention/resume. See docs/how-to/restore-a-ledger.md#the-replaced-ledger-is-lost.'
   }
   if (refused === 'mentions-undecided') {
-    return "Other people's rooms mention the account, perhaps by chance. Review the mentions with --dry-run, and add --mentions replace or --mentions keep."
+    return "Other people's data mentions the account, perhaps by chance. Review the mentions with --dry-run, and add --mentions replace or --mentions keep."
   }
   if (refused === 'account-is-placeholder') {
     return 'The account is the placeholder of one that has been erased.'

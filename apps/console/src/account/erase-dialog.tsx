@@ -120,7 +120,7 @@ const ErasureResult = ({ account, erasureId }: { readonly account: string; reado
 
 interface DryRunProps {
   readonly dryRun: Erasure
-  /** Whether to also replace the account ID in free text. If undefined, a mention in another person's room blocks the erasure. */
+  /** Whether to also replace the account ID in free text. If undefined, a mention in other people's data blocks the erasure. */
   readonly policy: MentionPolicy
   readonly onPolicyChange: (policy: MentionPolicy) => void
 }

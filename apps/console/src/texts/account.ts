@@ -57,8 +57,8 @@ export const accountTexts = {
         '直播刚刚结束，其回调可能还会到达，请五分钟后重试：',
       ],
       'mentions-undecided': [
-        "Another person's room mentions the account. Choose below whether to replace or keep the mentions:",
-        '其他人的房间提到了此账号，请在下方选择替换还是保留这些提及：',
+        "Other people's data mentions the account. Choose below whether to replace or keep the mentions:",
+        '其他人的数据提到了此账号，请在下方选择替换还是保留这些提及：',
       ],
       'open-operation': ['A pending operation involves this account. Wait until it finishes:', '有未完成的操作涉及它，请等操作结束：'],
       'decisions-unconfirmed': [

@@ -22,7 +22,7 @@ const chineseTitles: Readonly<Record<ProblemType, string>> = {
   '/problems/ack-backwards': '消费者已确认过更晚的事件',
   '/problems/ack-beyond-delivery': '消费者只能确认已收到的事件',
   '/problems/account-in-use': '该账号仍在使用中，暂时无法抹除',
-  '/problems/mentions-undecided': '其他人的房间提到了此账号，请先选择替换还是保留这些提及',
+  '/problems/mentions-undecided': '其他人的数据提到了此账号，请先选择替换还是保留这些提及',
   '/problems/legal-hold': '相关记录处于法律保全中，没有任何改变',
   '/problems/decisions-unconfirmed': '法律保全可能已丢失，抹除已暂停。请补设缺失的保全，然后在运行状况页面恢复清理',
   '/problems/erasure-running': '正在抹除相关记录，请在完成后重试',

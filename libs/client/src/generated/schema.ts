@@ -1969,7 +1969,7 @@ export interface components {
       /** @description The reason for the erasure. It is stored permanently, so it must not contain the account ID. At most 1024 bytes. */
       reason: string
       /**
-       * @description Whether to replace or keep the account ID where it appears as a word in a room ID or in free text. Such a match may be a coincidence. Without a choice, the mentions in the account’s own rooms and in the access log are replaced, and one in another room returns 409.
+       * @description Whether to replace or keep the account ID where it appears as a word in a room ID or in free text. Such a match may be a coincidence. Without a choice, the mentions in the account’s own rooms and in the access log are replaced, and any other returns 409.
        * @enum {string}
        */
       mentions?: 'replace' | 'keep'
@@ -1978,7 +1978,7 @@ export interface components {
       /** @description The reason for the erasure. It is stored permanently, so it must not contain the account ID. At most 1024 bytes. */
       reason: string
       /**
-       * @description Whether to replace or keep the account ID where it appears as a word in a room ID or in free text. Such a match may be a coincidence. Without a choice, the mentions in the account’s own rooms and in the access log are replaced, and one in another room returns 409.
+       * @description Whether to replace or keep the account ID where it appears as a word in a room ID or in free text. Such a match may be a coincidence. Without a choice, the mentions in the account’s own rooms and in the access log are replaced, and any other returns 409.
        * @enum {string}
        */
       mentions?: 'replace' | 'keep'
@@ -4179,7 +4179,7 @@ export interface components {
         | 'text-of-active-room'
         | 'destroy-callback-missing'
         | 'open-operation'
-      /** @description The affected room. It is null for `admin-account` and `decisions-unconfirmed`. For `mentions-undecided`, it is the first such room. */
+      /** @description The affected room. It is null for `admin-account` and `decisions-unconfirmed`. For `mentions-undecided`, it is the first mention's room, if any. */
       roomId: string | null
     }
     /** @description An instance whose inbox may hold callbacks that the ledger lacks. */
@@ -5562,12 +5562,12 @@ export interface components {
       }
       /** @description The first rooms in which a hold or a live broadcast prevents an erasure. */
       roomIds?: string[]
-      /** @description The mentions in other people's rooms that an erasure needs a choice about. `items` has the first 100. */
+      /** @description The mentions in other people's data that an erasure needs a choice about. `items` has the first 100. */
       mentions?: {
         /** Format: int64 */
         total: number
         items: {
-          roomId: string
+          roomId: string | null
           field: string
           excerpt: string
         }[]
@@ -8172,7 +8172,7 @@ export interface operations {
         wholeSeconds?: boolean
         /** @description Only broadcasts that ended for this reason: `DestroyByUser` or `DestroyBySystem` from the vendor, `Superseded`, or another one that is on record. `ending` tells hosts from staff. */
         cause?: string
-        /** @description Adds other people's broadcasts in which `owner` was on air within the range, marked with `isCoHosted`. Requires `owner`. */
+        /** @description Adds other people's broadcasts in which `owner` was on air within the range, marked with `isCoHosted`. In CSV, those rows lack the totals, the guests, and the ending. Requires `owner`. */
         coHosted?: boolean
         /** @description Only broadcasts with an event recorded at or after this time. Unix milliseconds are also accepted. */
         recordedSince?: string
@@ -8538,7 +8538,7 @@ export interface operations {
         wholeSeconds?: boolean
         /** @description Only broadcasts that ended for this reason: `DestroyByUser` or `DestroyBySystem` from the vendor, `Superseded`, or another one that is on record. `ending` tells hosts from staff. */
         cause?: string
-        /** @description Adds other people's broadcasts in which `owner` was on air within the range, marked with `isCoHosted`. Requires `owner`. */
+        /** @description Adds other people's broadcasts in which `owner` was on air within the range, marked with `isCoHosted`. In CSV, those rows lack the totals, the guests, and the ending. Requires `owner`. */
         coHosted?: boolean
         /** @description Only broadcasts with an event recorded at or after this time. Unix milliseconds are also accepted. */
         recordedSince?: string

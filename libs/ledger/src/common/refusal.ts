@@ -26,7 +26,7 @@ interface Refusals {
    * erasure.
    */
   'account-in-use': { readonly roomIds: readonly string[] }
-  /** Other people's rooms mention the account, and the request does not say what to do with that. */
+  /** Other people's data mentions the account, and the request does not say what to do with that. */
   'mentions-undecided': {
     readonly mentions: {
       readonly total: number

@@ -30,7 +30,7 @@ export interface ErasureBlocker {
     | 'mentions-undecided'
     | 'admin-account'
     | 'decisions-unconfirmed'
-  /** The affected room. It is null for `admin-account` and `decisions-unconfirmed`. For `mentions-undecided`, it is the first such room. */
+  /** The affected room. It is null for `admin-account` and `decisions-unconfirmed`. For `mentions-undecided`, it is the first mention's room, if any. */
   readonly roomId: string | null
 }
 

@@ -99,6 +99,8 @@ export const createEraser = (options: EraserOptions, newIds = new Map<string, st
    * erasure may already have renamed some of them.
    */
   const namesakeRooms = new Set<string>()
+  /** The rooms in which other people have had broadcasts of their own, by their new IDs. */
+  const sharedRooms = new Set<string>()
   const reportedRoomIds = new Set<string>()
 
   const isNamesake = (roomId: string): boolean => namesakeRooms.has(replaceInRoomId(roomId))
@@ -245,12 +247,16 @@ export const createEraser = (options: EraserOptions, newIds = new Map<string, st
         firstIdByTime.set(occurredAt, event.id)
       }
     }
-    const { hasOwnedRoom, soleOwnerEventIds } = await analyzeOwnership(
+    const { hasOwnedRoom, hasOthersBroadcasts, soleOwnerEventIds } = await analyzeOwnership(
       roomOutline,
       (owner) => isAccount(owner) || isAccountOrItsBot(owner, alias),
     )
     if (hasOwnedRoom) {
-      namesakeRooms.add(replaceInRoomId(getRoomIdOfStream(roomOutline[0]!.stream)!))
+      const newRoomId = replaceInRoomId(getRoomIdOfStream(roomOutline[0]!.stream)!)
+      namesakeRooms.add(newRoomId)
+      if (hasOthersBroadcasts) {
+        sharedRooms.add(newRoomId)
+      }
     }
     const context: StreamContext = { soleOwnerEventIds, credentialIds, simultaneousIds }
     return { context, roomOutline }
@@ -307,8 +313,11 @@ export const createEraser = (options: EraserOptions, newIds = new Map<string, st
     renameRoom,
     /** Returns the ID that a room would have if it were renamed. */
     replaceInRoomId,
-    /** Returns false if `analyze` has found that the account has owned the room. A room without a known owner can be anybody's. */
-    isOthersRoom: (roomId: string): boolean => !isNamesake(roomId),
+    /**
+     * Returns true if `analyze` has found that the account has owned the room, and the room is named after the account or has had no
+     * broadcast of other people. A room without a known owner can be anybody's.
+     */
+    isOwnRoom: (roomId: string): boolean => isNamesake(roomId) && (replaceInRoomId(roomId) !== roomId || !sharedRooms.has(roomId)),
     analyze,
     eraseIn,
   }

@@ -59,7 +59,7 @@ export interface ErasurePlan extends ErasureCounts {
   readonly mentions: MentionCounts
   /** The first 100 mentions of the account ID in text fields. */
   readonly mentionItems: readonly Mention[]
-  /** The mentions in other people's rooms, unless the request says what to do with them. The plan then keeps all mentions. */
+  /** The mentions outside the account's own rooms and the access log, unless the request has a choice. The plan then keeps them all. */
   readonly undecidedMentions?: MentionList | undefined
   /**
    * The rooms that prevent the erasure, such as an active room that the account owns. The next callback or reconciliation check for such a
@@ -154,7 +154,8 @@ export class ErasurePlanner {
     let currentStream = ''
     const onMention = (mention: Mention): void => {
       allMentions.add(mention)
-      if (mention.roomId !== null && currentStream !== accessLogStream && eraser.isOthersRoom(mention.roomId)) {
+      const isOwn = currentStream === accessLogStream || (mention.roomId !== null && eraser.isOwnRoom(mention.roomId))
+      if (!isOwn) {
         foreignMentions.add(mention)
       }
     }

@@ -31,7 +31,7 @@ export interface ErasureSubject {
   readonly account: string
   /**
    * Whether to replace or keep mentions of the account ID in text fields. Without a choice, those in the account's own rooms and in the
-   * ledger's records are replaced, and one in another room rejects the erasure.
+   * access log are replaced, and any other rejects the erasure.
    */
   readonly mentions?: MentionPolicy | undefined
 }

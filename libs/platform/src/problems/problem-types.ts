@@ -78,7 +78,7 @@ export const problemTypes = {
   'mentions-undecided': define(
     409,
     'Mentions need a choice',
-    "Other people's rooms have the account in their ID or text, perhaps by chance, so nothing was changed. `mentions.items` lists the first 100. Repeat the request with `mentions` set to `replace` or `keep`.",
+    "Other people's data has the account in a room ID or a text, perhaps by chance, so nothing was changed. `mentions.items` lists the first 100. Repeat the request with `mentions` set to `replace` or `keep`.",
   ),
   'legal-hold': define(
     409,

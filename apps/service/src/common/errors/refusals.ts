@@ -170,9 +170,9 @@ const problems: {
   }),
   'mentions-undecided': ({ mentions }) => ({
     type: 'mentions-undecided',
-    detail: `Other people's rooms mention the account ${mentions.total} time(s), perhaps by chance, so nothing was erased. Review the mentions, and repeat the request with "mentions": "replace" or "keep".`,
+    detail: `Other people's data mentions the account ${mentions.total} time(s), perhaps by chance, so nothing was erased. Review the mentions, and repeat the request with "mentions": "replace" or "keep".`,
     mentions,
-    errors: { mentions: ['must be replace or keep, because other rooms mention the account'] },
+    errors: { mentions: ['must be replace or keep, because other data mentions the account'] },
   }),
   'admin-account': () => ({
     type: 'account-in-use',

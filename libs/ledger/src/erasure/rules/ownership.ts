@@ -4,6 +4,8 @@ import type { RecordedEvent } from '#store'
 
 export interface RoomOwnership {
   readonly hasOwnedRoom: boolean
+  /** True if the room has had a broadcast with known owners, none of whom was the account. */
+  readonly hasOthersBroadcasts: boolean
   /** The IDs of the events from every broadcast (one life of the room) in which the account was the only owner. */
   readonly soleOwnerEventIds: ReadonlySet<string>
 }
@@ -18,11 +20,13 @@ export const analyzeOwnership = async (events: readonly RecordedEvent[], isAccou
   const summarized = await mapWithoutBlocking(facts, (fact) => ({ fact, summary: summarizeFact(fact) }))
   const timeline = await mapWithoutBlocking(iterateRoomTimeline(summarized), (entry) => entry)
 
-  let hasOwnedRoom = false
+  const ownedLives = new Set<number>()
   const isSoleOwnerByLife = new Map<number, boolean>()
   await forEachWithoutBlocking(timeline, ({ summary, life, afterDestroy }) => {
     const owners = [summary.from, summary.to].filter((owner) => owner !== undefined)
-    hasOwnedRoom ||= owners.some(isAccount)
+    if (owners.some(isAccount)) {
+      ownedLives.add(life)
+    }
     if (owners.length > 0 && !afterDestroy) {
       isSoleOwnerByLife.set(life, isSoleOwnerByLife.get(life) !== false && owners.every(isAccount))
     }
@@ -51,5 +55,6 @@ export const analyzeOwnership = async (events: readonly RecordedEvent[], isAccou
       soleOwnerEventIds.add(event.id)
     }
   })
-  return { hasOwnedRoom, soleOwnerEventIds }
+  const hasOthersBroadcasts = isSoleOwnerByLife.keys().some((life) => !ownedLives.has(life))
+  return { hasOwnedRoom: ownedLives.size > 0, hasOthersBroadcasts, soleOwnerEventIds }
 }
