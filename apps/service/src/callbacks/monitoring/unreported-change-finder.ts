@@ -69,10 +69,14 @@ export class UnreportedChangeFinder implements LossSource {
     const now = Date.now()
     const gaps = this.coverage.findGaps({ from: -Infinity, to: Infinity })
     const firstResolvedAt = gaps.reduce((first, { resolvedAt = Infinity }) => Math.min(first, resolvedAt), Infinity)
-    if (firstResolvedAt === Infinity || !(await this.roomIndex.catchUp(indexWaitMs))) {
+    if (firstResolvedAt === Infinity) {
       return
     }
     const foundAfter = new Date(Math.max(firstResolvedAt, this.comparedUntil) - 1).toISOString()
+    // This runs every second, and waiting for the index each time would keep it from collecting large batches.
+    if (this.roomIndex.listUnreported(foundAfter, 1).length === 0 || !(await this.roomIndex.catchUp(indexWaitMs))) {
+      return
+    }
     let comparedUntil = now - maxIndexDelayMs
     for (const change of this.roomIndex.listUnreported(foundAfter, Number.MAX_SAFE_INTEGER)) {
       const period = await this.findPeriod(change)
