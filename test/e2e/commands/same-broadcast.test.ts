@@ -27,6 +27,16 @@ it.each(['update-room', 'change-owner', 'destroy-room'] as const)('sends %s with
   await send(2).expect(200)
 })
 
+it('rejects an idempotency key that was used for another broadcast', async () => {
+  const send = (life: number) => steps.destroy('keyed').query({ life }).set({ 'Idempotency-Key': 'sweep-keyed', Prefer: 'wait=30' })
+  await act('create', 'keyed')
+  const { body } = await send(1).expect(200)
+  await act('create', 'keyed')
+
+  await send(2).expect(422)
+  expect((await send(1).expect(200)).body.operationId).toBe(body.operationId)
+})
+
 it('accepts a tag from before a check that only learned values, but not from before one that found a change', async () => {
   const readTag = async (roomId: string) => (await world.api('get', `/v1/rooms/${roomId}`)).headers['etag']
   await act('create', 'learned', { notice: 'Welcome' })

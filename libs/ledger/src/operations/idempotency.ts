@@ -100,7 +100,9 @@ const isSamePerson = (recordedName: string | undefined, requestedName: string | 
   }
 }
 
-const hashOf = ({ kind, roomId, parameters, reason }: OperationCommand, person?: string): string => {
+const hashOf = ({ kind, roomId, parameters, reason, life }: OperationCommand, person?: string): string => {
   const sorted = Object.entries(parameters).toSorted(([a], [b]) => (a < b ? -1 : 1))
-  return hash('sha256', JSON.stringify([kind, roomId, sorted, reason ?? null, ...(person === undefined ? [] : [person])]))
+  // Stored hashes must stay valid, so an absent value adds nothing.
+  const optionalValues = [person, life].filter((value) => value !== undefined)
+  return hash('sha256', JSON.stringify([kind, roomId, sorted, reason ?? null, ...optionalValues]))
 }
