@@ -112,6 +112,7 @@ const command: OperationDetails = {
     'operation-removed',
     'retry-outdated',
     'precondition-failed',
+    'not-caught-up',
     'idempotency-key-reused',
     'vendor-refused-parameters',
     'vendor-throttled',

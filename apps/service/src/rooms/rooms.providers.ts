@@ -2,6 +2,7 @@ import { createOperationRunner, createPageCache } from '#ledger'
 import { registerCounter, LOGGER, provide } from '#platform'
 import { createOutsideActionCounter } from '../common/outside-actions.metrics.js'
 import { Clock } from '../infrastructure/clock.js'
+import { ReadConsistencyService } from '../infrastructure/read-consistency.service.js'
 import { ShutdownSignal } from '../infrastructure/shutdown-signal.js'
 import { EVENT_STORE, LIVE_ENGINE, ROOM_INDEX, ROOM_LEDGER, ROOM_MUTEX, SETTINGS } from '../infrastructure/tokens.js'
 import { RECONCILER } from '../reconciliation/tokens.js'
@@ -23,16 +24,18 @@ export const operationRunnerProvider = provide(
     roomMutex: ROOM_MUTEX,
     live: LIVE_ENGINE,
     reconciler: RECONCILER,
+    consistency: ReadConsistencyService,
     clock: Clock,
     shutdown: ShutdownSignal,
     logger: LOGGER,
   },
-  ({ settings, store, ledger, roomIndex, roomMutex, live, reconciler, clock, shutdown, logger }) =>
+  ({ settings, store, ledger, roomIndex, roomMutex, live, reconciler, consistency, clock, shutdown, logger }) =>
     createOperationRunner({
       store,
       ledger,
       roomMutex,
       live,
+      waitForInbox: () => consistency.waitForInbox(),
       vendorClock: clock.vendor,
       now: clock.now,
       requireReason: settings.requireReason,

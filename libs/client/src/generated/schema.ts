@@ -5646,6 +5646,16 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
+    /** @description Not caught up yet; Vendor unavailable; Token issuer unavailable; Store unavailable; Room stream not accessible; Not ready; Overloaded */
+    'not-caught-up.vendor-away.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded': {
+      headers: {
+        'Retry-After': components['headers']['Retry-After']
+        [name: string]: unknown
+      }
+      content: {
+        'application/problem+json': components['schemas']['Problem']
+      }
+    }
     /** @description Idempotency key reused; Parameters rejected by the vendor */
     'idempotency-key-reused.vendor-refused-parameters': {
       headers: {
@@ -5668,16 +5678,6 @@ export interface components {
     /** @description Vendor application misconfigured; Unknown vendor error; No usable response from the vendor; Accepted by the vendor but probably not applied */
     'vendor-configuration.vendor-refused-unknown.vendor-unclear.accepted-but-not-done': {
       headers: {
-        [name: string]: unknown
-      }
-      content: {
-        'application/problem+json': components['schemas']['Problem']
-      }
-    }
-    /** @description Vendor unavailable; Token issuer unavailable; Store unavailable; Room stream not accessible; Not caught up yet; Not ready; Overloaded */
-    'vendor-away.issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded': {
-      headers: {
-        'Retry-After': components['headers']['Retry-After']
         [name: string]: unknown
       }
       content: {
@@ -5762,6 +5762,16 @@ export interface components {
     /** @description Vendor application misconfigured; Unknown vendor error; No usable response from the vendor */
     'vendor-configuration.vendor-refused-unknown.vendor-unclear': {
       headers: {
+        [name: string]: unknown
+      }
+      content: {
+        'application/problem+json': components['schemas']['Problem']
+      }
+    }
+    /** @description Vendor unavailable; Token issuer unavailable; Store unavailable; Room stream not accessible; Not caught up yet; Not ready; Overloaded */
+    'vendor-away.issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded': {
+      headers: {
+        'Retry-After': components['headers']['Retry-After']
         [name: string]: unknown
       }
       content: {
@@ -6362,7 +6372,7 @@ export interface operations {
       422: components['responses']['idempotency-key-reused.vendor-refused-parameters']
       429: components['responses']['vendor-throttled.too-many-requests']
       502: components['responses']['vendor-configuration.vendor-refused-unknown.vendor-unclear.accepted-but-not-done']
-      503: components['responses']['vendor-away.issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      503: components['responses']['not-caught-up.vendor-away.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -6574,7 +6584,7 @@ export interface operations {
       422: components['responses']['idempotency-key-reused.vendor-refused-parameters']
       429: components['responses']['vendor-throttled.too-many-requests']
       502: components['responses']['vendor-configuration.vendor-refused-unknown.vendor-unclear.accepted-but-not-done']
-      503: components['responses']['vendor-away.issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      503: components['responses']['not-caught-up.vendor-away.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -6705,7 +6715,7 @@ export interface operations {
       422: components['responses']['idempotency-key-reused.vendor-refused-parameters']
       429: components['responses']['vendor-throttled.too-many-requests']
       502: components['responses']['vendor-configuration.vendor-refused-unknown.vendor-unclear.accepted-but-not-done']
-      503: components['responses']['vendor-away.issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      503: components['responses']['not-caught-up.vendor-away.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -6835,7 +6845,7 @@ export interface operations {
       422: components['responses']['idempotency-key-reused.vendor-refused-parameters']
       429: components['responses']['vendor-throttled.too-many-requests']
       502: components['responses']['vendor-configuration.vendor-refused-unknown.vendor-unclear.accepted-but-not-done']
-      503: components['responses']['vendor-away.issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
+      503: components['responses']['not-caught-up.vendor-away.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }

@@ -49,8 +49,10 @@ interface Refusals {
   'unknown-erasure': { readonly erasureId: string }
   /** `revision` is -1 if the room is unknown. */
   'precondition-failed': { readonly revision: number }
-  /** `If-Match` has the current revision, but another requester's open operation would change the same value. */
   'other-life': { readonly revision: number }
+  /** The broadcast that `life` names has a destroy command that is not resolved yet. */
+  'life-may-have-ended': { readonly revision: number }
+  /** `If-Match` has the current revision, but another requester's open operation would change the same value. */
   'conflicting-operation': { readonly revision: number }
   /** The vendor rejected the call or did not respond, or the call was never sent. */
   'by-vendor': { readonly failure: VendorFailure }

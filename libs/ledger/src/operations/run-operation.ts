@@ -58,6 +58,8 @@ interface OperationRunnerDeps extends VendorCallDeps {
    * complete them.
    */
   readonly shutdownSignal: AbortSignal
+  /** Resolves to false if the callbacks in the inbox are not recorded soon. */
+  readonly waitForInbox: () => Promise<boolean>
   /** Makes the room index read the new events now, because the operation reconciler finds open operations there. */
   readonly wakeRoomIndex?: () => void
   /** Called if the store fails after the vendor call. The operation stays open until a callback or a reconciliation check resolves it. */
@@ -80,7 +82,7 @@ export const createOperationRunner = (deps: OperationRunnerDeps) => {
 
   const recordAndCall = async (
     command: OperationCommand,
-    { idempotencyKey, ifMatch, life, callVendor }: OperationRequest,
+    { idempotencyKey, ifMatch, callVendor }: OperationRequest,
     permit: CallPermit,
   ): Promise<Operation | Refusal> => {
     if (command.retryOf !== undefined) {
@@ -97,7 +99,7 @@ export const createOperationRunner = (deps: OperationRunnerDeps) => {
     } = await ledger.record(
       command.roomId,
       (current) => {
-        const result = decideRequest(current, { ...command, life, ...getPreconditions?.(current) })
+        const result = decideRequest(current, { ...command, ...getPreconditions?.(current) })
         return { events: result.ok ? result.events : [], result }
       },
       { references: { retryOf: command.retryOf, revisions } },
@@ -128,6 +130,10 @@ export const createOperationRunner = (deps: OperationRunnerDeps) => {
     // A stored operation is returned without calling the vendor, so a repeated request works even if the vendor is unreachable.
     if (!('send' in plan)) {
       return plan
+    }
+    // A callback in the inbox may show that a precondition no longer holds.
+    if ((request.life !== undefined || request.ifMatch) && !(await deps.waitForInbox())) {
+      return { refused: 'inbox-backlog' }
     }
     const reservation = await live.reserveCall(rateLimitedApis[request.kind])
     if (!reservation.permit) {
@@ -178,7 +184,7 @@ const ignoreUnavailable = (error: unknown): undefined => {
 }
 
 const toCommand = (
-  { kind, roomId, parameters, reason, requestedBy }: OperationRequest,
+  { kind, roomId, parameters, reason, requestedBy, life }: OperationRequest,
   attempt: NextAttempt['send'],
 ): OperationCommand => ({
   ...attempt,
@@ -187,5 +193,6 @@ const toCommand = (
   parameters,
   reason,
   requestedBy,
+  life,
   requestId: deriveId('request', attempt.operationId),
 })

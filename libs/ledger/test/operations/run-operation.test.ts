@@ -62,6 +62,7 @@ const setUp = () => {
     scheduleReconcile: () => undefined,
     onOutcomeNotRecorded: ({ operationId }, error) => void unrecorded.push({ operationId, error }),
     requireReason: false,
+    waitForInbox: async () => false,
     roomMutex: new KeyedMutex(),
     shutdownSignal: new AbortController().signal,
   })
@@ -129,6 +130,12 @@ describe('running a command while the vendor cannot be called', () => {
       expect(calls).toEqual([])
     },
   )
+
+  it.each([{ life: 1 }, { ifMatch: ['*'] }])('does not check %o against a ledger whose inbox has a backlog', async (precondition) => {
+    const { run, calls } = setUp()
+    expect(await run({ ...destroyRequest, ...precondition })).toEqual({ refused: 'inbox-backlog' })
+    expect(calls).toEqual([])
+  })
 
   it('returns the stored operation for a retried request, and rejects a different request with the same idempotency key', async () => {
     const { run, calls, refuse } = setUp()

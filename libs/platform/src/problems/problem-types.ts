@@ -199,7 +199,7 @@ export const problemTypes = {
   'not-caught-up': define(
     503,
     'Not caught up yet',
-    "The read model has not reached `minPosition` or is missing some of a room's events. Retry shortly.",
+    "The read model has not reached `minPosition` or is missing some of a room's events, or the ledger cannot check a command's `life` or `If-Match` yet. Retry shortly.",
   ),
   'not-ready': define(
     503,

@@ -29,7 +29,7 @@ export type RequestDecision =
   | { readonly ok: true; readonly events: readonly UncommittedRoomEvent[] }
   | {
       readonly ok: false
-      readonly refusal: 'precondition-failed' | 'other-life' | 'conflicting-operation' | 'retry-outdated'
+      readonly refusal: 'precondition-failed' | 'other-life' | 'life-may-have-ended' | 'conflicting-operation' | 'retry-outdated'
       /** The room's current revision, or -1 if the room is unknown. */
       readonly revision: number
     }
@@ -50,6 +50,9 @@ export const decideRequest = (state: RoomState, command: OperationCommand): Requ
   }
   if (command.life !== undefined && (state.life?.life !== command.life || state.life.status !== 'active')) {
     return { ok: false, refusal: 'other-life', revision }
+  }
+  if (command.life !== undefined && state.operations.some((operation) => mayHaveEndedLife(state, operation))) {
+    return { ok: false, refusal: 'life-may-have-ended', revision }
   }
   if (state.operations.some((operation) => isConflict(operation, command))) {
     return { ok: false, refusal: 'conflicting-operation', revision }
@@ -78,21 +81,28 @@ const isConflict = (operation: Operation, command: OperationCommand): boolean =>
   return !isSameRequester && changeSameValue(operation, command)
 }
 
+/** Splits the room's facts at an operation's request. `isAnotherLife` is true if the room has been created again since. */
+const splitAtRequest = (state: RoomState, operation: Operation) => {
+  const { operations, facts, life } = state
+  const laterFacts = new Set(facts.filter((fact) => !precedesRequest(fact, operation, operations)))
+  const earlierFacts = facts.filter((fact) => !laterFacts.has(fact))
+  const lifeAtRequest = laterFacts.size === 0 ? life : foldFacts(earlierFacts, state).life
+  return { laterFacts, lifeAtRequest, isAnotherLife: lifeAtRequest !== undefined && lifeAtRequest.life !== life?.life }
+}
+
+/** Until a destroy is resolved, the room at the vendor may be the host's next broadcast, whose callbacks are still on their way. */
+const mayHaveEndedLife = (state: RoomState, operation: Operation): boolean =>
+  operation.kind === 'destroy-room' && isOperationOpen(operation) && !splitAtRequest(state, operation).isAnotherLife
+
 /** True if sending a throttled operation again could undo a later decision, or could reach another life of the room. */
 const isRetryOutdated = (state: RoomState, operationId: string, wasRefused: OperationCommand['wasRefused']): boolean => {
-  const { operations, facts, life } = state
+  const { operations } = state
   const index = operations.findIndex((operation) => operation.operationId === operationId)
   const throttled = operations[index]
   if (!throttled || operations.slice(index + 1).some((later) => !wasRefused?.(later) && supersedes(later, throttled))) {
     return true
   }
-  const laterFacts = new Set(facts.filter((fact) => !precedesRequest(fact, throttled, operations)))
-  if (laterFacts.size === 0) {
-    return false
-  }
-  const earlierFacts = facts.filter((fact) => !laterFacts.has(fact))
-  const { life: lifeAtRequest } = foldFacts(earlierFacts, state)
-  const isAnotherLife = lifeAtRequest !== undefined && lifeAtRequest.life !== life?.life
+  const { laterFacts, lifeAtRequest, isAnotherLife } = splitAtRequest(state, throttled)
   return isAnotherLife || [...laterFacts].some((fact) => changesRequestedValue(fact, throttled, lifeAtRequest))
 }
 

@@ -33,6 +33,22 @@ const findRefusal = (events: readonly RoomEvent[], name: string, options: object
   return decision.ok ? undefined : decision.refusal
 }
 
+describe('a command for one broadcast', () => {
+  const destroy = request('destroy')
+
+  it.each([
+    ['a destroy without a response', 1, [destroy], 'life-may-have-ended'],
+    ['an accepted destroy', 1, [destroy, accepted('other')], 'life-may-have-ended'],
+    ['a rejected destroy', 1, [destroy, rejected('other')], undefined],
+    ['an open transfer', 1, [request('transfer'), accepted('other')], undefined],
+    ['an open destroy of the previous broadcast', 2, [destroy, accepted('other'), created('anna').at(75_000)], undefined],
+  ])('after %s, is decided for life %i', (_, life, events, refusal) => {
+    for (const name of ['rename', 'transfer', 'destroy']) {
+      expect(findRefusal([creation, ...events], name, { life })).toBe(refusal)
+    }
+  })
+})
+
 describe('the retry of a throttled command', () => {
   const listOutdated = (before, after, options = {}) =>
     allCommands.filter((name) => {

@@ -115,7 +115,7 @@ const problems: {
   'bad-position': () => invalidField('minPosition', 'is not a position in this ledger'),
   'inbox-backlog': () => ({
     type: 'not-caught-up',
-    detail: 'The callbacks in the inbox are not recorded yet, so the file would be incomplete. Retry shortly.',
+    detail: 'The callbacks in the inbox are not recorded yet, so the ledger may be out of date. Retry shortly.',
     retryAfter: 1,
   }),
   'not-caught-up': () => ({
@@ -154,6 +154,11 @@ const problems: {
     type: 'precondition-failed',
     detail:
       revision < 0 ? 'The room was not found in the ledger.' : 'The broadcast that `life` names is not live, so the command was not sent.',
+  }),
+  'life-may-have-ended': () => ({
+    type: 'not-caught-up',
+    detail: 'An earlier command may have ended the broadcast that `life` names, so this one was not sent. Retry shortly.',
+    retryAfter: 1,
   }),
   'conflicting-operation': ({ revision }) => ({
     type: 'precondition-failed',
