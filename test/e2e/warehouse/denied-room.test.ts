@@ -185,6 +185,30 @@ withRequiredPrograms(['psql', 'initdb', 'postgres'], 'sync, while an ACL denies 
     await expectSyncedTables()
   })
 
+  it('reads the lists again when a stream becomes readable, because an interrupted rebuild can hide that from a poll', async () => {
+    const { server, world, warehouse, recordBroadcast } = await setUp({ LIVE_RECORD_ON_AIR: 'true' })
+    const countDenied = async () => (await server.get('/v1/events/status')).deniedStreams
+    await sendCallbacks(world, buildSeatsCallback('hall', { 0: 'anna' }, Date.now() - 59_900))
+    await recordBroadcast('hall', 'anna')
+    await server.admin.setStreamMetadata('onAir-hall', { acl: { readRoles: ['$admins'] } })
+    await expect.poll(countDenied).toBe(1)
+    await warehouse.sync(world)
+    const readsWholeList = async (): Promise<boolean> => {
+      const starts: number[] = []
+      using hook = await startRequestHook(world.url, ({ pathname, searchParams }) => {
+        starts.push(pathname === '/v1/broadcasts' ? Date.parse(searchParams.get('recordedSince')) : NaN)
+      })
+      await warehouse.sync({ url: hook.url, secret: world.secret })
+      return starts.some((start) => start < Date.now() - dayMs)
+    }
+    expect(await readsWholeList()).toBe(false)
+
+    await server.admin.setStreamMetadata('onAir-hall', {})
+    await expect.poll(countDenied).toBeUndefined()
+
+    expect(await readsWholeList()).toBe(true)
+  })
+
   it('does not warn about a room whose newest fact belongs to an expired broadcast', async () => {
     const { server, world, warehouse, recordBroadcast } = await setUp()
     const startedAt = Date.now() - 40 * dayMs
