@@ -25,6 +25,7 @@ export {
   type ImportOptions,
   type ImportResult,
 } from './callbacks/import-callbacks.js'
+export { unmatchedBroadcastHint } from './callbacks/import-eraser.js'
 export { createQuarantine, type Quarantine, type QuarantinedCallback, type ReplayResult } from './callbacks/quarantine.js'
 export { createCallbackReceiver, type CallbackReceiver } from './callbacks/receive-callbacks.js'
 export { createApiClientEventMetadata, encodeRoomPosition, decodePosition, encodePosition } from './common/envelope.js'

@@ -278,3 +278,68 @@ it('erases an account in lines after the latest erasure, if the ledger has lost 
 
   expect(await listRoomIds()).toEqual(['live_erased:2'])
 })
+
+describe('the lost first half of a broadcast that an erasure has renamed', () => {
+  const room = 'live_ann'
+  const lost = [create(room, 'ann', 0), handOver(room, 'ann', 'bob', 60)]
+  const received = [handOver(room, 'bob', 'ann', 120), buildDestroyCallback(room, at(180))]
+  const erased = ['ann']
+  const startAfterErasure = async () => {
+    const steps = await startWorld()
+    await sendCallbacks(steps.world, ...received)
+    await steps.erase('ann')
+    const expectOneBroadcast = async () => {
+      const { items } = await steps.get('/v1/broadcasts?owner=bob')
+      expect(items).toMatchObject([{ roomId: 'live_erased:1', owners: [{ seconds: 3_600 }, { seconds: 3_600 }, { seconds: 3_600 }] }])
+    }
+    const importFile = (bodies: readonly object[]) => {
+      const [logFile, listFile, keyFile] = ['log.ndjson', 'erased.txt', 'admin.key'].map((name) => join(steps.backups, name))
+      writeFileSync(logFile!, bodies.map((body) => JSON.stringify(body)).join('\n'))
+      writeFileSync(listFile!, 'ann\n')
+      writeFileSync(keyFile!, steps.world.secret)
+      return steps.run(['import', logFile!, '--erased', listFile!, '--service', steps.world.url, '--key-file', keyFile!])
+    }
+    return { ...steps, expectOneBroadcast, importFile }
+  }
+
+  it('joins that broadcast, even if only a later batch of the file shows the placeholder', async () => {
+    const { importFile, expectOneBroadcast } = await startAfterErasure()
+    const filler = Array.from({ length: 500 }, () => create('other', 'eve', 61))
+
+    const result = await importFile([...lost, ...filler, ...received])
+
+    await expectOneBroadcast()
+    expect(result).toMatchObject({ code: 0, stdout: expect.stringMatching(/^3 recorded, 499 duplicates.* 0 rejected, 2 erased/) })
+  })
+
+  it('is rejected until a line shows the placeholder', async () => {
+    const { importFile, importLines, listRoomIds, expectOneBroadcast } = await startAfterErasure()
+
+    expect(await importFile(lost)).toMatchObject({ code: 1, stdout: expect.stringMatching(/^0 recorded.* 2 rejected/) })
+    expect(await importLines([handOver(room, 'bob', 'carl', 70)], { erased })).toEqual(['rejected'])
+    expect(await listRoomIds()).toEqual(['live_erased:1'])
+
+    expect(await importLines([...lost, received[1]!], { erased })).toEqual(['recorded', 'recorded', 'erased'])
+    await expectOneBroadcast()
+  })
+
+  it('joins that broadcast, even if the account has already got a new placeholder in another', async () => {
+    const { importLines, expectOneBroadcast } = await startAfterErasure()
+    const laterShow = [create(room, 'ann', 200), buildDestroyCallback(room, at(210))]
+
+    expect(await importLines(laterShow, { erased })).toEqual(['recorded', 'recorded'])
+    await importLines([...lost, ...received], { erased })
+
+    await expectOneBroadcast()
+  })
+})
+
+it("records all lines of a new broadcast during which another erased host's broadcast begins", async () => {
+  const { world, erase, importLines } = await startWorld()
+  await sendCallbacks(world, create('live_benedict', 'benedict', 30), buildDestroyCallback('live_benedict', at(90)))
+  await erase('benedict')
+  const room = `live_${ann}`
+
+  expect(await importLines([create(room, ann, 0), handOver(room, ann, 'bob', 40)])).toEqual(['recorded', 'recorded'])
+  expect(await importLines([buildDestroyCallback(room, at(60))])).toEqual(['recorded'])
+})

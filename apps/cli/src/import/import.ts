@@ -1,4 +1,5 @@
-import { erasedListHint, type MentionPolicy } from '#ledger'
+import { Readable } from 'node:stream'
+import { erasedListHint, unmatchedBroadcastHint, type MentionPolicy } from '#ledger'
 import { groupIntoBatches } from '../common/batches.js'
 import { createProgressReporter } from '../common/progress.js'
 import { printError, print, formatCount, UserError } from '../common/run-command.js'
@@ -73,17 +74,32 @@ const runImport = async (
   const stop = (): void => void (isStopped = true)
   process.on('SIGINT', stop).on('SIGTERM', stop)
   const runWithProgress = createProgressReporter(process.stderr, 'kB', 1024)
+  const toBatches = (source: AsyncIterable<InputRecord>) =>
+    groupIntoBatches(source, { ...importer.batch, sizeOf: ({ text }) => text.length })
+  // A later line can show which renamed room these lines belong to, so they are sent again at the end.
+  const postponed: InputRecord[] = []
   await runWithProgress('Importing', bytes - initialProgress.bytes, async (advance) => {
-    for await (const batch of groupIntoBatches(records, { ...importer.batch, sizeOf: ({ text }) => text.length })) {
+    for await (const batch of toBatches(records)) {
       const lastRecord = batch.at(-1)!
-      const { tally, rejected: rejectedLines } = await importBatch(importer, batch, progress.tally)
+      const { tally, rejected: rejectedLines, unmatched } = await importBatch(importer, batch, progress.tally, { isFinal: false })
+      postponed.push(...unmatched)
       rejected.add(rejectedLines)
       advance(lastRecord.end - progress.bytes)
       const firstEvent = progress.firstEvent ?? (await importer.readFirstEventId())
       progress = { ...progress, firstEvent, lines: lastRecord.number, bytes: lastRecord.end, rejectedBytes: rejected.bytes(), tally }
-      writeImportProgress(file, progress)
+      if (postponed.length === 0) {
+        writeImportProgress(file, progress)
+      }
       if (isStopped) {
-        break
+        return
+      }
+    }
+    for await (const batch of toBatches(Readable.from(postponed))) {
+      const { tally, rejected: rejectedLines } = await importBatch(importer, batch, progress.tally, { isFinal: true })
+      rejected.add(rejectedLines)
+      progress = { ...progress, tally }
+      if (isStopped) {
+        return
       }
     }
   }).finally(() => process.off('SIGINT', stop).off('SIGTERM', stop))
@@ -142,18 +158,30 @@ const formatSummary = ({
 /**
  * Imports one batch, skipping blank lines, and resolves when it is on disk.
  * @param previousCounts the totals of all earlier batches
+ * @param options.isFinal if false, the lines that match no broadcast yet are returned as `unmatched`, and are not counted
  */
-const importBatch = async (importer: Importer, batch: readonly InputRecord[], previousCounts: ImportCounts) => {
+const importBatch = async (
+  importer: Importer,
+  batch: readonly InputRecord[],
+  previousCounts: ImportCounts,
+  { isFinal }: { readonly isFinal: boolean },
+) => {
   const lines = batch.filter(({ why, text }) => why !== undefined || text.trim() !== '')
   const readable = lines.filter(({ why }) => why === undefined)
   const texts = readable.map(({ text }) => text)
   const lineNumbers = readable.map(({ number }) => number)
   const results = (await importer.importLines(texts, lineNumbers)).values()
   const rejected: RejectedLine[] = []
+  const unmatched: InputRecord[] = []
   // Default each count to zero, because progress files written by earlier releases do not include every count.
   const tally = { ...zeroCounts, ...previousCounts }
-  for (const { number, text, why } of lines) {
+  for (const record of lines) {
+    const { number, text, why } = record
     const outcome = why === undefined ? results.next().value! : ({ result: 'rejected', why } as const)
+    if (!isFinal && outcome.result === 'rejected' && outcome.why === unmatchedBroadcastHint) {
+      unmatched.push(record)
+      continue
+    }
     tally[outcome.result] += 1
     if ('timeWarning' in outcome && outcome.timeWarning) {
       tally[outcome.timeWarning] += 1
@@ -169,5 +197,5 @@ const importBatch = async (importer: Importer, batch: readonly InputRecord[], pr
       rejected.push({ line: number, why: outcome.why, text })
     }
   }
-  return { tally, rejected }
+  return { tally, rejected, unmatched }
 }

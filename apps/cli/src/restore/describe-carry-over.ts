@@ -47,7 +47,9 @@ const describeLimits = ({ isComplete, erasures, expiredEvents }: CarryOverReport
     lines.push('The backup contains every erasure that was recorded in the replaced ledger.')
   }
   if (erasures.length > 0) {
-    lines.push('To import the callbacks of the lost period, list the erased accounts with room-ledger import --erased FILE.')
+    lines.push(
+      'To import the callbacks of the lost period, list the erased accounts with room-ledger import --erased FILE. Include the earlier callbacks of the broadcasts that were live then.',
+    )
   }
   if (expiredEvents > 0) {
     lines.push(

@@ -15,17 +15,19 @@ export interface AccountsOfLine {
   readonly inRoomId: readonly string[]
 }
 
+export const replaceAccounts = (text: string, accounts: readonly string[], aliases: ReadonlyMap<string, string>): string =>
+  // One account can contain another, as `ann_lee` contains `ann`.
+  accounts
+    .toSorted((a, b) => b.length - a.length)
+    .reduce((rest, account) => createWordReplacer(account, aliases.get(account)!)(rest).text, text)
+
 /** Returns a fact or an on-air report as an erasure would have left it. Nothing in it derives from the accounts. */
 export const eraseLine = (
   { write, candidate }: StorableLine,
   { named, inText, inRoomId }: AccountsOfLine,
   aliases: ReadonlyMap<string, string>,
 ): ParsedCallback => {
-  const replaceAll = (text: string, accounts: readonly string[]): string =>
-    // One account can contain another, as `ann_lee` contains `ann`.
-    accounts
-      .toSorted((a, b) => b.length - a.length)
-      .reduce((rest, account) => createWordReplacer(account, aliases.get(account)!)(rest).text, text)
+  const replaceAll = (text: string, accounts: readonly string[]): string => replaceAccounts(text, accounts, aliases)
   const namedAliases = new Map(
     named.flatMap((account): [string, string][] => [
       [account, aliases.get(account)!],

@@ -6,7 +6,7 @@ import { containsAccount, createWordReplacer } from '../stored-events/replace-wo
 /** The batches of one import follow each other much sooner. */
 const cacheOptions = { max: 100_000, ttl: 10 * 60_000, ttlAutopurge: true, updateAgeOnGet: true }
 
-const aliasPattern = /erased:\d+/g
+export const aliasPattern = /erased:\d+/g
 
 /** Lists the strings in which two values of the same shape differ. A presence event has only some of its callback's `accounts`. */
 const listDifferences = (stored: unknown, reported: unknown): readonly (readonly [stored: string, reported: string])[] => {
@@ -48,6 +48,11 @@ export class ImportAliases {
   /** Returns the account's alias, if it has one so far. */
   find(account: string): string | undefined {
     return this.aliases.peek(account)
+  }
+
+  /** Returns the account that an alias stands for, if a line has shown it so far. */
+  findAccount(alias: string): string | undefined {
+    return this.accountsByAlias.get(alias)
   }
 
   /** True if the erased event has an alias that this import has given to an account which the callback does not have in its place. */
@@ -108,7 +113,7 @@ export class ImportAliases {
     return true
   }
 
-  /** An account that was erased twice has two aliases. It keeps the first, so that no room is split. */
+  /** An account that was erased twice has two aliases. It keeps the first, except in the broadcasts that have the other. */
   private bind(account: string, alias: string): void {
     this.aliases.set(account, this.aliases.get(account) ?? alias)
     this.accountsByAlias.set(alias, account)

@@ -15,6 +15,7 @@ import { eraseLine, type AccountsOfLine } from './erase-line.js'
 import { ImportAliases } from './import-aliases.js'
 import { ImportedErasures } from './imported-erasures.js'
 import type { IncomingCallback } from './parse-callback.js'
+import { RenamedRooms, type BroadcastMatch } from './renamed-rooms.js'
 import { ReturnedAccounts } from './returned-accounts.js'
 import { findKnownLines, getLineTime, listStorableLines, readValues, type ImportScreenDeps, type StorableLine } from './screen-import.js'
 
@@ -35,8 +36,14 @@ const skipped = { receipt: { kind: 'duplicate', cause: 'erased' } } as const
 const undecidedRoomHint =
   "the room ID contains an erased account, and no line shows whose room it is: import the room's create callback too, or pass --mentions replace or keep"
 
+/** A later line of the same import can resolve this rejection. */
+export const unmatchedBroadcastHint =
+  'the line may belong to a broadcast that an erasure has renamed, and no line shows whose that is: list all erased accounts, and import the whole broadcasts of that time, including the callbacks that the ledger already has; if you lack them, declare the period as a gap'
+
 const contestedLineHint =
   'the line fits an erased callback that seems to be about another account, so it may be new or erased: if its account was erased too, add it to the list; otherwise, the ledger lacks this callback'
+
+const getOccurredAt = ({ candidate }: StorableLine): string => String(candidate.metadata['occurredAt'] ?? '')
 
 const isSkipped = (line: ErasedLine | undefined): boolean => line !== undefined && 'receipt' in line && line.receipt.cause === 'erased'
 
@@ -48,12 +55,14 @@ export class ImportEraser {
   private readonly aliases: ImportAliases
   private readonly imported: ImportedErasures
   private readonly returned: ReturnedAccounts
+  private readonly renamed: RenamedRooms
 
   constructor(private readonly deps: ImportScreenDeps) {
     const journal = new RewriteJournal(deps.store, deps.now)
     this.aliases = new ImportAliases(journal)
     this.imported = new ImportedErasures(deps.store, journal)
     this.returned = new ReturnedAccounts(deps.store, journal, (account) => this.aliases.find(account))
+    this.renamed = new RenamedRooms(deps.store, deps.ledger, (alias) => this.aliases.findAccount(alias))
   }
 
   /**
@@ -95,17 +104,7 @@ export class ImportEraser {
       }
 
       const oldMatches = await this.withoutReturnedAccounts(matches, erased, results)
-      for (const [roomId, roomLines] of Map.groupBy(oldMatches, (match) => match.roomId)) {
-        const findRenaming = await this.decideRenaming(roomId, roomLines, erased.mentions)
-        for (const match of roomLines.filter(({ line }) => !results.has(line))) {
-          const inRoomId = findRenaming(match)
-          if (inRoomId === undefined) {
-            results.set(match.line, { why: undecidedRoomHint })
-          } else if (hasAccounts({ ...match, inRoomId })) {
-            results.set(match.line, await this.eraseNew(match, { ...match, inRoomId }))
-          }
-        }
-      }
+      await this.eraseNewLines(oldMatches, erased.mentions, results)
       if (results.values().some((result) => 'callback' in result)) {
         await this.imported.markStart()
       }
@@ -199,10 +198,46 @@ export class ImportEraser {
       .filter(hasAccounts)
   }
 
-  /**
-   * Returns a function that lists the accounts to replace in a line's room ID, or returns undefined if that would be a guess. All lines of a
-   * broadcast must end up in one room.
-   */
+  /** Adds the lines that have no result yet to `results`. All lines of a broadcast must end up in one room. */
+  private async eraseNewLines(
+    matches: readonly MatchedLine[],
+    mentions: MentionPolicy | undefined,
+    results: Map<IncomingCallback, ErasedLine>,
+  ): Promise<void> {
+    const matchBroadcast = this.renamed.createMatcher()
+    for (const [roomId, roomLines] of Map.groupBy(matches, (match) => match.roomId)) {
+      const { findRenaming, isInRecordedRoom } = await this.decideRenaming(roomId, roomLines, mentions)
+      const newLines = roomLines.filter(({ line }) => !results.has(line))
+      // The ledger does not have a broadcast that this batch begins, so no other room may claim its later lines.
+      let isInNewBroadcast = false
+      for (const match of newLines.toSorted((a, b) => getOccurredAt(a).localeCompare(getOccurredAt(b)))) {
+        const { line, write, candidate } = match
+        const mayBeRenamed = match.inRoomId.length > 0 && !isInRecordedRoom(match) && (write.kind === 'fact' || write.kind === 'on-air')
+        const broadcast: BroadcastMatch = mayBeRenamed
+          ? await matchBroadcast({ roomId, accounts: match.inRoomId, time: getOccurredAt(match) })
+          : 'none'
+        isInNewBroadcast &&= candidate.type !== 'RoomCreated'
+        if (broadcast === 'unmatched' && !isInNewBroadcast) {
+          results.set(line, { why: unmatchedBroadcastHint })
+          continue
+        }
+        const aliases = typeof broadcast === 'string' ? undefined : broadcast
+        const inRoomId = aliases ? match.inRoomId : findRenaming(match)
+        if (inRoomId === undefined) {
+          results.set(line, { why: undecidedRoomHint })
+          continue
+        }
+        if (write.kind === 'fact') {
+          isInNewBroadcast = !aliases && candidate.type !== 'RoomDestroyed'
+        }
+        if (hasAccounts({ ...match, inRoomId })) {
+          results.set(line, await this.eraseNew(match, { ...match, inRoomId }, aliases))
+        }
+      }
+    }
+  }
+
+  /** `findRenaming` lists the accounts to replace in a line's room ID, or returns undefined if that would be a guess. */
   private async decideRenaming(roomId: string, lines: readonly MatchedLine[], mentions: MentionPolicy | undefined) {
     const accounts = [...new Set(lines.flatMap(({ inRoomId }) => inRoomId))]
     const firstEvent = accounts.length === 0 ? undefined : await readFirstOwnEvent(this.deps.store, toRoomStreamName(roomId))
@@ -224,20 +259,22 @@ export class ImportEraser {
       this.aliases.renamedRooms.set(roomId, renaming)
     }
     const isUndecided = mentions === undefined && !firstEvent && owners.length === 0 && accounts.length > 0 && renaming.length === 0
-    return (line: MatchedLine): readonly string[] | undefined => {
+    const findRenaming = (line: MatchedLine): readonly string[] | undefined => {
       const replaced = isInRecordedRoom(line) ? [] : renaming.filter((account) => line.inRoomId.includes(account))
       return isUndecided ? undefined : replaced
     }
+    return { findRenaming, isInRecordedRoom }
   }
 
-  private async eraseNew(line: MatchedLine, accounts: AccountsOfLine): Promise<ErasedLine> {
+  /** @param aliasesOfRoom The aliases that the line's broadcast already has. */
+  private async eraseNew(line: StorableLine, accounts: AccountsOfLine, aliasesOfRoom?: ReadonlyMap<string, string>): Promise<ErasedLine> {
     // A kept or quarantined callback is only its body, and no figure depends on it.
     if (line.write.kind !== 'fact' && line.write.kind !== 'on-air') {
       return skipped
     }
     const aliases = new Map<string, string>()
     for (const account of new Set([...accounts.named, ...accounts.inText, ...accounts.inRoomId])) {
-      aliases.set(account, await this.aliases.get(account))
+      aliases.set(account, aliasesOfRoom?.get(account) ?? (await this.aliases.get(account)))
     }
     return { callback: eraseLine(line, accounts, aliases) }
   }
