@@ -343,3 +343,56 @@ it("records all lines of a new broadcast during which another erased host's broa
   expect(await importLines([create(room, ann, 0), handOver(room, ann, 'bob', 40)])).toEqual(['recorded', 'recorded'])
   expect(await importLines([buildDestroyCallback(room, at(60))])).toEqual(['recorded'])
 })
+
+describe("text that another operator sets in an erased host's room", () => {
+  const update = (RoomId: string, minutes: number, info: object) => ({
+    CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo',
+    Operator_Account: 'backend',
+    EventTime: at(minutes),
+    RoomInfo: { RoomId, ...info },
+  })
+  const show = [
+    create('r1', 'ann', 0),
+    update('r1', 1, { RoomName: "ann's karaoke", CoverURL: 'https://cdn.example/u/ann.jpg' }),
+    update('r1', 2, { RoomName: 'Annabel Smith live' }),
+    {
+      CallbackCommand: 'Live.CallbackAfterSetMetadata',
+      Operator_Account: 'backend',
+      RoomId: 'r1',
+      Metadata: [{ Key: 'host', Value: 'ann' }],
+      EventTime: at(3),
+    },
+    buildDestroyCallback('r1', at(10)),
+  ]
+  const erased = ['ann']
+
+  it.each([
+    ['one request', [], [show]],
+    ['a request for each line', [], show.map((line) => [line])],
+    ['a file with only the lost lines', [show[0]!, show[4]!], [show.slice(1, 4)]],
+  ])('is erased in %s, and is not recorded again', async (_, received, requests) => {
+    const { world, get, erase, readEvents, importLines } = await startWorld()
+    await sendCallbacks(world, ...received)
+    await erase('ann')
+
+    for (const lines of requests) {
+      expect(new Set(await importLines(lines, { erased }))).toEqual(new Set(['recorded']))
+    }
+
+    expect(JSON.stringify((await readEvents('room-r1')).map(({ data, metadata }) => [data, metadata]))).not.toMatch(/\bann\b|Annabel/)
+    expect((await get('/v1/rooms/r1')).metadata).toEqual({ host: 'erased:2' })
+    await world.restart()
+    expect(await importLines(show, { erased })).not.toContain('recorded')
+    await sendCallbacks(world, ...show)
+    expect((await readEvents('room-r1')).filter(({ type }) => type !== 'SubjectErased')).toHaveLength(show.length)
+  })
+
+  it("stays in a broadcast that has another owner, and in the room's next broadcast", async () => {
+    const { download, importLines } = await startWorld()
+    const shared = [create('r1', 'ann', 20), handOver('r1', 'ann', 'bob', 21), update('r1', 22, { RoomName: 'Duet' })]
+
+    await importLines([...show, ...shared, buildDestroyCallback('r1', at(23)), create('r1', 'bob', 30, 'Solo')], { erased })
+
+    expect((await download('/v1/audit/export')).text).toMatch(/Duet[^]*Solo/)
+  })
+})

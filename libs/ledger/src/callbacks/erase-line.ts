@@ -13,6 +13,8 @@ export interface AccountsOfLine {
   /** Only those that are to be replaced. */
   readonly inText: readonly string[]
   readonly inRoomId: readonly string[]
+  /** True if only erased accounts have owned the line's broadcast. */
+  readonly isOfSoleOwner?: boolean
 }
 
 export const replaceAccounts = (text: string, accounts: readonly string[], aliases: ReadonlyMap<string, string>): string =>
@@ -24,7 +26,7 @@ export const replaceAccounts = (text: string, accounts: readonly string[], alias
 /** Returns a fact or an on-air report as an erasure would have left it. Nothing in it derives from the accounts. */
 export const eraseLine = (
   { write, candidate }: StorableLine,
-  { named, inText, inRoomId }: AccountsOfLine,
+  { named, inText, inRoomId, isOfSoleOwner }: AccountsOfLine,
   aliases: ReadonlyMap<string, string>,
 ): ParsedCallback => {
   const replaceAll = (text: string, accounts: readonly string[]): string => replaceAccounts(text, accounts, aliases)
@@ -41,6 +43,7 @@ export const eraseLine = (
       case 'room':
         return replaceAll(value, inRoomId)
       case 'appearance':
+        return named.length > 0 || isOfSoleOwner ? null : replaceAll(value, inText)
       case 'free-text':
         return named.length > 0 ? null : replaceAll(value, inText)
       case 'text':

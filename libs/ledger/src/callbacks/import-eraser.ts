@@ -9,9 +9,11 @@ import { listOwners } from '../on-air/participants.js'
 import { RewriteJournal } from '../rewrite/rewrite-journal.js'
 import { getDefaultMentionPolicy, type MentionPolicy } from '../rewrite/journal-entries.js'
 import { isRoomIdValue, isTextValue } from '../stored-events/callback-body.js'
+import { listEventFields } from '../stored-events/event-fields.js'
 import { createWordListFinder } from '../stored-events/find-word.js'
 import { isAccountOrItsBot } from '../stored-events/named-accounts.js'
 import { eraseLine, type AccountsOfLine } from './erase-line.js'
+import { findErasedOwners } from './erased-owners.js'
 import { ImportAliases } from './import-aliases.js'
 import { ImportedErasures } from './imported-erasures.js'
 import type { IncomingCallback } from './parse-callback.js'
@@ -44,6 +46,9 @@ const contestedLineHint =
   'the line fits an erased callback that seems to be about another account, so it may be new or erased: if its account was erased too, add it to the list; otherwise, the ledger lacks this callback'
 
 const getOccurredAt = ({ candidate }: StorableLine): string => String(candidate.metadata['occurredAt'] ?? '')
+
+const hasAppearance = ({ write, candidate }: StorableLine): boolean =>
+  write.kind === 'fact' && listEventFields(candidate).some(({ kind }) => kind === 'appearance')
 
 const isSkipped = (line: ErasedLine | undefined): boolean => line !== undefined && 'receipt' in line && line.receipt.cause === 'erased'
 
@@ -105,6 +110,9 @@ export class ImportEraser {
 
       const oldMatches = await this.withoutReturnedAccounts(matches, erased, results)
       await this.eraseNewLines(oldMatches, erased.mentions, results)
+      if (erased.accounts.length > 0) {
+        await this.eraseTextOfOwnRooms(lines, erased, findAccounts, results)
+      }
       if (results.values().some((result) => 'callback' in result)) {
         await this.imported.markStart()
       }
@@ -234,6 +242,56 @@ export class ImportEraser {
           results.set(line, await this.eraseNew(match, { ...match, inRoomId }, aliases))
         }
       }
+    }
+  }
+
+  /**
+   * Applies an erasure's rules for the account's own rooms, which also cover lines that do not name it: a mention needs no choice, and a
+   * broadcast without another owner loses its name, cover, and notice.
+   */
+  private async eraseTextOfOwnRooms(
+    lines: readonly IncomingCallback[],
+    erased: ErasedAccounts,
+    findAccounts: (texts: readonly string[]) => readonly string[],
+    results: Map<IncomingCallback, ErasedLine>,
+  ): Promise<void> {
+    const newLines = lines.flatMap((line) => {
+      const result = results.get(line) ?? { callback: this.deps.parse(line) }
+      return 'callback' in result ? listStorableLines({ ...this.deps, parse: () => result.callback }, [line]) : []
+    })
+    const withText = newLines.map((storable): MatchedLine => {
+      const values = readValues(storable.line)
+      const inText = erased.mentions === 'keep' ? [] : findAccounts(values.filter(isTextValue).map(({ text }) => text))
+      const roomId = String(storable.candidate.data['roomId'] ?? values.find(isRoomIdValue)?.text ?? '')
+      return { ...storable, named: [], inText, inRoomId: [], roomId }
+    })
+    const mentioning = await this.withoutReturnedAccounts(withText.filter(hasAccounts), erased, new Map())
+    const mentionsByLine = new Map(mentioning.map(({ line, inText }) => [line, inText]))
+    const changes: (MatchedLine & { readonly isOfSoleOwner: boolean })[] = []
+    for (const [roomId, roomLines] of Map.groupBy(withText, (match) => match.roomId)) {
+      const affected = roomLines.filter((match) => mentionsByLine.has(match.line) || hasAppearance(match))
+      if (roomId === '' || affected.length === 0) {
+        continue
+      }
+      const { aliases, soleOwnerEventIds } = await findErasedOwners(this.deps.ledger, roomId, roomLines)
+      // An alias that no line has explained may be the account's.
+      const hasOwnedRoom = (account: string): boolean => aliases.some((alias) => (this.aliases.findAccount(alias) ?? account) === account)
+      for (const match of affected) {
+        const inText = (mentionsByLine.get(match.line) ?? []).filter(hasOwnedRoom)
+        const isOfSoleOwner = soleOwnerEventIds.has(match.candidate.id) && hasAppearance(match)
+        if (inText.length > 0 || isOfSoleOwner) {
+          changes.push({ ...match, inText, isOfSoleOwner })
+        }
+      }
+    }
+    // A changed line gets a new ID, so the append would no longer recognize a duplicate.
+    const knownLines = await findKnownLines(
+      this.deps,
+      changes.filter(({ line }) => !results.has(line)),
+    )
+    for (const change of changes) {
+      const receipt = knownLines.get(change.line)
+      results.set(change.line, receipt ? { receipt } : await this.eraseNew(change, change))
     }
   }
 
