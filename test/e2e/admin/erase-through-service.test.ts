@@ -1,6 +1,10 @@
+import { once } from 'node:events'
 import { writeFile } from 'node:fs/promises'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
-import { describe, expect, it } from 'vitest'
+import { json } from 'node:stream/consumers'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { buildCreateCallback } from '../../support/steps/on-air-steps.js'
 import { expectErased, startOwnRestorableWorld } from '../../support/steps/restore-steps.js'
 
@@ -12,7 +16,7 @@ const start = async (accounts: readonly string[]) => {
   const erase = (...args: string[]) => steps.run(['erase', '--reason', 'Request 17', ...args])
   const eraseThroughService = (...args: string[]) => erase(...args, '--service', steps.world.url, '--key-file', key)
   const post = (body: object) => steps.world.api('post', '/v1/erasures-batch').send({ reason: 'Request 17', ...body })
-  return { ...steps, list, erase, eraseThroughService, post }
+  return { ...steps, list, key, erase, eraseThroughService, post }
 }
 
 describe('erase --service', () => {
@@ -45,6 +49,26 @@ describe('erase --service', () => {
     expect(stdout + stderr).not.toMatch(/annabelle|benjamin/)
     expect((await get('/v1/rooms?owner=zoe')).items).toHaveLength(20)
     await expectErased(steps, 'annabelle')
+  })
+
+  it('prints the results of earlier batches if a later one fails', async () => {
+    const { list, key, erase } = await start(Array.from({ length: 10_001 }, (_, index) => `account-${index}`))
+    const service = createServer(async (request, response) => {
+      const { accounts = [] } = request.method === 'POST' ? ((await json(request)) as { accounts: string[] }) : {}
+      const results = accounts.map(() => ({ status: 'done', events: 1 }))
+      response.writeHead(200, { 'Content-Type': 'application/json', 'Cache-Control': 'no-store' })
+      response.end(
+        JSON.stringify(accounts.length === 1 ? { done: 0, error: 'The store is unavailable.' } : { done: results.length, results }),
+      )
+    }).listen(0, '127.0.0.1')
+    onTestFinished(() => void service.close())
+    await once(service, 'listening')
+    const url = `http://127.0.0.1:${(service.address() as AddressInfo).port}`
+
+    const { code, stdout, stderr } = await erase('--file', list, '--service', url, '--key-file', key)
+
+    expect(stderr).toContain('The accounts from line 10001 on have no result. The store is unavailable.')
+    expect([code, JSON.parse(stdout).length]).toEqual([1, 10_000])
   })
 
   it('prints one object for one account', async () => {

@@ -26,16 +26,33 @@ interface ResponseLine {
  */
 export const eraseRemotely = async (service: ServiceClient, request: EraseRequest): Promise<EraseReport> => {
   const { accounts, isDryRun } = request
-  const results = await createProgressReporter(process.stderr, 'accounts')(
+  const { results, interruptedBecause } = await createProgressReporter(process.stderr, 'accounts')(
     isDryRun ? 'Checking' : 'Erasing',
     accounts.length,
-    async (advance) => {
-      const batches = groupIntoBatches(Readable.from(accounts), requestLimits)
-      return (await Array.fromAsync(batches, (batch) => sendList(service, { ...request, accounts: batch }, advance))).flat()
-    },
+    (advance) => sendInBatches(service, request, advance),
   )
   const isRunning = results.some((result) => 'status' in result && result.status === 'running')
-  return { results, unfinishedBecause: isRunning ? 'The service keeps trying, and its log has the cause.' : undefined }
+  return { results, interruptedBecause, unfinishedBecause: isRunning ? 'The service keeps trying, and its log has the cause.' : undefined }
+}
+
+/** Keeps the results of earlier batches if one fails, because a second run would report their accounts as matching nothing. */
+const sendInBatches = async (
+  service: ServiceClient,
+  request: EraseRequest,
+  advance: ProgressCallback,
+): Promise<Pick<EraseReport, 'results' | 'interruptedBecause'>> => {
+  const results: EraseReport['results'][number][] = []
+  for await (const accounts of groupIntoBatches(Readable.from(request.accounts), requestLimits)) {
+    try {
+      results.push(...(await sendList(service, { ...request, accounts }, advance)))
+    } catch (error) {
+      if (results.length === 0 || !(error instanceof UserError)) {
+        throw error
+      }
+      return { results, interruptedBecause: error.message }
+    }
+  }
+  return { results }
 }
 
 const sendList = async (

@@ -20,7 +20,7 @@ const reasonProblem = '--reason must not contain the account name, because the r
 
 /**
  * Runs `room-ledger erase`, which does the same as `POST /v1/erasures`.
- * @returns the exit code, which is 1 if an account in the file could not be erased
+ * @returns the exit code, which is 1 if an account in the file could not be erased, or has no result
  * @throws UserError, also if an erasure did not finish
  */
 export const eraseAccounts = async (account: string | undefined, options: EraseOptions): Promise<number> => {
@@ -28,13 +28,18 @@ export const eraseAccounts = async (account: string | undefined, options: EraseO
   const { file, reason, mentions, dryRun: isDryRun = false } = options
   const request = { accounts: accounts.map((listed) => listed.account), reason, mentions, isDryRun }
   const service = await connectToService(options)
-  const { results, unfinishedBecause } = await (service ? eraseRemotely(service, request) : eraseLocally(request, file !== undefined))
+  const { results, unfinishedBecause, interruptedBecause } = await (service
+    ? eraseRemotely(service, request)
+    : eraseLocally(request, file !== undefined))
   const outputs = results.map((result) => ('refused' in result ? { error: explainRejection(result) } : result))
   const exitCode = file === undefined ? printResult(outputs[0]!) : printResults(outputs, accounts)
+  if (interruptedBecause !== undefined) {
+    printError(`The accounts from line ${accounts[results.length]!.line} on have no result. ${interruptedBecause}`)
+  }
   if (unfinishedBecause !== undefined) {
     throw new UserError(`The erasure did not finish, so the account may still be on disk: ${unfinishedBecause}`)
   }
-  return exitCode
+  return interruptedBecause === undefined ? exitCode : 1
 }
 
 const listAccounts = async (

@@ -14,4 +14,6 @@ export interface EraseReport {
   readonly results: readonly ({ readonly events: number; readonly status?: string } | Rejection)[]
   /** Set if erased data may still be on disk. It ends with what to do. */
   readonly unfinishedBecause: string | undefined
+  /** Set if a request failed partway through the list. `results` then has only the accounts before that request. */
+  readonly interruptedBecause?: string | undefined
 }
