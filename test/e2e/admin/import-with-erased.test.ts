@@ -121,6 +121,18 @@ it('asks for the list again after an import has erased an account that the ledge
   await expectTrueFigures()
 })
 
+it('still asks for the list after a restore to before the import that erased the account', async () => {
+  const { recordOldBroadcast, backUp, restore, importLines } = await startWorld()
+  await recordOldBroadcast('lobby', 'zoe')
+  await backUp()
+  await importLines(log)
+
+  await restore()
+
+  expect(await importLines([log[0]!], {})).toEqual(['rejected'])
+  expect(await importLines([log[0]!])).toEqual(['recorded'])
+})
+
 it.each([
   ['replace', 'With erased:1'],
   ['keep', 'With ann'],

@@ -81,7 +81,9 @@ export const toCarriedEvent = ({ stream, id, type, data, metadata: { erasure, ..
   const metadata = erasure === undefined ? otherMetadata : { ...otherMetadata, salt: createSalt() }
   if (stream === erasureJournalStream) {
     // An entry without a request only uses up its erasure number. A retention batch becomes one too, because its data is back.
-    return { id, type: 'ErasureBegun', data: { erasureId: data['erasureId']! }, metadata }
+    // An import's entry is the only sign that later imports need the list of erased accounts.
+    const entry = { erasureId: data['erasureId']!, ...(data['isImport'] === true && { isImport: true }) }
+    return { id, type: 'ErasureBegun', data: entry, metadata }
   }
   if (stream === restoresStream) {
     // The signer requires the log to extend the one in the latest record, but this restore may have cut that log short.
