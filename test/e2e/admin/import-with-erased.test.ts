@@ -391,7 +391,9 @@ describe("text that another operator sets in an erased host's room", () => {
       expect(new Set(await importLines(lines, { erased }))).toEqual(new Set(['recorded']))
     }
 
-    expect(JSON.stringify((await readEvents('room-r1')).map(({ data, metadata }) => [data, metadata]))).not.toMatch(/\bann\b|Annabel/)
+    const imported = (await readEvents('room-r1')).filter(({ metadata }) => metadata.callback?.receivedFrom === 'import')
+    expect(imported).toHaveLength(requests.flat().length)
+    expect(JSON.stringify(imported.map(({ data, metadata }) => [data, metadata]))).not.toMatch(/\bann\b|Annabel/)
     expect((await get('/v1/rooms/r1')).metadata).toEqual({ host: 'erased:2' })
     await world.restart()
     expect(await importLines(show, { erased })).not.toContain('recorded')
