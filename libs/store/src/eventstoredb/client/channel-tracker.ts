@@ -1,20 +1,20 @@
 import type { EventStoreDBClient } from '@eventstore/db-client'
-import type { Channel, connectivityState } from '@grpc/grpc-js'
+import type * as Grpc from '@grpc/grpc-js'
+import { loadClientGrpc } from './client-grpc.js'
 
-/** The number is written out, because the client may use another copy of gRPC, and importing ours would load both. */
-const shutdownState: connectivityState.SHUTDOWN = 4
+const { connectivityState } = loadClientGrpc() as typeof Grpc
 
 /**
  * Closes the gRPC channels of a connection's clients, which the client's own `dispose` leaves open. A channel whose server is down would
  * keep reconnecting. gRPC shares its backoff of up to two minutes with any later channel to that address in the same process.
  */
 export class ChannelTracker {
-  readonly #channels = new Set<Channel>()
+  readonly #channels = new Set<Grpc.Channel>()
   #isClosed = false
 
   /** Wraps the client's private `createChannel`, which it calls again after each failure. */
   track(client: EventStoreDBClient): EventStoreDBClient {
-    const internals = client as unknown as { createChannel: () => Promise<Channel> }
+    const internals = client as unknown as { createChannel: () => Promise<Grpc.Channel> }
     const { createChannel } = internals
     internals.createChannel = async () => {
       const channel = await createChannel()
@@ -33,9 +33,9 @@ export class ChannelTracker {
     this.#channels.clear()
   }
 
-  #add(channel: Channel): void {
+  #add(channel: Grpc.Channel): void {
     for (const earlier of this.#channels) {
-      if (earlier.getConnectivityState(false) === shutdownState) {
+      if (earlier.getConnectivityState(false) === connectivityState.SHUTDOWN) {
         this.#channels.delete(earlier)
       }
     }
