@@ -70,6 +70,7 @@ it("rejects a report whose time is in another broadcast, because it would name t
 
   expect((await requestReport(1).expect(400)).body.errors).toEqual({ at: ['is in broadcast 2, but life is 1'] })
   await requestReport(2).expect(200)
+  await world.api('get', '/v1/audit/report').query({ roomId: 'stage', life: 2, knownAt: items[0].endedAt }).expect(400)
 })
 
 it("leaves the host's totals and ending out of a co-host's file", async () => {

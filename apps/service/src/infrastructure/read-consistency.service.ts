@@ -143,7 +143,6 @@ export class ReadConsistencyService {
   }
 
   /** Waits until the callbacks in the inbox are recorded. Returns false if that fails or takes too long. */
-  /** Resolves to false if the callbacks that are in the inbox now are not recorded by the deadline. */
   async waitForInbox(deadline = new Deadline(maxCatchUpWaitMs)): Promise<boolean> {
     try {
       await withTimeout(deadline.remainingMs, () => this.intake.flush())

@@ -82,8 +82,9 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
     if (isRefusal(content)) {
       return content
     }
-    if (life !== undefined && standpoint.at !== undefined && content.room.life !== life) {
-      return { refused: 'bad-field', field: 'at', message: `is in broadcast ${content.room.life}, but life is ${life}` }
+    if (life !== undefined && (standpoint.at ?? standpoint.knownAt) !== undefined && content.room.life !== life) {
+      const field = standpoint.at === undefined ? 'knownAt' : 'at'
+      return { refused: 'bad-field', field, message: `is in broadcast ${content.room.life}, but life is ${life}` }
     }
     // Sign after loading the room, so that the checkpoint covers every event in the report.
     const checkpoint = await this.checkpoints.signNow()
