@@ -291,6 +291,48 @@ it('erases an account in lines after the latest erasure, if the ledger has lost 
   expect(await listRoomIds()).toEqual(['live_erased:2'])
 })
 
+it("skips a host's later creates after one that was lost", async () => {
+  const { world, get, erase, importLines } = await startWorld()
+  const room = `live_${ann}`
+  const shows = [0, 100, 200].flatMap((minutes) => [create(room, ann, minutes), buildDestroyCallback(room, at(minutes + 20))])
+  await sendCallbacks(world, ...shows.slice(1))
+  await erase(ann)
+
+  expect(await importLines(shows)).toEqual(['recorded', ...Array(5).fill('erased')])
+  expect((await get('/v1/broadcasts')).items).toMatchObject([1_200, 1_200, 1_200].map((seconds) => ({ seconds, uncertain: false })))
+})
+
+it('never splits a broadcast whose room ID has kept another listed account', async () => {
+  const { world, get, erase, importLines } = await startWorld()
+  const room = `pk_${ann}_benedict`
+  const received = [create(room, ann, 0), handOver(room, ann, 'dorothea', 10), buildDestroyCallback(room, at(70))]
+  const [lost, options] = [handOver(room, 'dorothea', ann, 20), { erased: [ann, 'benedict'], mentions: 'keep' }]
+  await sendCallbacks(world, ...received)
+  await erase(ann)
+
+  expect(await importLines([lost], options)).toEqual(['rejected'])
+  await importLines([...received, lost], options)
+
+  expect((await get('/v1/broadcasts')).items).toMatchObject([{ owners: [{ seconds: 600 }, { seconds: 600 }, { seconds: 3_000 }] }])
+})
+
+it("records an erased host's broadcast from before a renamed room that only a check has seen", async () => {
+  const { rooms, get, erase, importLines } = await startWorld()
+  await rooms.setFaults({ drop: 1 })
+  await rooms.actAtVendor('create', `live_${ann}`, { account: ann })
+  await rooms.reconcile(`live_${ann}`).expect(200)
+  await rooms.setFaults()
+  await rooms.actAtVendor('dissolve', `live_${ann}`, { account: ann, wait: true })
+  await erase(ann)
+  const room = 'live_benedict'
+
+  await importLines([create(room, 'benedict', 0), handOver(room, 'benedict', 'dorothea', 10), buildDestroyCallback(room, at(70))], {
+    erased: [ann, 'benedict'],
+  })
+
+  expect((await get('/v1/broadcasts?owner=dorothea')).items).toMatchObject([{ ownerSeconds: 3_600 }])
+})
+
 describe('the lost first half of a broadcast that an erasure has renamed', () => {
   const room = 'live_ann'
   const lost = [create(room, 'ann', 0), handOver(room, 'ann', 'bob', 60)]

@@ -40,7 +40,7 @@ const undecidedRoomHint =
 
 /** A later line of the same import can resolve this rejection. */
 export const unmatchedBroadcastHint =
-  'the line may belong to a broadcast that an erasure has renamed, and no line shows whose that is: list all erased accounts, and import the whole broadcasts of that time, including the callbacks that the ledger already has; if you lack them, declare the period as a gap'
+  'the line may belong to a broadcast that an erasure has renamed, and no line shows whose that is: list all erased accounts, and import the whole log, including the earlier and later callbacks that the ledger already has; if you lack them, declare the period as a gap'
 
 const contestedLineHint =
   'the line fits an erased callback that seems to be about another account, so it may be new or erased: if its account was erased too, add it to the list; otherwise, the ledger lacks this callback'
@@ -53,6 +53,16 @@ const hasAppearance = ({ write, candidate }: StorableLine): boolean =>
 const isSkipped = (line: ErasedLine | undefined): boolean => line !== undefined && 'receipt' in line && line.receipt.cause === 'erased'
 
 const hasAccounts = ({ named, inText, inRoomId }: AccountsOfLine): boolean => named.length + inText.length + inRoomId.length > 0
+
+/**
+ * Groups the lines so that a create is never beside another line of its room. After a new create, the repeated lines of a renamed room would
+ * pass for those of another room with a similar ID.
+ */
+const separateCreates = (lines: readonly MatchedLine[]): Iterable<MatchedLine[]> => {
+  const createCounts = new Map<string, number>()
+  const countCreate = (roomId: string): number => createCounts.set(roomId, (createCounts.get(roomId) ?? 0) + 1).get(roomId)!
+  return Map.groupBy(lines, ({ candidate, roomId }) => (candidate.type === 'RoomCreated' ? countCreate(roomId) : 0)).values()
+}
 
 /** Takes erased accounts out of imported lines. Dropping such a line would falsify the figures of the other people in it. */
 export class ImportEraser {
@@ -89,8 +99,7 @@ export class ImportEraser {
         }
       }
       const learn: MatchConfirmer = (stored, reported) => this.aliases.learn(stored, reported, findAccounts)
-      // Beside a new create, the other lines of a renamed room would pass for those of another room with a similar ID.
-      for (const group of Map.groupBy(matches, ({ candidate }) => candidate.type === 'RoomCreated').values()) {
+      for (const group of separateCreates(matches)) {
         for (const [line, receipt] of await findKnownLines(this.deps, group, learn)) {
           results.set(line, { receipt })
         }
@@ -109,7 +118,7 @@ export class ImportEraser {
       }
 
       const oldMatches = await this.withoutReturnedAccounts(matches, erased, results)
-      await this.eraseNewLines(oldMatches, erased.mentions, results)
+      await this.eraseNewLines(oldMatches, erased.mentions, findAccounts, results)
       if (erased.accounts.length > 0) {
         await this.eraseTextOfOwnRooms(lines, erased, findAccounts, results)
       }
@@ -210,9 +219,10 @@ export class ImportEraser {
   private async eraseNewLines(
     matches: readonly MatchedLine[],
     mentions: MentionPolicy | undefined,
+    findAccounts: (texts: readonly string[]) => readonly string[],
     results: Map<IncomingCallback, ErasedLine>,
   ): Promise<void> {
-    const matchBroadcast = this.renamed.createMatcher()
+    const matchBroadcast = this.renamed.createMatcher(findAccounts)
     for (const [roomId, roomLines] of Map.groupBy(matches, (match) => match.roomId)) {
       const { findRenaming, isInRecordedRoom } = await this.decideRenaming(roomId, roomLines, mentions)
       const newLines = roomLines.filter(({ line }) => !results.has(line))
@@ -230,7 +240,7 @@ export class ImportEraser {
           continue
         }
         const aliases = typeof broadcast === 'string' ? undefined : broadcast
-        const inRoomId = aliases ? match.inRoomId : findRenaming(match)
+        const inRoomId = aliases ? [...aliases.keys()] : findRenaming(match)
         if (inRoomId === undefined) {
           results.set(line, { why: undecidedRoomHint })
           continue

@@ -7,14 +7,14 @@ import { replaceAccounts } from './erase-line.js'
 import { aliasPattern } from './import-aliases.js'
 
 interface Scan {
-  /** A room ID's pattern has `anyAlias` in place of each alias. */
-  readonly roomIdsByPattern: Map<string, Set<string>>
+  /** The room IDs that contain an alias. */
+  readonly roomIds: Set<string>
   position: bigint | undefined
 }
 
 /** The times that a broadcast may include. A missing bound is unknown. */
 interface Period {
-  readonly from: string | undefined
+  from: string | undefined
   until: string | undefined
 }
 
@@ -47,17 +47,22 @@ export class RenamedRooms {
 
   /**
    * Returns a function for the lines of one batch.
+   * @param findAccounts Returns the listed accounts that occur in the texts.
    * @throws StoreUnavailableError
    */
-  createMatcher(): (line: LineInRoom) => Promise<BroadcastMatch> {
-    let scan: Scan | undefined
+  createMatcher(findAccounts: (texts: readonly string[]) => readonly string[]): (line: LineInRoom) => Promise<BroadcastMatch> {
+    // An erasure may have kept a listed account in a room ID, so a pattern masks the accounts as well as the aliases.
+    const toPattern = (roomId: string): string => {
+      const accounts = findAccounts([roomId])
+      return replaceAccounts(roomId, accounts, new Map(accounts.map((account) => [account, anyAlias]))).replace(aliasPattern, anyAlias)
+    }
+    let roomIdsByPattern: ReadonlyMap<string, readonly string[]> | undefined
     const periodsByRoomId = new Map<string, Promise<readonly Period[]>>()
     return async ({ roomId, accounts, time }) => {
-      scan ??= await this.scan()
-      const pattern = replaceAccounts(roomId, accounts, new Map(accounts.map((account) => [account, anyAlias])))
+      roomIdsByPattern ??= Map.groupBy((await this.scan()).roomIds, toPattern)
       const matches: { readonly from: string; readonly aliases: ReadonlyMap<string, string> }[] = []
       let isUnmatched = false
-      for (const renamedId of scan.roomIdsByPattern.get(pattern) ?? []) {
+      for (const renamedId of roomIdsByPattern.get(toPattern(roomId)) ?? []) {
         const pairs = renamedId.match(aliasPattern)!.map((alias) => [this.findAccount(alias), alias] as const)
         if (pairs.some(([account]) => account !== undefined && !accounts.includes(account))) {
           continue
@@ -88,6 +93,8 @@ export class RenamedRooms {
       if (previous) {
         previous.until ??= at
       }
+      // A check tells the second in which the room was created.
+      period.from ??= summary.roomCreatedAt
       if (summary.type === 'RoomDestroyed' || summary.exists === false) {
         period.until ??= at
       }
@@ -96,13 +103,13 @@ export class RenamedRooms {
   }
 
   private async scan(): Promise<Scan> {
-    const scan: Scan = this.scans.get('scan') ?? { roomIdsByPattern: new Map(), position: undefined }
+    const scan: Scan = this.scans.get('scan') ?? { roomIds: new Set(), position: undefined }
     this.scans.set('scan', scan)
     const start = scan.position === undefined ? {} : { after: scan.position }
     for await (const { stream, position } of this.log.readAll({ ...start, prefixes: [roomStreamPrefix] })) {
       const roomId = getRoomIdOfStream(stream)
       if (roomId?.match(aliasPattern)) {
-        scan.roomIdsByPattern.getOrInsert(roomId.replace(aliasPattern, anyAlias), new Set()).add(roomId)
+        scan.roomIds.add(roomId)
       }
       scan.position = position
       await yieldIfBusy()
