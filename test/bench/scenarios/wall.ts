@@ -48,8 +48,8 @@ const measureLedger = async (bench: Bench, hosts: number): Promise<readonly Meas
     const until = Date.now()
     const activity = generateActivity({ hosts, days: 365, until, includeLive: true, includeGifts: false })
     const callbacks = activity.filter(({ body }) => broadcastCommands.test(body.CallbackCommand))
-    await importLines(directory, callbacks.map(withOutsider).map(toImportLine))
-    return { until }
+    const { rate } = await importLines(directory, callbacks.map(withOutsider).map(toImportLine))
+    return { until, importRate: rate }
   })
   const service = await bench.service(ledger.directory, { RECONCILE_RATE: '0' })
   await service.caughtUp()
@@ -65,7 +65,7 @@ const measureLedger = async (bench: Bench, hosts: number): Promise<readonly Meas
     const { count } = await reader.run({ url, secret, paths: [`/v1/${path}`], connections: 1, seconds: bench.seconds })
     return (readCpuTimeMs(pid) - cpuMsBefore) / count
   }
-  const measurements: Measurement[] = []
+  const measurements: Measurement[] = [{ what: `the import of ${hosts} hosts: lines`, unit: '/s', values: [ledger.importRate] }]
   for (const [label, [path, baselinePath]] of Object.entries(listQueries(ledger.until, items[0]!.owners[0]!.account, items[0]!.roomId))) {
     const values: number[] = []
     const baseline = { name: 'nearest query', values: [] as number[] }

@@ -7,6 +7,12 @@ import { logger } from './logger.js'
 import { UserError } from './run-command.js'
 
 /**
+ * A command has no room index to load snapshots from, so each room that leaves the cache is read again from its first event. Small rooms
+ * let an import of several thousand hosts keep all of them cached.
+ */
+const compactionLimits = { min: 4, max: 12 }
+
+/**
  * Opens the configured ledger in this process. With SQLite, the service must be stopped. With EventStoreDB, it can keep running.
  * @param inUseHint the advice to show if a running service has locked the SQLite file
  * @throws UserError
@@ -14,7 +20,7 @@ import { UserError } from './run-command.js'
 export const openLocalLedger = async (settings: Settings, inUseHint: string) => {
   const { store } = await openLedger(settings, logger).catch(createStoreErrorHandler(inUseHint))
   const { timestamp: now } = createClock()
-  return { store, now, ledger: createRoomLedger(store, { sdkAppId: settings.live.sdkAppId, now }) }
+  return { store, now, ledger: createRoomLedger(store, { sdkAppId: settings.live.sdkAppId, now }, undefined, { compactionLimits }) }
 }
 
 /**

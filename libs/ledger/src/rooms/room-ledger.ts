@@ -18,6 +18,7 @@ import {
   toRoomStreamName,
   type UncommittedRoomEvent,
   type CachedRoom,
+  type CompactionLimits,
   type Operation,
   type PastReferences,
   type RoomState,
@@ -49,6 +50,8 @@ export interface RoomLedgerOptions extends Pick<AggregateStoreOptions<CachedRoom
   readonly onSnapshotMismatch?: (roomId: string) => void
   /** The minimum number of facts in a segment of a room's timeline. */
   readonly factsPerSegment?: number
+  /** Lower limits let the cache have more rooms, but make more late events load their room's history. */
+  readonly compactionLimits?: CompactionLimits
 }
 
 /** The events to append to a room's stream, either alone or with a result for the caller of `record`. */
@@ -258,7 +261,7 @@ const matchesCurrentState = async ({ roomId, room, segments, reader }: RoomTimel
 /** Connects the room domain to the generic aggregate store. */
 const createRoomAggregates = (
   store: EventStore,
-  { loadSnapshot, guessRoom, ...storeOptions }: RoomLedgerOptions,
+  { loadSnapshot, guessRoom, compactionLimits, ...storeOptions }: RoomLedgerOptions,
 ): AggregateStore<CachedRoom> =>
   new AggregateStore<CachedRoom>({
     store,
@@ -269,7 +272,7 @@ const createRoomAggregates = (
     maxWeight: maxCachedRoomBytes,
     guessState: (stream) => guessRoom?.(parseRoomStreamName(stream)),
     compaction: {
-      compact: compactRoom,
+      compact: (state) => compactRoom(state, compactionLimits),
       isCompacted,
       needsFullState: (error) => error instanceof FullHistoryRequiredError,
       loadSnapshot: (stream) => loadSnapshot?.(parseRoomStreamName(stream)),
