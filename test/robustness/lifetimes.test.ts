@@ -24,11 +24,12 @@ const { ROBUSTNESS_SEEDS, ROBUSTNESS_SHRINKS } = process.env
  * Seed 12102 is like 9162, but the next broadcast has only one fact, which is itself due to expire.
  * Seed 14397 repeats an erased destroy after its lost create has brought the room's original ID back.
  * Seed 16118 has the same number of erasures in a room before and after a restore. Seed 18093 imports a create that an erasure has not
- * seen. Seed 18163 restores a backup that was taken while a gift waited in the inbox.
+ * seen. Seed 18163 restores a backup that was taken while a gift waited in the inbox. Seed 71196 imports an expired create together
+ * with erased callbacks that a fast clock has dated after their erasure.
  * On EventStoreDB, seed 16 loses the response to a gift's append, which only the inbox's duplicate check makes harmless. Seed 16222
  * ends just after a corrected clock has moved a gap, of which the other instance learns with the next report.
  */
-const fixedSeeds = { sqlite: '1-35,346,7102,9162,12102,14397,16118,18093,18163', eventstoredb: '1-4,16,16222' }
+const fixedSeeds = { sqlite: '1-35,346,7102,9162,12102,14397,16118,18093,18163,71196', eventstoredb: '1-4,16,16222' }
 /** At most half of what the fixed seeds achieve, because a seed does not fix how overlapping steps interleave. */
 const requiredDecisions = { sqlite: { erasures: 18, holds: 13, releases: 2 }, eventstoredb: { erasures: 1, holds: 1 } }
 const fixedProxySeeds = { sqlite: '1-5', eventstoredb: '1' }

@@ -52,13 +52,15 @@ export class Admission {
       return exclusions
     }
     const candidates = callbacks.map(toCandidate)
-    const repeated =
+    const findRepeated = async (batch: readonly Candidate[]): Promise<ReadonlyMap<Candidate, Exclusion> | undefined> =>
       erasures &&
-      (await findRepeatedCallbacks(
-        { ...this.#deps, ...erasures, find: (query) => this.#finder.find(query, erasures), confirmMatch },
-        candidates,
-      ))
+      findRepeatedCallbacks({ ...this.#deps, ...erasures, find: (query) => this.#finder.find(query, erasures), confirmMatch }, batch)
+    let repeated = await findRepeated(candidates)
     const expired = await this.#expiry?.findExpired(candidates.filter((candidate) => !repeated?.has(candidate))).catch(ignoreAccessDenied)
+    // An expired create is not recorded, so it must not make the later callbacks pass for those of a room that is still open.
+    if (expired?.some(({ type }) => type === 'RoomCreated')) {
+      repeated = await findRepeated(candidates.filter((candidate) => !expired.includes(candidate)))
+    }
     for (const [index, candidate] of candidates.entries()) {
       const exclusion = expired?.includes(candidate) ? 'expired' : repeated?.get(candidate)
       if (exclusion) {
