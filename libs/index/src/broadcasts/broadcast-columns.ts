@@ -151,6 +151,15 @@ export const createBroadcastColumns = (db: DatabaseSync) => {
     findStringIds: (anyOf: AnyOf | undefined): ReadonlySet<number> | undefined =>
       anyOf === undefined ? undefined : new Set([anyOf].flat().flatMap((text) => stringIds.get(text) ?? [])),
     findCandidates: (from: number, to: number): Uint32Array => calendar.findCandidates(from, to),
+    /** Returns the numbers of a room's broadcasts, deleted ones included. `indexOf` is far faster than a loop over all broadcasts. */
+    findInRoom: (roomId: string): Uint32Array => {
+      const [rooms, id] = [columns.room.subarray(0, size), stringIds.get(roomId) ?? NaN]
+      const found: number[] = []
+      for (let broadcast = rooms.indexOf(id); broadcast >= 0; broadcast = rooms.indexOf(id, broadcast + 1)) {
+        found.push(broadcast)
+      }
+      return Uint32Array.from(found)
+    },
     /** Returns the highest broadcast number plus 1. */
     size: (): number => size,
     /** Returns the ownership periods of a broadcast, or undefined if one account (the `leader` column) owned the room throughout. */

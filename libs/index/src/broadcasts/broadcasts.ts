@@ -1,7 +1,7 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { compareStrings, mergeIntervals, toBroadcastView, type Broadcast, type Interval } from '#room'
 import { createBroadcastColumns, type BroadcastColumns } from './broadcast-columns.js'
-import { measureCountedSeconds } from './counted-seconds.js'
+import { createCountedSecondsMeter } from './counted-seconds.js'
 import { createEndingMatcher, getEndingRange, type EndingFilter } from './ending-filter.js'
 import { createOnAirTest, createOwnerTest } from './owner-filter.js'
 import type { TotalsOrder } from './totals/totals-order.js'
@@ -71,10 +71,14 @@ export const createBroadcastReader = (db: DatabaseSync) => {
     const range = toRange(filter)
     // The cursor keeps the first page's time. Otherwise, a live broadcast could grow past the cursor, and be skipped.
     const sortedAt = Number(after?.[3] ?? now)
-    const column = isComputed ? measureCountedSeconds(figures, owners, sortedAt, range) : figures.columns[sortColumns[sortField]]
+    const column = isComputed ? undefined : figures.columns[sortColumns[sortField]]
+    const getSortValue = column ? (broadcast: number) => column[broadcast]! : createCountedSecondsMeter(figures, owners, sortedAt, range)
     const isDescending = sort.startsWith('-')
     // Unknown values sort as -1, so they come last in descending order.
-    const valueOf = (broadcast: number): number => (Number.isNaN(column[broadcast]) ? -1 : column[broadcast]!)
+    const valueOf = (broadcast: number): number => {
+      const value = getSortValue(broadcast)
+      return Number.isNaN(value) ? -1 : value
+    }
     const roomIdOf = (broadcast: number): string => figures.strings[room[broadcast]!]!
     const applyDirection = (difference: number): number => (isDescending ? -difference : difference)
     const compare = (a: number, b: number): number =>
@@ -90,7 +94,9 @@ export const createBroadcastReader = (db: DatabaseSync) => {
     const matchesOtherFilters = createMatcher(figures, filter, now)
     const matches = (broadcast: number): boolean => matchesOtherFilters(broadcast) && (isOwned(broadcast) || isOnAir?.(broadcast) === true)
     const scannedRange = getEndingRange(filter) ?? range
-    const candidates = scannedRange && figures.findCandidates(scannedRange.from, scannedRange.to)
+    const roomIds = [filter.roomId ?? []].flat()
+    const candidates =
+      roomIds.length === 1 ? figures.findInRoom(roomIds[0]!) : scannedRange && figures.findCandidates(scannedRange.from, scannedRange.to)
     const size = candidates?.length ?? figures.size()
     let total = 0
     // Collect one extra item to find out whether there is another page.
@@ -106,7 +112,7 @@ export const createBroadcastReader = (db: DatabaseSync) => {
         total += 1
       }
       // Most broadcasts can be skipped just by comparing their sort value with the cutoff.
-      if (isDescending ? column[broadcast]! < cutoffValue : column[broadcast]! > cutoffValue) {
+      if (column && (isDescending ? column[broadcast]! < cutoffValue : column[broadcast]! > cutoffValue)) {
         continue
       }
       if (!matches(broadcast) || (cutoff !== undefined && compare(broadcast, cutoff) > 0) || (after && !isAfterCursor(after, broadcast))) {
@@ -114,7 +120,7 @@ export const createBroadcastReader = (db: DatabaseSync) => {
       }
       cutoff = topItems.add(broadcast)
       if (cutoff !== undefined) {
-        cutoffValue = column[cutoff]!
+        cutoffValue = getSortValue(cutoff)
       }
     }
     const results = topItems.finish()
