@@ -79,10 +79,10 @@ withRequiredPrograms(['chromium'], 'personal data in the console', () => {
       await dialog.getByText('steps for the operator').click()
       await dialog.getByRole('listitem').filter({ hasText: 'Backups made before' }).waitFor()
       expect(await dialog.getByLabel('Replace these mentions too').isChecked()).toBe(false)
-      await dialog.getByText("Another person's room mentions the account").waitFor()
+      await dialog.getByText("Other people's data mentions the account").waitFor()
       await expectAccessible(page)
       await dialog.getByLabel('Keep these mentions').check()
-      await dialog.getByText("Another person's room mentions the account").waitFor({ state: 'detached' })
+      await dialog.getByText("Other people's data mentions the account").waitFor({ state: 'detached' })
 
       const reason = page.getByLabel(/^Reason/)
       await reason.fill('A request')
