@@ -27,6 +27,14 @@ const createShortLifeCallback = ({ run, rooms, startedAt }: CallbackSeries, n: n
   return createCallback(action, { RoomId, EventTime: startedAt + n, slot, ownerChanges: countOwnerChangesAt(age) })
 }
 
+/** Like `createShortLifeCallback`, but each host acts for themselves. There, every transfer and ending is an outside action. */
+const createHostedCallback = (series: CallbackSeries, n: number): Callback => {
+  const slot = n % series.rooms
+  const age = (Math.floor(n / series.rooms) + slot) % lifeLength
+  const ownerChanges = countOwnerChangesAt(n < series.rooms ? age : Math.max(0, age - 1))
+  return { ...createShortLifeCallback(series, n), Operator_Account: `host-${slot + ownerChanges}` }
+}
+
 /** Rooms that are never destroyed. */
 const createEndlessRoomCallback = ({ run, rooms, startedAt }: CallbackSeries, n: number): Callback => {
   const slot = n % rooms
@@ -103,6 +111,7 @@ const createBroadcastCallback = ({ run, rooms, startedAt }: CallbackSeries, n: n
 
 const shapes = {
   lives: createShortLifeCallback,
+  hosted: createHostedCallback,
   handedOn: createOwnerChangeCallback,
   broadcasts: createBroadcastCallback,
   reused: createReusedRoomCallback,

@@ -47,7 +47,7 @@ async function* measureBuild(bench: Bench, startService: () => Promise<Service>)
   const seconds = bench.isQuick ? 10 : 41
   const service = await startService()
   await service.caughtUp()
-  const series: CallbackSeries = { run: 'steady', shape: 'lives', rooms: openRooms, startedAt: Date.now() }
+  const series: CallbackSeries = { run: 'steady', shape: 'hosted', rooms: openRooms, startedAt: Date.now() }
   const sendBurst = createCallbackSender(bench, service, { ...series, run: 'burst' })
   const burstOptions = { connections: 32, count: bench.isQuick ? 300 : 2_000, seconds: 600 }
   const vendor = createCallbackClient(service.url, 32)
