@@ -61,6 +61,8 @@ async function* measureBuild(bench: Bench, startService: () => Promise<Service>)
     await waitUntilIdle(service.pid)
     return (readCpuTimeMs(service.pid) - cpuMsBefore) / length
   }
+  /** V8 compiles for each new kind of load, which adds up to a fifth to the first phase, but nothing to a service that keeps running. */
+  const sendAfterWarmUp = (): Promise<number> => sendSteadily().then(sendSteadily)
   const read = async (path: string) => {
     const response = await service.get(path)
     assert.ok(response.ok)
@@ -87,13 +89,13 @@ async function* measureBuild(bench: Bench, startService: () => Promise<Service>)
   yield
 
   // This load is light, so both builds take it at once, and a change of the machine's speed affects them equally.
-  const quietPhase = sendSteadily()
+  const quietPhase = sendAfterWarmUp()
   yield
   const cpuMs = await quietPhase
   const receiver = await bench.child('baselines/receiver.ts').request<{ url: string }>({})
   await service.send('PUT', webhookPath, { url: receiver.url, from: 'now' })
   yield
-  const webhookPhase = sendSteadily()
+  const webhookPhase = sendAfterWarmUp()
   yield
   const cpuMsWithWebhook = await webhookPhase
   const everydayPhase = Promise.all([sendSteadily(), timeListEachSecond()])
@@ -139,6 +141,7 @@ async function* measureBuild(bench: Bench, startService: () => Promise<Service>)
       values: [everydayCpuMs],
       target: noRegression,
     },
+    { what: `${label}, with a webhook and a list each second: the list's p50`, unit: 'ms', values: [percentile(listMs, 0.5)] },
     { what: `${label}, with a webhook and a list each second: the list's p95`, unit: 'ms', values: [percentile(listMs, 0.95)] },
     { what: 'a list on an idle ledger: p50', unit: 'ms', values: [percentile(cachedListMs, 0.5)] },
     {
