@@ -65,7 +65,11 @@ export class GetEvidenceHandler implements IQueryHandler<GetEvidenceQuery> {
     const listEventIds = () => this.listSelectedEventIds(options)
     const broadcasts = (account ?? life) === undefined ? undefined : { owner: account, life, listEventIds }
     const readFigures = life === undefined ? undefined : () => this.readFigures(options, life)
-    const selection = { roomId, from, to, types: await selectTypes(this.store, options), consistentWith: earlier?.size }
+    const needsRejections = content === 'owner-changes' && (await this.hasRejectedTransferWithCallback(options))
+    if (typeof needsRejections !== 'boolean') {
+      return needsRejections
+    }
+    const selection = { roomId, from, to, types: await selectTypes(this.store, options, needsRejections), consistentWith: earlier?.size }
     const exported = await this.queryBus.execute(
       new ExportEventsQuery(selection, { zone, listUnreportedChanges, listEarlierBroadcasts, broadcasts, readFigures }),
     )
@@ -96,6 +100,19 @@ export class GetEvidenceHandler implements IQueryHandler<GetEvidenceQuery> {
       ...(earlierNote !== undefined && { [names.earlierCheckpoint]: earlierNote }),
     }
     return { ...exported, files }
+  }
+
+  /** A callback can be linked to a transfer that the vendor then rejects. Only that rejection shows that someone else made the change. */
+  private hasRejectedTransferWithCallback({ roomId, from, to }: GetEvidenceDto): Promise<boolean | ApiErrorResult> {
+    const filter = { roomId, from, to, kind: ['change-owner'], status: ['rejected'] } as const
+    return this.readWholeIndex(async () => {
+      for await (const { seen } of unwrapOrThrow(readAllPages((page) => this.roomIndex.listOperations({ ...filter, ...page }), {}))) {
+        if (seen.length > 0) {
+          return true
+        }
+      }
+      return false
+    })
   }
 
   /** Proving these changes would take every room's creation and destruction, with the hosts' gift totals. The ledger states them instead. */

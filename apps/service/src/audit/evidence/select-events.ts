@@ -14,9 +14,14 @@ import {
 import { readFirstOwnEvent, type EventStore } from '#store'
 import type { GetEvidenceDto } from './get-evidence.dto.js'
 
-export const selectTypes = async (store: EventStore, { content, roomId, from, to }: GetEvidenceDto): Promise<string[] | undefined> => {
+/** @param needsRejections True if a rejection decides who made an owner change. Otherwise, it would disclose other commands for nothing. */
+export const selectTypes = async (
+  store: EventStore,
+  { content, roomId, from, to }: GetEvidenceDto,
+  needsRejections: boolean,
+): Promise<string[] | undefined> => {
   if (content === 'owner-changes') {
-    return ['OwnerChanged', 'OwnerChangeRequested']
+    return ['OwnerChanged', 'OwnerChangeRequested', ...(needsRejections ? ['RequestRejected'] : [])]
   }
   const types = [...roomEventTypes, ...onAirEventTypes]
   if (roomId === undefined) {
