@@ -1,5 +1,5 @@
 import { LRUCache } from 'lru-cache'
-import { yieldIfBusy } from '#async'
+import { forEachWithoutBlocking, yieldIfBusy } from '#async'
 import { buildRoomTimeline, getRoomIdOfStream, roomStreamPrefix, summarizeFact } from '#room'
 import type { EventLog } from '#store'
 import type { RoomLedger } from '../rooms/room-ledger.js'
@@ -59,7 +59,7 @@ export class RenamedRooms {
     let roomIdsByPattern: ReadonlyMap<string, readonly string[]> | undefined
     const periodsByRoomId = new Map<string, Promise<readonly Period[]>>()
     return async ({ roomId, accounts, time }) => {
-      roomIdsByPattern ??= Map.groupBy((await this.scan()).roomIds, toPattern)
+      roomIdsByPattern ??= await this.groupRoomIds(toPattern)
       const matches: { readonly from: string; readonly aliases: ReadonlyMap<string, string> }[] = []
       let isUnmatched = false
       for (const renamedId of roomIdsByPattern.get(toPattern(roomId)) ?? []) {
@@ -79,6 +79,13 @@ export class RenamedRooms {
       const latest = matches.toSorted((a, b) => a.from.localeCompare(b.from)).at(-1)
       return latest?.aliases ?? (isUnmatched ? 'unmatched' : 'none')
     }
+  }
+
+  /** Thousands of rooms and accounts take a second or more, which must not delay a callback. */
+  private async groupRoomIds(toPattern: (roomId: string) => string): Promise<ReadonlyMap<string, readonly string[]>> {
+    const groups = new Map<string, string[]>()
+    await forEachWithoutBlocking([...(await this.scan()).roomIds], (roomId) => void groups.getOrInsert(toPattern(roomId), []).push(roomId))
+    return groups
   }
 
   private async listPeriods(roomId: string): Promise<readonly Period[]> {
