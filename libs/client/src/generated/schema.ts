@@ -1969,7 +1969,7 @@ export interface components {
       /** @description The reason for the erasure. It is stored permanently, so it must not contain the account ID. At most 1024 bytes. */
       reason: string
       /**
-       * @description Whether to replace or keep the account ID where it appears as a word in a room ID or in free text. Such a match may be a coincidence. Without a choice, the mentions in the account’s own rooms and in the access log are replaced, and any other returns 409.
+       * @description Whether to replace or keep the account ID where it appears as a word in a room ID or in free text. Such a match may be a coincidence. Without a choice, the mentions in the account’s own rooms and in the access log are replaced, and one in another room returns 409. Outside rooms, an ID of fewer than 8 bytes needs a choice too.
        * @enum {string}
        */
       mentions?: 'replace' | 'keep'
@@ -1978,7 +1978,7 @@ export interface components {
       /** @description The reason for the erasure. It is stored permanently, so it must not contain the account ID. At most 1024 bytes. */
       reason: string
       /**
-       * @description Whether to replace or keep the account ID where it appears as a word in a room ID or in free text. Such a match may be a coincidence. Without a choice, the mentions in the account’s own rooms and in the access log are replaced, and any other returns 409.
+       * @description Whether to replace or keep the account ID where it appears as a word in a room ID or in free text. Such a match may be a coincidence. Without a choice, the mentions in the account’s own rooms and in the access log are replaced, and one in another room returns 409. Outside rooms, an ID of fewer than 8 bytes needs a choice too.
        * @enum {string}
        */
       mentions?: 'replace' | 'keep'

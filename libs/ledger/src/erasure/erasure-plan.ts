@@ -7,6 +7,7 @@ import { HoldMatcher } from '../legal-holds/hold-matcher.js'
 import type { LegalHoldSubject } from '../legal-holds/hold-records.js'
 import {
   getDefaultMentionPolicy,
+  isDistinctive,
   type ErasureCounts,
   type ErasureSubject,
   type MentionCounts,
@@ -59,7 +60,7 @@ export interface ErasurePlan extends ErasureCounts {
   readonly mentions: MentionCounts
   /** The first 100 mentions of the account ID in text fields. */
   readonly mentionItems: readonly Mention[]
-  /** The mentions outside the account's own rooms and the access log, unless the request has a choice. The plan then keeps them all. */
+  /** The mentions that may be about someone else, unless the request has a choice. The plan then keeps all mentions. */
   readonly undecidedMentions?: MentionList | undefined
   /**
    * The rooms that prevent the erasure, such as an active room that the account owns. The next callback or reconciliation check for such a
@@ -154,8 +155,8 @@ export class ErasurePlanner {
     let currentStream = ''
     const onMention = (mention: Mention): void => {
       allMentions.add(mention)
-      const isOwn = currentStream === accessLogStream || (mention.roomId !== null && eraser.isOwnRoom(mention.roomId))
-      if (!isOwn) {
+      const isCertain = mention.roomId === null ? isDistinctive(account) : eraser.isOwnRoom(mention.roomId)
+      if (!isCertain && currentStream !== accessLogStream) {
         foreignMentions.add(mention)
       }
     }
@@ -254,7 +255,7 @@ export class ErasurePlanner {
     const eventIds = new Set<string>()
     const onEvent = ({ id }: RecordedEvent): void => void eventIds.add(id)
     const { plan, foreignMentions } = await this.#planWithPolicy({ account }, 'replace', { holdMatcher, onEvent })
-    if (foreignMentions.total > 0 && getDefaultMentionPolicy(account) === 'keep') {
+    if (foreignMentions.total > 0 && !isDistinctive(account)) {
       eventIds.clear()
       await this.#planWithPolicy({ account }, 'keep', { holdMatcher, onEvent, earlierScan: plan.scan })
     }

@@ -8,9 +8,10 @@ export type MentionPolicy = (typeof mentionPolicies)[number]
 /** An account ID with fewer bytes than this, such as `1` or `live`, is likely to appear in unrelated text by coincidence. */
 const minDistinctiveBytes = 8
 
+export const isDistinctive = (account: string): boolean => Buffer.byteLength(account) >= minDistinctiveBytes
+
 /** Only for where nobody can be asked, such as an erasure that a release up to 0.15.0 has left unfinished. */
-export const getDefaultMentionPolicy = (account: string): MentionPolicy =>
-  Buffer.byteLength(account) >= minDistinctiveBytes ? 'replace' : 'keep'
+export const getDefaultMentionPolicy = (account: string): MentionPolicy => (isDistinctive(account) ? 'replace' : 'keep')
 
 /** The number of rooms and events that an erasure changes. */
 export interface ErasureCounts {
@@ -31,7 +32,7 @@ export interface ErasureSubject {
   readonly account: string
   /**
    * Whether to replace or keep mentions of the account ID in text fields. Without a choice, those in the account's own rooms and in the
-   * access log are replaced, and any other rejects the erasure.
+   * access log are replaced, and one that may be about someone else rejects the erasure.
    */
   readonly mentions?: MentionPolicy | undefined
 }

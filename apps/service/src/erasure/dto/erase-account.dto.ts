@@ -18,7 +18,7 @@ export class EraseAccountDto {
 
   @OptionalEnum(
     mentionPolicies,
-    'Whether to replace or keep the account ID where it appears as a word in a room ID or in free text. Such a match may be a coincidence. Without a choice, the mentions in the account’s own rooms and in the access log are replaced, and any other returns 409.',
+    'Whether to replace or keep the account ID where it appears as a word in a room ID or in free text. Such a match may be a coincidence. Without a choice, the mentions in the account’s own rooms and in the access log are replaced, and one in another room returns 409. Outside rooms, an ID of fewer than 8 bytes needs a choice too.',
   )
   mentions?: MentionPolicy
 }
