@@ -34,40 +34,55 @@ interface RoomRecord {
 
 /**
  * Finds the broadcasts that ended before the cutoff, or returns undefined if there are none. The room's latest broadcast is never included.
- * Nor is one whose events are the reason to doubt a later broadcast that remains, because that broadcast would then appear certain.
+ * Nor is one whose removal would move a remaining fact to another broadcast, or make an uncertain broadcast appear certain. It expires
+ * together with the later broadcast that depends on it.
  * @param events All events in the room's stream.
  */
 export const findExpiredRoomLives = (events: readonly RoomEvent[], cutoff: string): ExpiredRoomLives | undefined => {
   const room = foldRoom(events)
-  const timeline = buildRoomTimeline(room.facts, summarizeFact, getInitialLifecycle(room))
+  const timeline = buildTimeline(room)
   const spans = groupByRoomLife(timeline)
   const endedCount = spans.slice(0, -1).findLastIndex((span) => (getLatestEnd(span) ?? cutoff) < cutoff) + 1
   const uncertainLives = endedCount === 0 ? [] : listUncertainLives(room)
   for (let count = endedCount; count > 0; count -= 1) {
     const expired = selectEvents({ events, room, timeline, spans }, count, cutoff)
-    if (keepsDoubt(events, expired, uncertainLives)) {
+    const emptiedRoom = foldEmptiedRoom(events, expired)
+    const remainingEntries = timeline.filter(({ life }) => life > expired.lives)
+    const remainingUncertainLives = uncertainLives.filter((life) => life > expired.lives)
+    if (keepsLifeNumbers(remainingEntries, emptiedRoom) && keepsDoubt(remainingUncertainLives, emptiedRoom)) {
       return expired
     }
   }
   return undefined
 }
 
+const buildTimeline = (room: RoomState): readonly RoomTimelineEntry<RecordedFact>[] =>
+  buildRoomTimeline(room.facts, summarizeFact, getInitialLifecycle(room))
+
 const listUncertainLives = (room: RoomState): readonly number[] =>
   buildBroadcasts('', room).flatMap(({ life, uncertain }) => (uncertain ? [life] : []))
 
-const keepsDoubt = (
-  events: readonly RoomEvent[],
-  { lives, until, eventIds }: ExpiredRoomLives,
-  uncertainLives: readonly number[],
-): boolean => {
-  const remainingLives = uncertainLives.filter((life) => life > lives)
-  if (remainingLives.length === 0) {
+/** Returns the room as it would be after the removal. */
+const foldEmptiedRoom = (events: readonly RoomEvent[], { lives, until, eventIds }: ExpiredRoomLives): RoomState => {
+  const toEmptied = (event: RoomEvent) => ({ ...event, type: emptiedEventType, data: { lives, until } }) as unknown as RoomEvent
+  return foldRoom(events.map((event) => (eventIds.has(event.id) ? toEmptied(event) : event)))
+}
+
+/**
+ * True if every remaining fact stays in its broadcast. A fact without an exact time is placed by the facts before it, and `until` cannot
+ * replace all of them. For example, a callback after a destroy can be the only sign that the room was open again.
+ */
+const keepsLifeNumbers = (remainingEntries: readonly RoomTimelineEntry<RecordedFact>[], emptiedRoom: RoomState): boolean => {
+  const livesByFactId = new Map(buildTimeline(emptiedRoom).map(({ fact, life }) => [fact.id, life]))
+  return remainingEntries.every(({ fact, life }) => livesByFactId.get(fact.id) === life)
+}
+
+const keepsDoubt = (remainingUncertainLives: readonly number[], emptiedRoom: RoomState): boolean => {
+  if (remainingUncertainLives.length === 0) {
     return true
   }
-  const toEmptied = (event: RoomEvent) => ({ ...event, type: emptiedEventType, data: { lives, until } }) as unknown as RoomEvent
-  const emptiedRoom = foldRoom(events.map((event) => (eventIds.has(event.id) ? toEmptied(event) : event)))
   const stillUncertain = new Set(listUncertainLives(emptiedRoom))
-  return remainingLives.every((life) => stillUncertain.has(life))
+  return remainingUncertainLives.every((life) => stillUncertain.has(life))
 }
 
 /** Selects the events of the room's first `count` remaining broadcasts. */

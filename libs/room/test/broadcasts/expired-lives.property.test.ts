@@ -120,6 +120,25 @@ describe('removing the expired broadcasts of a room', () => {
     expect(listDoubt(at(40_000))).toEqual([[4, false]])
   })
 
+  it('keeps a broadcast while its events decide to which broadcast a later finding belongs', () => {
+    const check = { source: 'reconciliation', timeSource: 'observed' } as const
+    const events = [
+      created('anna').at(0),
+      destroyed().at(10_000),
+      // Without this sign of an open room, the last finding would fit before the read that begins the second broadcast.
+      updated({ roomName: 'Open again' }).at(80_000),
+      // Release 0.15.0 stores no window.
+      observed(true, 'ben').at(200_000, check),
+      observed(false).at(200_500, { ...check, window: { after: at(199_000), by: at(202_000) } }),
+      destroyed().at(300_000),
+      created('carla').at(400_000),
+    ]
+    const listLifeNumbers = (cutoff) => [...getLifeNumbers(foldRoom(emptyLives(events, cutoff))).values()]
+
+    expect(listLifeNumbers(at(100_000))).toEqual([1, 1, 1, 2, 2, 2, 3])
+    expect(listLifeNumbers(at(350_000))).toEqual([3])
+  })
+
   it('does not start a new broadcast for a late change that is dated between a removed broadcast and the next one', () => {
     const events = emptyLives([created('anna').at(0), destroyed().at(10_000), created('ben').at(30_000)], at(20_000))
     const room = foldRoom([...events, updated({ roomName: 'Late' }).at(15_000)])
