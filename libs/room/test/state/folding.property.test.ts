@@ -13,7 +13,7 @@ import {
   type RoomState,
 } from '../../src/index.js'
 import { arbitraryFacts, arbitraryShuffledFacts } from '../support/arbitraries.js'
-import { at, created, destroyed, metadataSet } from '../support/fixtures.js'
+import { at, created, destroyed, metadataSet, observed, ownerChanged } from '../support/fixtures.js'
 import { referenceRoom } from '../reference/room.js'
 import { scaleCaseCount } from '../../../../test/support/runner/random-cases.js'
 
@@ -79,6 +79,20 @@ describe('folding events into room state', () => {
     const wholeSecondTime = { timeSource: 'createTime' } as const
     const facts = [created('anna').at(0), created('ben').at(1000, wholeSecondTime), metadataSet({}).at(1100), destroyed().at(1300)]
     expect(foldRoom(facts).life).toMatchObject({ life: 2, status: 'active', owner: 'ben' })
+  })
+
+  it("applies a callback that arrives after a check found the room gone, and is dated in that check's window", () => {
+    const check = { source: 'reconciliation', timeSource: 'observed', window: { after: at(8_500), by: at(13_000) } } as const
+    const facts = [
+      created('anna').at(0),
+      destroyed(null).at(10_000, check),
+      observed(false).at(10_000, check),
+      ownerChanged('anna', 'ben').at(11_000),
+    ]
+    const { life } = facts.reduce((state, fact) => evolveRoom(state, [fact]), initialRoomState)
+
+    expect(life).toMatchObject({ status: 'destroyed', owner: 'ben', destroyedAt: at(11_000) })
+    expect(life).toEqual(foldRoom(facts).life)
   })
 
   it('matches the reference implementation', async () => {
