@@ -3,6 +3,7 @@ import { isImported, type RecordedFact } from '../events/events.js'
 import { readOwnerTrail, toOwnerTrailEntry, wasOwnerAt, type OwnerTrailItem } from './owner-trail.js'
 import { isWithinBounds, matchesKnownAtFilter, type PointInTimeFilter } from '../state/as-of.js'
 import { groupByRoomLife } from '../state/life-spans.js'
+import { findReadOfEarlierLife, withReadOfLaterLife } from '../state/reads-of-other-lives.js'
 import type { TimeBounds } from '../state/room-state.js'
 import type { TimeInterval } from '../state/value-periods.js'
 import { isDestroyEventFromReconciliation } from '../time/dated-fact.js'
@@ -146,15 +147,14 @@ const explainMissingOwner = (
  * event before `at` is ignored if the room had been reported as gone again by that time.
  */
 const findActivityAfterDestroy = (at: string, placed: readonly PlacedRecordedFact[], endedLife: number): readonly PlacedRecordedFact[] => {
-  const lifeFacts = placed.filter(({ life }) => life === endedLife)
+  const lifeFacts = withReadOfLaterLife(placed.filter(({ life }) => life === endedLife))
   const laterFacts = lifeFacts.slice(lifeFacts.findIndex(({ summary }) => summary.type === 'RoomDestroyed') + 1)
   const suggestsRoomExisted = ({ summary }: PlacedRecordedFact): boolean =>
     !isDestroyEventFromReconciliation(summary) && summary.exists !== false
   const before = laterFacts.findLast((fact) => fact.at <= at)
-  const nextWithoutCreate = placed.find(
-    ({ life, beginsLife, summary }) => life === endedLife + 1 && beginsLife && summary.type !== 'RoomCreated',
-  )
-  const after = laterFacts.find((fact) => fact.at > at) ?? nextWithoutCreate
+  const nextLifeFacts = placed.filter(({ life }) => life === endedLife + 1)
+  const nextWithoutCreate = nextLifeFacts.find(({ beginsLife, summary }) => beginsLife && summary.type !== 'RoomCreated')
+  const after = laterFacts.find((fact) => fact.at > at) ?? nextWithoutCreate ?? findReadOfEarlierLife(nextLifeFacts)
   return [
     ...(before && before.summary.type !== 'RoomDestroyed' && suggestsRoomExisted(before) ? [before] : []),
     ...(after && suggestsRoomExisted(after) ? [after] : []),

@@ -229,10 +229,10 @@ const hasPassed = (time: string | null, bounds: TimeBounds | undefined, at: stri
   if (!bounds) {
     return undefined
   }
-  if (bounds.by <= at) {
-    return 'yes'
+  if (isWithinBounds(at, bounds)) {
+    return 'maybe'
   }
-  return isWithinBounds(at, bounds) ? 'maybe' : 'no'
+  return bounds.by <= at ? 'yes' : 'no'
 }
 
 /** Removes the end of a period that had not yet ended at `at`. */

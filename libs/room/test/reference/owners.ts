@@ -186,8 +186,11 @@ export const referenceOwnerships = (
     const certainUntil = until ?? untilWithin?.after ?? (untilWithin ? '' : '~')
     const possibleUntil = until ?? untilWithin?.by ?? '~'
     const hasStarted = at >= certainFrom || (since === null && at > possibleFrom)
-    if (!hasStarted || at >= possibleUntil) {
+    // Equal bounds leave their own millisecond in doubt.
+    const mayStartNow = sinceWithin?.after === at && sinceWithin.by === at
+    const mayEndNow = untilWithin?.after === at && untilWithin.by === at
+    if (!hasStarted || (at >= possibleUntil && !mayEndNow)) {
       return []
     }
-    return [{ life, eventId, certain: at >= certainFrom && (untilWithin ? at <= certainUntil : true) }]
+    return [{ life, eventId, certain: !mayStartNow && !mayEndNow && at >= certainFrom && (untilWithin ? at <= certainUntil : true) }]
   })

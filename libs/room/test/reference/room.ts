@@ -34,7 +34,7 @@ export const reportsStateOnly = ({ type, metadata }: RecordedFact): boolean =>
 
 const isEqual = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b)
 const isWithinBounds = (at: string, { after, by }: Pick<ReferenceUncertainty, 'after' | 'by'>): boolean =>
-  (after === null || at > after) && at < by
+  ((after === null || at > after) && at < by) || (at === after && at === by)
 
 /** Returns the room that results from the facts. With `at`, returns the room at that time and its uncertain fields. */
 export const referenceRoom = (
@@ -139,7 +139,7 @@ const findUncertainStatus = (steps: readonly ReferenceStep[]): ReferenceUncertai
     const { fact, time, life, beginsLife } = step
     const last = effectiveSteps[index - 1]
     // The previous broadcast's destroy callback was lost.
-    if (beginsLife && last && last.fact.type !== 'RoomDestroyed' && last.time < time) {
+    if (beginsLife && last && last.fact.type !== 'RoomDestroyed') {
       return [{ field: 'status', candidates: ['active', 'destroyed'], after: last.time, by: time }]
     }
     const before = steps.slice(
