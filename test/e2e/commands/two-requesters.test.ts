@@ -87,10 +87,10 @@ it('ignores an operation that has been open for over a minute', async () => {
   await laterSteps.prepare('change-owner', slowRoomId)
   const tag = `"${(await laterSteps.getRoom(slowRoomId)).revision}"`
   await laterSteps.setFaults({ drop: 1 })
-  await sendAs('mia', laterSteps.changeOwner(slowRoomId, 'ben'), tag).expect(202)
+  const { body } = await sendAs('mia', laterSteps.changeOwner(slowRoomId, 'ben'), tag).expect(202)
   await sendAs('noah', laterSteps.changeOwner(slowRoomId, 'carla'), tag).expect(412)
 
-  vi.setSystemTime(Date.now() + 61_000)
+  vi.setSystemTime(Date.parse(body.requestedAt) + 61_000)
 
   expect((await sendAs('noah', laterSteps.changeOwner(slowRoomId, 'carla'), tag)).status).toBe(202)
 })
