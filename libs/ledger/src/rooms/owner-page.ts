@@ -14,7 +14,7 @@ import type { Refusal } from '../common/refusal.js'
 import { readOwnerships, readOwnershipsAroundTime, type OwnerTrailOptions } from './ownerships.js'
 import { readProjectedEntries, type ProjectionReader } from './projected-entries.js'
 import type { RequestAttribution } from './timeline/operation-index.js'
-import { getTimelineKnownAt, hasFactsAsOf, type RoomTimeline } from './timeline/room-timeline.js'
+import { findSegmentOfRevision, getTimelineKnownAt, hasFactsAsOf, hasVendorRejection, type RoomTimeline } from './timeline/room-timeline.js'
 
 interface OwnersQuery extends PointInTimeFilter {
   /** The maximum number of items per page. There is no limit by default, because an incomplete owner trail is of little use in an audit. */
@@ -97,8 +97,9 @@ export const readCitedOwners = async (timeline: RoomTimeline, at: string, eviden
     .filter(({ eventId }) => evidence.includes(eventId))
     .map((item) => toOwnersItem(timeline, item))
 
-const toOwnersItem = ({ roomId, operations }: RoomTimeline, { revision, ...stored }: OwnerTrailItem): OwnersItem => {
-  const item = operations.get(stored.operationId ?? '')?.wasRefused ? withRejectedCommand(stored) : stored
+const toOwnersItem = (timeline: RoomTimeline, { revision, ...stored }: OwnerTrailItem): OwnersItem => {
+  const { roomId, operations } = timeline
+  const item = hasVendorRejection(timeline, stored.operationId) ? withRejectedCommand(stored) : stored
   return Object.assign(item, operations.getAttribution(item.operationId), { position: encodeRoomPosition(roomId, revision) })
 }
 
@@ -143,6 +144,3 @@ const findStart = async (timeline: RoomTimeline, cursor: string, options: OwnerT
   const ownerships: readonly OwnerTrailItem[] = firstBatch?.value ?? []
   return { segment, skipCount: ownerships.filter(isBeforePage).length }
 }
-
-const findSegmentOfRevision = ({ segments }: RoomTimeline, revision: number): number =>
-  segments.findIndex(({ revisions }) => revisions[0]! <= revision && revision <= revisions.at(-1)! && revisions.includes(revision))

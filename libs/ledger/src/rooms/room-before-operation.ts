@@ -177,7 +177,7 @@ const followsDoubtfulCommand = (operation: IndexedOperation, field: keyof Operat
 const findRecentCommand = ({ requestedAt, previous }: IndexedOperation, field: keyof OperationParameters): IndexedOperation | undefined => {
   const since = addMilliseconds(requestedAt, -maxShiftMs)
   for (let earlier = previous; earlier && earlier.requestedAt > since; earlier = earlier.previous) {
-    if (field in earlier.parameters && !earlier.wasRefused) {
+    if (field in earlier.parameters && earlier.vendorRejectionRevision === undefined) {
       return earlier
     }
   }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { RoomEvent } from '#room'
-import { created, destroyed, ownerChanged } from '../../../room/test/support/fixtures.js'
+import { at, created, destroyed, ownerChanged, recorded, requested, requestedBy } from '../../../room/test/support/fixtures.js'
 import { readOwnerPage, type OwnersPage } from '../../src/rooms/owner-page.js'
 import { createTimelineFixture, projections, roomId } from './timeline-fixture.js'
 
@@ -50,3 +50,34 @@ describe.each([1, 80])('a cursor of the owner trail, with %i facts per segment',
     expect(second).toMatchObject({ items: [{ to: 'carla' }, { to: 'dora' }] })
   })
 })
+
+describe.each([1, 80])(
+  'a callback that is linked to a transfer, which the vendor then rejects, with %i facts per segment',
+  (factsPerSegment) => {
+    const rejection = { type: 'RequestRejected', data: { operationId: 'op', vendor: { errorCode: 100002 } } } as const
+    const events = [
+      created('anna').at(0),
+      requested('OwnerChangeRequested', 'op', { newOwner: 'ben' }, 1_000),
+      ownerChanged('anna', 'ben').at(1_010, { actor: { kind: 'account', id: 'administrator' }, operationId: 'op', attribution: 'unique' }),
+      recorded(rejection, { source: 'command', timeSource: 'received', occurredAt: at(2_000) }),
+      ownerChanged('ben', 'carla').at(9_000),
+    ].map((event, revision) => ({ ...event, revision }))
+    const byCommand = { initiator: 'command', operationId: 'op', requestedBy }
+    const byOther = { initiator: 'other' }
+
+    it.each([
+      ["is someone else's action", {}, byOther],
+      ["is someone else's action at a time before the rejection", { at: at(1_500) }, byOther],
+      ["is someone else's action as known at the rejection", { knownAt: at(2_000) }, byOther],
+      ['belongs to the command as known before the rejection', { knownAt: at(1_999) }, byCommand],
+    ])('%s', async (_, asOf, expected) => {
+      const { stream, timelines } = createTimelineFixture(factsPerSegment)
+      stream.events = events
+
+      const { items } = (await timelines.query(roomId, (timeline) => readOwnerPage(timeline, asOf, projections))) as OwnersPage
+
+      const { initiator, operationId, requestedBy: requester } = items[1]!
+      expect({ initiator, operationId, requestedBy: requester }).toEqual(expected)
+    })
+  },
+)

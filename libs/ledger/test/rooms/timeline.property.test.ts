@@ -5,6 +5,7 @@ import {
   describeOwnerGaps,
   findOwnerAt,
   foldRoom,
+  getOwnerTrailItems,
   getRoomStateAsOf,
   groupByRoomLife,
   isFact,
@@ -14,6 +15,7 @@ import {
   summarizeFact,
   toOwnerTrailEntry,
   toRoomView,
+  wasRejectedByCheck,
   type PointInTimeFilter,
   type RoomState,
 } from '#room'
@@ -71,7 +73,10 @@ const expectSameHistory = async (timeline: RoomTimeline, room: RoomState, query:
 }
 
 const expectSameOwners = async (timeline: RoomTimeline, room: RoomState, asOf: PointInTimeFilter, limit: number): Promise<void> => {
-  const { items, gaps, continuous } = readOwnerTrail(room.facts.map(toOwnerTrailEntry), asOf)
+  const { gaps, continuous } = readOwnerTrail(room.facts.map(toOwnerTrailEntry), asOf)
+  // Only the vendor's rejection unlinks a callback. A check never rejects a transfer that has a callback, but the generator's links are random.
+  const knownOperations = getRoomStateAsOf(room, { knownAt: asOf.knownAt }).state.operations
+  const items = getOwnerTrailItems({ ...room, operations: knownOperations.filter((operation) => !wasRejectedByCheck(operation)) }, asOf)
   const pages = await readEveryPage((cursor) => readOwnerPage(timeline, { ...asOf, limit, cursor }, projections))
   expect(pages.length === 0).toBe(getRoomStateAsOf(room, asOf).state.facts.length === 0)
   if (pages.length === 0) {

@@ -22,8 +22,8 @@ export interface IndexedOperation {
   readonly revisions: number[]
   /** The time, in Unix milliseconds, after which the operation no longer changes. A query for a later time sees its current state. */
   settledAtMs: number
-  /** True if the vendor itself has rejected it. A late callback can still confirm an operation that a check has rejected. */
-  wasRefused?: true
+  /** The revision of the vendor's own rejection. A late callback can still confirm an operation that a check has rejected. */
+  vendorRejectionRevision?: number
   /** True if a callback is certainly the operation's own. */
   hasCertainCallback?: true
   readonly parameters: OperationParameters
@@ -70,7 +70,7 @@ export class OperationIndex {
     if (operation) {
       operation.revisions.push(event.revision)
       if (isVendorRejection(event)) {
-        operation.wasRefused = true
+        operation.vendorRejectionRevision ??= event.revision
       }
       if (event.metadata.source === 'callback' && event.metadata.attribution !== 'ambiguous') {
         operation.hasCertainCallback = true

@@ -40,3 +40,16 @@ export const hasFactsAsOf = ({ segments }: RoomTimeline, { at }: Pick<PointInTim
   const { firstFactAt } = segments[0]!
   return firstFactAt !== undefined && matchesOccurredAtFilter(firstFactAt, { at })
 }
+
+/** Returns the index of the segment that contains an event, or -1 if the timeline does not include that event. */
+export const findSegmentOfRevision = ({ segments }: RoomTimeline, revision: number): number =>
+  segments.findIndex(({ revisions }) => revisions[0]! <= revision && revision <= revisions.at(-1)! && revisions.includes(revision))
+
+/**
+ * True if the timeline includes the vendor's rejection of an operation. A callback that is linked to that operation has then reported
+ * someone else's action. The operation index alone cannot tell, because it also has the events after `knownAt`.
+ */
+export const hasVendorRejection = (timeline: RoomTimeline, operationId: string | undefined): boolean => {
+  const revision = timeline.operations.get(operationId ?? '')?.vendorRejectionRevision
+  return revision !== undefined && findSegmentOfRevision(timeline, revision) >= 0
+}

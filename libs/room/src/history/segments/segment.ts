@@ -20,7 +20,6 @@ import { groupByRoomLife } from '../../state/life-spans.js'
 import type { Life, RoomState } from '../../state/room-state.js'
 import { getOwnerPeriodsInLife, type TimeInterval } from '../../state/value-periods.js'
 import { buildRoomTimeline, getReportedInfo, summarizeFact, type LifecycleState, type RoomTimelineEntry } from '../../time/timeline.js'
-import { maxTimestamp } from '../../time/timestamps.js'
 import { mayBeMoved } from '../../time/windows.js'
 
 export type TimelineFact = RoomTimelineEntry<RecordedFact>
@@ -59,8 +58,6 @@ export interface TimelineSegment {
   /** The earliest and latest recording times of the segment's events. */
   readonly firstRecordedAt: string
   readonly lastRecordedAt: string
-  /** The latest recording time of the segment's facts, or `''` if it has none. */
-  readonly lastFactRecordedAt: string
   /** When the first fact occurred, or undefined if the segment has no facts. */
   readonly firstFactAt: string | undefined
   readonly firstFactType: RecordedFact['type'] | undefined
@@ -128,7 +125,6 @@ export const createSegment = (snapshot: SegmentSnapshot, placed: readonly Timeli
     types: [...new Set(events.map(({ type }) => type))],
     firstRecordedAt: recordingTimes[0] ?? '',
     lastRecordedAt: recordingTimes.at(-1) ?? '',
-    lastFactRecordedAt: placed.map(({ fact }) => fact.metadata.recordedAt).reduce(maxTimestamp, ''),
     firstFactAt: placed[0]?.at,
     firstFactType: placed[0]?.fact.type,
     hasMovableFacts: placed.some(({ summary }) => mayBeMoved(summary)),

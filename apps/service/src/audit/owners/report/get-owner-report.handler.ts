@@ -5,6 +5,7 @@ import { type AuditLog, readRestores } from '#audit'
 import type { RoomIndex } from '#index'
 import {
   getTimelineKnownAt,
+  hasVendorRejection,
   isRefusal,
   readRoomLifeEnds,
   readOwnerAt,
@@ -151,12 +152,13 @@ const readReportContent = async (current: RoomTimeline, asOf: PointInTimeFilter,
     trailSpan: getTrailSpan(timeline, maxTimestamp(getTrailEnd(latestLife, generatedAt), asOf.at ?? '')),
     ownership: await readOwnerAt(timeline, asOf.at ?? getPresentTime(clock, current)),
     ends: await mapWithoutBlocking(await readRoomLifeEnds(timeline), (end) => toEndRow(timeline, end, latestLife)),
-    lastRecordedAt: timeline.segments.map(({ lastFactRecordedAt }) => lastFactRecordedAt).reduce(maxTimestamp),
+    // A command's rejection can follow the last fact, and still decide who caused that fact.
+    lastRecordedAt: timeline.segments.map(({ lastRecordedAt }) => lastRecordedAt).reduce(maxTimestamp),
     generatedAt,
   }
 }
 
-const toEndRow = ({ operations }: RoomTimeline, { life, end, lastFact }: RoomLifeEnd, latestLife: Life | undefined) => {
+const toEndRow = (timeline: RoomTimeline, { life, end, lastFact }: RoomLifeEnd, latestLife: Life | undefined) => {
   const { id: eventId, type, data, metadata } = lastFact
   if (type !== 'RoomDestroyed') {
     return { life, end, destroyed: undefined }
@@ -164,5 +166,7 @@ const toEndRow = ({ operations }: RoomTimeline, { life, end, lastFact }: RoomLif
   // If polling the vendor revealed that the room was destroyed, a later callback may have reported the cause.
   const cause = data.cause ?? (latestLife?.life === life ? latestLife.destroyCause : null)
   const imported = isImported(lastFact) || undefined
-  return { life, end, destroyed: { ...metadata, imported, ...operations.getAttribution(metadata.operationId), eventId, cause } }
+  const isCommandRejected = metadata.source === 'callback' && hasVendorRejection(timeline, metadata.operationId)
+  const request = isCommandRejected ? {} : timeline.operations.getAttribution(metadata.operationId)
+  return { life, end, destroyed: { ...metadata, imported, ...request, eventId, cause } }
 }
