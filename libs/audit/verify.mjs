@@ -2210,7 +2210,7 @@ var placeFacts = (sorted, initial) => {
 		replacedFindings: findingsByCallback.get(entry)
 	}));
 	const isMovableFinding = ({ summary }) => summary.source === "reconciliation" && getWindow(summary) !== void 0;
-	return placeAmongOthers([...placeAmongOthers(entries.filter((entry, index) => !isMovableFinding(entry) || isUnreportedEnd(entries, index)), ({ summary }) => isRoundedCreate(summary), initial).filter((entry) => !isMovableFinding(entry)), ...entries.filter(isMovableFinding)], isMovableFinding, initial);
+	return placeAmongOthers([...placeAmongOthers(entries.filter((entry, index) => !isMovableFinding(entry) || isUnreportedEnd(entries, index) || staysInItsLife(entries, index)), ({ summary }) => isRoundedCreate(summary), initial).filter((entry) => !isMovableFinding(entry)), ...entries.filter(isMovableFinding)], isMovableFinding, initial);
 };
 /** True if the finding at `index` shows that the room was gone, and no destroy callback follows in its window. */
 var isUnreportedEnd = (sorted, index) => {
@@ -2221,6 +2221,18 @@ var isUnreportedEnd = (sorted, index) => {
 		if (type === "RoomDestroyed" && source === "callback") return false;
 	}
 	return isAbsence(finding);
+};
+/** True if the finding at `index` shows an open room, and its window has no create or destroy callback that it could move past. */
+var staysInItsLife = (sorted, index) => {
+	const { summary: finding } = sorted[index];
+	const { after, by } = getWindow(finding);
+	let first = index;
+	while (first > 0 && sorted[first - 1].summary.occurredAt >= addMilliseconds(after, -maxCreateDelayMs)) first -= 1;
+	for (let next = first; sorted[next] && sorted[next].summary.occurredAt <= by; next += 1) {
+		const { summary } = sorted[next];
+		if (isBoundaryCallback(summary) && (getWindow(summary)?.by ?? summary.occurredAt) > after) return false;
+	}
+	return !isAbsence(finding);
 };
 /** Places the movable entries. They keep their order, because one clock has dated them all, and so do the others. */
 var placeAmongOthers = (entries, isMovable, initial) => {
@@ -2247,7 +2259,7 @@ var placeAmongOthers = (entries, isMovable, initial) => {
 	return placed.concat(others.slice(otherCount));
 };
 /** True if a rounded create precedes a destroy of its second only because a finding shows an earlier end. That can be the same end. */
-var restsOnFinding = (placed, fact, { index }, end) => isRoundedCreate(fact) && index > 0 && placed[index - 1].summary.window !== void 0 && placed.slice(index, end).some(({ summary }) => summary.type === "RoomDestroyed");
+var restsOnFinding = (placed, fact, { index }, end) => isRoundedCreate(fact) && index > 0 && placed[index - 1].summary.window !== void 0 && isAbsence(placed[index - 1].summary) && placed.slice(index, end).some(({ summary }) => summary.type === "RoomDestroyed");
 /** Returns when the first finding after `index` saw the room open, unless that was after `by`. */
 var findReopeningTime = (findings, index, by) => {
 	for (let next = index + 1; findings[next] && findings[next].summary.occurredAt <= by; next += 1) {
@@ -2277,7 +2289,8 @@ var listPoints = (placed, first, end, fact, initial, reopenedAt) => {
 		isOpen = isOpen && !isAbsence(previous.summary) || isOpenBefore(placed, index, initial, fact);
 		const nextBoundary = boundaries[passedCount]?.summary;
 		const leadsToBoundary = fact.window !== void 0 && nextBoundary !== void 0 && needsOpenRoom$1(nextBoundary) !== isAbsence(fact);
-		const isAsNeeded = isOpen === void 0 ? nextBoundary?.type !== "RoomCreated" || !needsOpenRoom$1(fact) : isOpen === needsOpenRoom$1(fact);
+		const precedesCreate = nextBoundary?.type === "RoomCreated" && (next?.summary === nextBoundary || next?.summary.source !== "callback");
+		const isAsNeeded = isOpen === void 0 ? !precedesCreate || !needsOpenRoom$1(fact) : isOpen === needsOpenRoom$1(fact);
 		const precedesLostLife = isGone && isOpen === false && fact.window !== void 0 && reopenedAt === void 0 && nextBoundary?.type === "RoomDestroyed";
 		points.push({
 			index,
@@ -3237,24 +3250,67 @@ var findUnreportedDestroy = (destroys, spans, index, operations) => {
 	const candidates = destroys.filter((destroy) => mayHaveEndedUnreported(destroy) && isDuringLife(destroy, spans, index, operations));
 	return candidates.findLast(hasOk) ?? candidates[0];
 };
+// libs/room/src/state/reads-of-other-lives.ts
+/**
+* Finds the reads that were moved into a life, but contradict the create or destroy callback that they passed. Two stories fit such a read:
+* an owner change of this life was lost, or the read saw another life whose callbacks were lost. The timeline tells the first story, so the
+* time outside the life is marked for the second.
+*/
+/** True for a read whose owner differs from the boundary's, and is named by no callback in the read's window. */
+var contradictsBoundary = ({ summary: read }, { summary: boundary }, facts) => {
+	const { window, to: owner } = read;
+	if (!window || owner === void 0 || isOkFinding(read) || !isBoundaryCallback(boundary) || (boundary.to ?? owner) === owner) return false;
+	return !facts.some(({ summary: { source, from, to }, at }) => source === "callback" && (from === owner || to === owner) && window.after < at && at <= window.by);
+};
+/**
+* Returns a read that was moved after the life's create, but may have seen an earlier life.
+* @param facts The facts of one life.
+*/
+var findReadOfEarlierLife = (facts) => {
+	const [start] = facts;
+	return start && facts.find((entry) => entry.summary.occurredAt < start.at && contradictsBoundary(entry, start, facts));
+};
+/**
+* If a read was moved before the life's destroy, but may have seen a later life, adds it again at its own time, where it has no effect.
+* @param facts The facts of one life.
+*/
+var withReadOfLaterLife = (facts) => {
+	const end = facts.find(({ summary }) => summary.type === "RoomDestroyed");
+	const read = end && facts.findLast((entry) => !entry.afterDestroy && entry.summary.occurredAt > end.at && contradictsBoundary(entry, end, facts));
+	if (!read) return facts;
+	const at = read.summary.occurredAt;
+	const index = facts.findLastIndex((entry) => entry.at <= at) + 1;
+	const copy = {
+		...read,
+		at,
+		beginsLife: false,
+		afterDestroy: true,
+		mayShowLaterLife: true
+	};
+	return facts.toSpliced(index, 0, copy);
+};
 // libs/room/src/state/life-spans.ts
 /** Groups a room's timeline by broadcast, and finds what is known about the start and the end of each. */
 /** Groups sorted events by broadcast (from the room's creation to its destruction), and determines when each broadcast began and ended. */
 var groupByRoomLife = (placed) => {
 	const lives = [];
 	let lastGroup = [];
-	for (const [life, facts] of Map.groupBy(placed, (placedFact) => placedFact.life)) {
+	for (const [life, group] of Map.groupBy(placed, (placedFact) => placedFact.life)) {
+		const facts = withReadOfLaterLife(group);
 		const effective = facts.filter(({ summary, afterDestroy }) => !afterDestroy && summary.exists !== false);
 		if (effective.length === 0) continue;
 		const { summary, at } = effective[0];
 		const previous = lives.at(-1);
-		if (previous) lives[lives.length - 1] = endBefore(previous, at, lastGroup);
+		if (previous) {
+			const ended = endBefore(previous, at, lastGroup);
+			lives[lives.length - 1] = findReadOfEarlierLife(effective) ? mayReopenBefore(ended, at, lastGroup) : ended;
+		}
 		lives.push({
 			life,
 			placed: effective,
 			earliestStart: summary.type === "RoomCreated" ? at : lastGroup.findLast((fact) => isAbsence(fact.summary))?.at ?? null,
 			end: getLifeEnd(effective),
-			possibleBreaks: findPossibleBreaks(facts, effective),
+			possibleBreaks: [...findPossibleBreaks(facts, effective), ...findBreakBeforeMovedEnd(effective)],
 			possibleReopening: findPossibleReopening(facts, effective)
 		});
 		lastGroup = facts;
@@ -3278,6 +3334,14 @@ var endBefore = (span, nextStart, facts) => {
 		} : possibleReopening
 	};
 };
+/** Adds the doubt that the room was open between a broadcast's last fact and the start of the next one. */
+var mayReopenBefore = (span, nextStart, facts) => ({
+	...span,
+	possibleReopening: {
+		after: span.possibleReopening?.after ?? facts.at(-1).at,
+		by: nextStart
+	}
+});
 var findPossibleBreaks = (facts, effective) => facts.length === effective.length ? [] : facts.flatMap(({ summary, at }) => {
 	const nextIndex = summary.exists === false && isOkFinding(summary) ? effective.findIndex((entry) => entry.at > at) : -1;
 	if (nextIndex < 0) return [];
@@ -3287,8 +3351,24 @@ var findPossibleBreaks = (facts, effective) => facts.length === effective.length
 		eventId: summary.eventId
 	}];
 });
-/** True for a callback that the vendor dated after the room's end. A callback without a time of its own may only be late. */
-var needsOpenRoom = ({ summary, afterDestroy }) => afterDestroy && summary.timeSource === "eventTime";
+/**
+* A read that found the room gone is moved past the callbacks in its window. If no destroy callback confirms that order, the read may have
+* come first after all, and those callbacks belong to a life whose create was lost.
+*/
+var findBreakBeforeMovedEnd = (effective) => {
+	const { summary, at } = effective.at(-1);
+	if (!isDestroyEventFromReconciliation(summary) || !summary.window || at <= summary.occurredAt) return [];
+	return [{
+		after: (effective.findLast((entry) => entry.at <= summary.occurredAt) ?? effective[0]).at,
+		by: at,
+		eventId: summary.eventId
+	}];
+};
+/**
+* True for a callback that the vendor dated after the room's end, and for a read that may have seen a later life. A callback without a time
+* of its own may only be late.
+*/
+var needsOpenRoom = ({ summary, afterDestroy, mayShowLaterLife }) => mayShowLaterLife === true || afterDestroy && summary.timeSource === "eventTime";
 /** It lasts until a report that the room is gone, or else until the last such callback. */
 var findPossibleReopening = (facts, effective) => {
 	const after = effective.at(-1).at;
@@ -3416,8 +3496,11 @@ var setSpanEnd = (span, end) => {
 var matchesKnownAtFilter = (recordedAt, { knownAt }) => knownAt === void 0 || recordedAt <= knownAt;
 /** True if an event that occurred at `time` passes the `at` filter. */
 var matchesOccurredAtFilter = (time, { at }) => at === void 0 || time <= at;
-/** True if `at` is strictly between the bounds. The bounds are excluded because the room's state is known at those two times. */
-var isWithinBounds = (at, { after, by }) => (after === null || after < at) && at < by;
+/**
+* True if `at` is strictly between the bounds. The bounds are excluded because the room's state is known at those two times, unless they
+* are equal: a finding that was moved beside a callback has that callback's time, and the two then disagree about one millisecond.
+*/
+var isWithinBounds = (at, { after, by }) => after === by ? at === by : (after === null || after < at) && at < by;
 // libs/room/src/history/owner-trail.ts
 /** Builds the owner trail, which is the chronological list of a room's owners, from the entries of the `owner-trail` projection. */
 /** Converts a stored event to the entry that the `owner-trail` projection would emit for it. */
@@ -3538,8 +3621,8 @@ var hasEnded = ({ until, untilWithin }, at) => hasPassed(until, untilWithin, at)
 var hasPassed = (time, bounds, at) => {
 	if (time !== null) return time <= at ? "yes" : "no";
 	if (!bounds) return;
-	if (bounds.by <= at) return "yes";
-	return isWithinBounds(at, bounds) ? "maybe" : "no";
+	if (isWithinBounds(at, bounds)) return "maybe";
+	return bounds.by <= at ? "yes" : "no";
 };
 /** Removes the end of a period that had not yet ended at `at`. */
 var reopenIfNotEnded = (item, at) => {
