@@ -1,7 +1,7 @@
 /** Checks, before a rule's result counts, whether that result may depend on an event that compaction has removed. */
 import { findCandidates } from '../attribution/match-candidates.js'
 import { awaitsOkFinding } from '../attribution/missing-callbacks.js'
-import { getOperationId, isRequest, notAppliedRejectionCause, type Operation } from '../attribution/operation.js'
+import { getOperationId, isRequest, notAppliedRejectionCause, wasRejectedByCheck, type Operation } from '../attribution/operation.js'
 import { toProvisionalFact, type UncommittedRoomEvent } from '../decisions/decide-vendor-event.js'
 import { getEarliestReadTime, isKnownBeforeRead, isRecordedSinceRead, type ReadTimes } from '../decisions/room-read.js'
 import { getSharedFields, withoutUnknownSeatMode } from '../events/compare-values.js'
@@ -43,6 +43,7 @@ const changesRemovedHistory = (room: RoomState, snapshot: RoomSnapshot, events: 
     facts.some((fact) => mayBePlacedBy(fact, snapshot.until)) ||
     mayChangeLateness(room, snapshot, facts) ||
     refersToRemovedOperation(room, snapshot, events) ||
+    events.some((event) => mayReverseOperation(room, event)) ||
     events.some((event) => extractReviews(event).length > 0) ||
     updateEmptiedLives(room.emptied, events) !== room.emptied
   )
@@ -87,6 +88,20 @@ const refersToRemovedOperation = ({ operations, calls }: RoomState, { until }: R
     }
     return operationId !== undefined && !knownOperationIds.has(operationId)
   })
+}
+
+/**
+ * True if the event rejects an operation that a fact was credited to, or may overturn a check's rejection. Either changes who caused
+ * earlier facts, which compaction may have removed although their operation remains.
+ */
+const mayReverseOperation = ({ operations }: RoomState, event: RoomEvent): boolean => {
+  const operationId = getOperationId(event)
+  const operation = operationId === undefined ? undefined : operations.find((known) => known.operationId === operationId)
+  if (!operation) {
+    return false
+  }
+  const isCredited = operation.status === 'confirmed' || operation.hasCallback === true
+  return wasRejectedByCheck(operation) || (event.type === 'RequestRejected' && isCredited)
 }
 
 /** The points in a room's past that a decision or a query refers to. A callback has none. */

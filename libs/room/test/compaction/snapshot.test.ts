@@ -8,6 +8,7 @@ import {
   estimateRoomBytes,
   evolveCachedRoom,
   findReversedFields,
+  findRoomAnomalies,
   foldRoom,
   FullHistoryRequiredError,
   needsFullHistory,
@@ -195,6 +196,62 @@ it("applies the vendor's response without the full history if compaction has rem
 
   expect(room.calls).toEqual([])
   expect(evolveCachedRoom(room, events.slice(-1)).operations).toMatchObject([{ status: 'confirmed', vendor: { errorCode: 0 } }])
+})
+
+describe('an operation that outlives its facts in a compacted room', () => {
+  const rejected = (ms: number, details: object) =>
+    recorded(
+      { type: 'RequestRejected', data: { operationId: 'transfer', ...details } },
+      { source: 'command', occurredAt: at(ms), recordedAt: at(ms) },
+    )
+  const listAnomalyKinds = (events) => findRoomAnomalies('r', foldRoom(events), { lateMs: Infinity }).map(({ kind }) => kind)
+  const start = [
+    created('anna').at(0),
+    requested('RoomUpdateRequested', 'earlier', { roomName: 'New' }, 500),
+    requested('OwnerChangeRequested', 'transfer', { newOwner: 'ben' }, 1_000),
+  ]
+
+  it('requires the full history for a rejection that makes its callback an outside action', () => {
+    const events = [
+      ...start,
+      ownerChanged('anna', 'ben').at(1_100, { operationId: 'transfer', actor: { kind: 'apiClient', id: 'administrator' } }),
+      ...[2, 3].map((second) => updated({ activityStatus: second }).at(second * 1_000)),
+      rejected(3_500, { vendor: { errorCode: 100002 } }),
+    ].map((event, revision) => ({ ...event, revision }))
+    const room = compactRoom(foldRoom(events.slice(0, -1)), { min: 1, max: 2 })
+
+    expect(listAnomalyKinds(events.slice(0, -1))).not.toContain('outside-action')
+    expect(listAnomalyKinds(events)).toContain('outside-action')
+    expect(() => evolveCachedRoom(room, events.slice(-1))).toThrow(FullHistoryRequiredError)
+  })
+
+  it('requires the full history for a callback that overturns a rejection, and so explains a finding', () => {
+    const events = [
+      start[0],
+      start[2],
+      ownerChanged('anna', 'ben').at(30_000, { source: 'reconciliation', timeSource: 'observed' }),
+      ...[100, 101, 102].map((second) => updated({ activityStatus: second }).at(second * 1_000)),
+      rejected(103_000, { vendor: {}, cause: 'not-as-requested' }),
+      ownerChanged('anna', 'ben').at(200_000, { timeSource: 'received', operationId: 'transfer' }),
+    ].map((event, revision) => ({ ...event, revision }))
+    const room = compactRoom(foldRoom(events.slice(0, -1)), { min: 1, max: 2 })
+
+    expect(listAnomalyKinds(events.slice(0, -1))).toContain('owner-change-unreported')
+    expect(listAnomalyKinds(events)).not.toContain('owner-change-unreported')
+    expect(() => evolveCachedRoom(room, events.slice(-1))).toThrow(FullHistoryRequiredError)
+  })
+
+  it('applies the rejection of a command without a callback without the full history', () => {
+    const events = [
+      ...start,
+      ...[2, 3, 4].map((second) => updated({ activityStatus: second }).at(second * 1_000)),
+      rejected(4_500, { vendor: { errorCode: 100002 } }),
+    ].map((event, revision) => ({ ...event, revision }))
+    const room = compactRoom(foldRoom(events.slice(0, -1)), { min: 1, max: 2 })
+
+    expect(room.snapshot).toBeDefined()
+    expect(evolveCachedRoom(room, events.slice(-1)).operations.at(-1).status).toBe('rejected')
+  })
 })
 
 it('can still update a broadcast whose destroy command is resolved after the room was opened again', () => {
