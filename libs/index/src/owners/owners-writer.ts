@@ -4,6 +4,7 @@ import {
   getOwnerTrailItems,
   getReportedOwners,
   hasDisownedCallback,
+  mayMoveRecentFinding,
   toAccountOwnership,
   ownerFactTypes,
   type OwnerTrailItem,
@@ -125,5 +126,6 @@ const mayChangeOwnerships = ({ facts: before }: RoomState, { facts }: RoomState)
     return false
   }
   const wereAppendedInOrder = before.length > 0 && facts[before.length - 1] === before.at(-1)
-  return !wereAppendedInOrder || facts.slice(before.length).some(({ type }) => ownerFactTypes.has(type))
+  const added = facts.slice(before.length)
+  return !wereAppendedInOrder || added.some(({ type }) => ownerFactTypes.has(type)) || mayMoveRecentFinding(before, added[0]!)
 }

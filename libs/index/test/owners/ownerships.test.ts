@@ -50,6 +50,20 @@ describe("the query for an account's ownership periods", () => {
     expect(pagedPeriods.map(({ roomId, since }) => [roomId, since])).toEqual(annaPeriods.map(([roomId, , since]) => [roomId, since]))
   })
 
+  it('moves the end of a period if a callback without an owner follows the check that found the room gone', async () => {
+    const check = { source: 'reconciliation', timeSource: 'observed', window: { after: at(8.5), by: at(11.5) } } as const
+    const { store, roomIndex } = await setUp({ r1: [roomEvent(created('r1', 'anna'), 0), roomEvent(destroyed('r1', null), 10, check)] })
+
+    await record(store, 'r1', roomEvent(updated('r1', { roomName: 'Still open' }), 11))
+    await waitUntilCaughtUp(roomIndex)
+
+    const periods = getPageItems(roomIndex.ownerships('anna', { limit: 9 }))
+    expect(periods.map(({ untilWithin }) => untilWithin?.by)).toEqual([at(11)])
+    await roomIndex.rebuild()
+    await waitUntilCaughtUp(roomIndex)
+    expect(getPageItems(roomIndex.ownerships('anna', { limit: 9 }))).toEqual(periods)
+  })
+
   it("reports a null start time for the previous owner if the room's creation was never recorded", async () => {
     const change = roomEvent(ownerChanged('r1', 'anna', 'berta'), 10, { id: createDeterministicId('change') })
     const { roomIndex, listPeriods } = await setUp({ r1: [roomEvent(updated('r1', { roomName: 'x' }), 5), change] })
