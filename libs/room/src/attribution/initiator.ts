@@ -69,7 +69,10 @@ export const getOwnerBefore = (fact: StoredFact): string | undefined =>
 export const getRejectedIds = (operations: readonly Operation[]): ReadonlySet<string | undefined> =>
   new Set(operations.filter(({ status }) => status === 'rejected').map(({ operationId }) => operationId))
 
-/** True if the vendor has rejected an operation after a callback had confirmed it, which changes that callback's initiator. */
+/** True if the vendor has rejected an operation after a callback was linked to it, which changes that callback's initiator. */
 export const hasDisownedCallback = (previous: readonly Operation[], operations: readonly Operation[]): boolean =>
   previous !== operations &&
-  previous.some(({ confirmation }, index) => confirmation?.source === 'callback' && operations[index]?.status === 'rejected')
+  previous.some(
+    ({ status, confirmation, hasCallback }, index) =>
+      (confirmation?.source === 'callback' || hasCallback) && status !== 'rejected' && operations[index]?.status === 'rejected',
+  )

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { findNewAnomalies, findRoomAnomalies, evolveRoom, foldRoom, initialRoomState } from '../../src/index.js'
-import { created, ownerChanged, requested } from '../support/fixtures.js'
+import { findNewAnomalies, findRoomAnomalies, hasDisownedCallback, evolveRoom, foldRoom, initialRoomState } from '../../src/index.js'
+import { at, created, observed, ownerChanged, recorded, requested } from '../support/fixtures.js'
 import { arbitraryRecordedRooms } from '../support/recorded-rooms.js'
 import { scaleCaseCount } from '../../../../test/support/runner/random-cases.js'
 
@@ -39,6 +39,23 @@ describe('findNewAnomalies', () => {
     const room = foldRoom(events.slice(0, -1))
 
     expect(findNewAnomalies('r', room, evolveRoom(room, events.slice(-1)), { lateMs })).toBeUndefined()
+  })
+})
+
+describe('hasDisownedCallback', () => {
+  it('reports the rejection of a command whose callback arrived after its check, but only once', () => {
+    const rejection = { operationId: 'op', vendor: { errorCode: 100002 } }
+    const events = [
+      created('anna').at(0),
+      requested('OwnerChangeRequested', 'op', { newOwner: 'ben' }, 1_000),
+      observed(true, 'ben').at(2_000, { source: 'reconciliation', timeSource: 'observed', operationId: 'op' }),
+      ownerChanged('anna', 'ben').at(1_100, { operationId: 'op' }),
+      recorded({ type: 'RequestRejected', data: rejection }, { source: 'command', occurredAt: at(3_000), recordedAt: at(3_000) }),
+    ].map((event, revision) => ({ ...event, revision }))
+    const [before, after] = [foldRoom(events.slice(0, -1)).operations, foldRoom(events).operations]
+
+    expect(hasDisownedCallback(before, after)).toBe(true)
+    expect(hasDisownedCallback(after, [...after])).toBe(false)
   })
 })
 
