@@ -40,7 +40,10 @@ export const summarizeLives = (
   const startIndexes = new Map(placed.flatMap(({ life, beginsLife }, index) => (beginsLife ? [[life, index] as const] : [])))
   const relevantFacts = findRelevantFacts(placed)
   // A late event may renumber all later broadcasts, so a broadcast's `recordedAt` also covers the events of all earlier broadcasts.
-  let recordedAt = ''
+  // That includes the checks before the first broadcast, because they take part in placing its facts.
+  let recordedAt = placed
+    .filter(({ life, fact }) => life === 0 && relevantFacts.has(fact))
+    .reduce((latest, { fact }) => maxTimestamp(latest, fact.metadata.recordedAt), '')
   const lives = spans.map((span) => buildRoomLifeState(factsByLife.get(span.life)!)!)
   const destroys = findDestroysWithStatistics(spans, lives, operations)
   const endings = findEndings(spans, factsByLife, operations)
@@ -122,20 +125,20 @@ const findDecidingLaterFacts = (
 const broadcastFactTypes = selectFactTypes('ownership', 'info')
 
 /**
- * True if this type of event can change a broadcast even when it arrives in order. Other types matter only when they arrive late, because a
- * late event may turn out to be the last event of an earlier broadcast.
+ * True if this type of event can change a broadcast even when it arrives in order. Other types matter only after a destroy, or when they
+ * arrive late, because a late event may turn out to be the last event of an earlier broadcast.
  */
 export const affectsBroadcasts = ({ type }: RecordedFact): boolean => broadcastFactTypes.has(type)
 
 /**
- * Returns the events that may have changed a broadcast. An event qualifies if it starts a broadcast, if it arrived late, or if
- * `affectsBroadcasts` returns true for it.
+ * Returns the events that may have changed a broadcast. An event qualifies if it starts a broadcast, if it follows the end and so puts
+ * that end in doubt, if it arrived late, or if `affectsBroadcasts` returns true for it.
  */
 const findRelevantFacts = (placed: readonly RoomTimelineEntry<RecordedFact>[]): ReadonlySet<RecordedFact> => {
   const relevant = new Set<RecordedFact>()
   let lowestLaterRevision = Infinity
-  for (const { fact, beginsLife } of placed.toReversed()) {
-    if (beginsLife || affectsBroadcasts(fact) || lowestLaterRevision < fact.revision) {
+  for (const { fact, beginsLife, afterDestroy } of placed.toReversed()) {
+    if (beginsLife || afterDestroy || affectsBroadcasts(fact) || lowestLaterRevision < fact.revision) {
       relevant.add(fact)
     }
     lowestLaterRevision = Math.min(lowestLaterRevision, fact.revision)
@@ -144,8 +147,5 @@ const findRelevantFacts = (placed: readonly RoomTimelineEntry<RecordedFact>[]): 
 }
 
 /** Returns the recording time of the last event that affects a broadcast. If `previous` is later, returns `previous` instead. */
-export const getLastBroadcastChangeTime = (placed: readonly RoomTimelineEntry<RecordedFact>[], previous = ''): string => {
-  // A reconciliation check of a room that never existed does not belong to any broadcast.
-  const relevantFacts = findRelevantFacts(placed.filter(({ life }) => life > 0))
-  return [...relevantFacts].reduce((latest, { metadata }) => maxTimestamp(latest, metadata.recordedAt), previous)
-}
+export const getLastBroadcastChangeTime = (placed: readonly RoomTimelineEntry<RecordedFact>[], previous = ''): string =>
+  [...findRelevantFacts(placed)].reduce((latest, { metadata }) => maxTimestamp(latest, metadata.recordedAt), previous)

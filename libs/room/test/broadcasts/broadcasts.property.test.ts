@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { buildBroadcasts, foldRoom, getOwnerTrailItems } from '../../src/index.js'
-import { at, created, destroyed, updated } from '../support/fixtures.js'
+import { at, created, destroyed, metadataSet, observed, updated } from '../support/fixtures.js'
 import { arbitraryLedgers, withStatistics } from '../support/ledgers.js'
 import { referenceBroadcasts } from '../reference/broadcasts.js'
 import { arbitraryVendorHistories } from '../support/vendor-history.js'
@@ -55,6 +55,19 @@ describe('buildBroadcasts', () => {
 
     expect(after.cause).not.toBe(before.cause)
     expect(after.recordedAt).toBe(at(900_000))
+  })
+
+  it('advances the recordedAt of the first broadcast if a late check precedes it', () => {
+    const facts = [metadataSet({ score: '1' }).at(1_300), created('anna').at(2_000, { timeSource: 'createTime' }), updated({}).at(3_000)]
+    const check = observed(false).at(300, { source: 'reconciliation', timeSource: 'observed', recordedAt: at(900_000) })
+
+    expect(buildBroadcasts('r', foldRoom([...facts, check]))[0].recordedAt).toBe(at(900_000))
+  })
+
+  it('advances the recordedAt of a broadcast that a metadata change after its end makes uncertain', () => {
+    const facts = [created('anna').at(0), destroyed().at(10_000), metadataSet({ score: '1' }).at(20_000)]
+
+    expect(buildBroadcasts('r', foldRoom(facts))).toMatchObject([{ uncertain: true, recordedAt: at(20_000) }])
   })
 
   it('advances the recordedAt of a broadcast whenever an event changes it or its owner trail', async () => {
