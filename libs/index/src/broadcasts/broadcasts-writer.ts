@@ -4,6 +4,7 @@ import {
   buildRecentBroadcasts,
   getKnownOnAirInterval,
   maxTimestamp,
+  mayMoveRecentFinding,
   getEarliestBroadcastEnd,
   getEndingAuthor,
   getKnownOwnerPeriods,
@@ -210,7 +211,7 @@ const parseTime = (time: string | null | undefined): number | null => (time ? Da
 
 /**
  * Returns true if the new events may affect a broadcast. They cannot if all of the following are true: they arrived in order, they did not
- * re-create the room, and their types are irrelevant to broadcasts.
+ * re-create the room or move a finding, and their types are irrelevant to broadcasts.
  */
 const mayChangeBroadcasts = (
   { facts: previousFacts, life: previousLife, operations: previousOperations }: RoomState,
@@ -221,6 +222,7 @@ const mayChangeBroadcasts = (
     life?.life !== previousLife?.life ||
     facts[previousFacts.length - 1] !== previousFacts.at(-1) ||
     added.some((fact, index) => affectsBroadcasts(fact) || fact.revision < (added[index - 1]?.revision ?? 0)) ||
+    (added.length > 0 && mayMoveRecentFinding(previousFacts, added[0]!)) ||
     (life?.status === 'destroyed' && (previousOperations !== operations || added.length > 0)) ||
     // The outcome of a destroy command can arrive after the room was opened again.
     operations.some((operation, index) => operation.kind === 'destroy-room' && operation !== previousOperations[index])

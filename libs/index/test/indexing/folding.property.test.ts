@@ -92,6 +92,9 @@ const buildEvent = ({ input: [, event], second, loose, found }: AppendStep, n: n
     source: found || event.type === 'RoomObserved' ? 'reconciliation' : 'callback',
     timeSource: loose && event.type === 'RoomCreated' ? 'createTime' : 'eventTime',
     ...(operationId !== undefined && { operationId }),
+    // Findings that earlier releases stored have no window.
+    ...((found || event.type === 'RoomObserved') &&
+      second % 3 !== 0 && { window: { after: fixtures.at(second - 1.5), by: fixtures.at(second + 1.5) } }),
   })
 
 /** Builds a review of an event, which may or may not have an anomaly. */
@@ -141,8 +144,8 @@ const buildExpectedRow = (id: string, state: RoomState): object => {
 }
 
 const getOwnershipPeriods = (owner: string, id: string, { facts }: RoomState): unknown[] =>
-  readOwnerTrail(facts.map(toOwnerTrailEntry)).items.flatMap(({ to, life, since, until }) =>
-    to === owner ? [[id, life, since, until]] : [],
+  readOwnerTrail(facts.map(toOwnerTrailEntry)).items.flatMap(({ to, life, since, until, sinceWithin, untilWithin }) =>
+    to === owner ? [[id, life, since, until, sinceWithin ?? null, untilWithin ?? null]] : [],
   )
 
 const expectIndexToMatchFullFold = async (roomIndex: RoomIndex, store: EventStore): Promise<void> => {
@@ -154,12 +157,9 @@ const expectIndexToMatchFullFold = async (roomIndex: RoomIndex, store: EventStor
   for (const owner of accounts) {
     const ownedRoomIds = knownRooms.filter(([, { life }]) => life?.owner === owner).map(([id]) => id)
     expect(getPageItems(roomIndex.listRooms({ limit: 9, sort: 'roomId', owner })).map((room) => room.roomId)).toEqual(ownedRoomIds)
-    const periods = getPageItems(roomIndex.ownerships(owner, { limit: 500 })).map(({ roomId: id, life, since, until }) => [
-      id,
-      life,
-      since,
-      until,
-    ])
+    const periods = getPageItems(roomIndex.ownerships(owner, { limit: 500 })).map(
+      ({ roomId: id, life, since, until, sinceWithin, untilWithin }) => [id, life, since, until, sinceWithin ?? null, untilWithin ?? null],
+    )
     expect(periods.toSorted(compareJson)).toEqual(
       [...states].flatMap(([id, state]) => getOwnershipPeriods(owner, id, state)).toSorted(compareJson),
     )
@@ -226,6 +226,14 @@ const callbackTiedWithCheck = [
   createAppendStep(fixtures.accepted('r1-op-1'), 0),
   createAppendStep({ type: 'RoomObserved', data: { roomId: 'r1', exists: false } }, 0),
   createAppendStep(fixtures.ownerChanged('r1', 'anna', 'anna'), 10),
+]
+
+/** The second callback moves the check after itself, and so counts as late. */
+const callbackInWindowOfCheck = [
+  createAppendStep(fixtures.created('r1', 'anna'), 0),
+  createAppendStep({ type: 'RoomObserved', data: { roomId: 'r1', exists: false } }, 7),
+  { kind: 'wait' } as const,
+  createAppendStep({ type: 'RoomMetadataSet', data: { roomId: 'r1', entries: { k: 'v' } } }, 8),
 ]
 
 describe('the room index', () => {
@@ -307,7 +315,13 @@ describe('the room index', () => {
           }
         },
       ),
-      { numRuns: scaleCaseCount(400), examples: [[callbackTiedWithCheck, 1, 1, undefined]] },
+      {
+        numRuns: scaleCaseCount(400),
+        examples: [
+          [callbackTiedWithCheck, 1, 1, undefined],
+          [callbackInWindowOfCheck, 1, 1, undefined],
+        ],
+      },
     )
   })
 })
