@@ -56,6 +56,8 @@ describe('an erasure interrupted by a store failure', () => {
   })
   const listFixtureErasures = async (erasures: ReturnType<typeof createErasuresAlone>, fixture: ErasureFixture) =>
     (await erasures.list()).filter(({ reason }) => reason === buildRequest(fixture).reason)
+  /** The writes begin the erasure, rewrite the access log, and rename the room. On a shared store, one more fences the access log. */
+  const countWritesToRename = ({ isShared }: EventStore): number => (isShared ? 4 : 3)
   const ignoreFault = (error: unknown): undefined => void expect(error).toBeInstanceOf(StoreUnavailableError)
 
   const expectErased = async (fixture: ErasureFixture, traces: readonly string[], count: number): Promise<void> => {
@@ -137,10 +139,10 @@ describe('an erasure interrupted by a store failure', () => {
     const fixture = await openErasureFixture()
     const { account, store } = fixture
     await seedAccountData(fixture)
-    // The first three writes begin the erasure, rewrite the access log, and rename the room.
-    const { faultyStore, repair } = withWriteFault(store, { write: 4, when: 'before', isPersistent: true })
+    const { faultyStore, repair } = withWriteFault(store, { write: countWritesToRename(store) + 1, when: 'before', isPersistent: true })
     const erasures = createErasures(faultyStore, fixture)
     await erasures.erase(buildRequest(fixture)).catch(ignoreFault)
+    expect(await Array.fromAsync(store.readStream(`room-live_${account}`))).toEqual([])
     await fixture.recordLife(`live_${account}`, 'carla')
     repair()
     await expect.poll(() => listFixtureErasures(erasures, fixture), pollOptions).toMatchObject([{ status: 'done' }])
