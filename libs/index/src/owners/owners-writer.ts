@@ -1,6 +1,8 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { packId, packJson, packTime } from '#index/projectors'
 import {
+  addMilliseconds,
+  isWithinBounds,
   getOwnerTrailItems,
   getReportedOwners,
   hasDisownedCallback,
@@ -9,6 +11,7 @@ import {
   ownerFactTypes,
   type OwnerTrailItem,
   type RoomState,
+  type TimeBounds,
 } from '#room'
 import { createOwnerChangesWriter, isSameOwnership } from './owner-changes-writer.js'
 import type { TableWriter } from '../common/room-change.js'
@@ -92,6 +95,14 @@ export const createOwnersWriter = (db: DatabaseSync): TableWriter => {
   }
 }
 
+/** Returns the first time that is certainly after the bounds. Equal bounds leave their own millisecond in doubt. */
+const getEndOfDoubt = (bounds: TimeBounds | undefined): string | null => {
+  if (!bounds) {
+    return null
+  }
+  return isWithinBounds(bounds.by, bounds) ? addMilliseconds(bounds.by, 1) : bounds.by
+}
+
 const toRows = (state: RoomState, trail: readonly OwnerTrailItem[]) => {
   const ownerships = new Map<string, OwnerTrailItem>()
   const namedOwners = new Map<string, NamedOwner>()
@@ -109,7 +120,7 @@ const toRows = (state: RoomState, trail: readonly OwnerTrailItem[]) => {
     const { to: account, eventId, since, sinceWithin, until, untilWithin } = item
     ownerships.set(`${since} ${eventId} ${account}`, item)
     const owner = namedOwners.get(account)!
-    const [earliestStart, latestEnd] = [since ?? sinceWithin?.after ?? '', until ?? untilWithin?.by ?? null]
+    const [earliestStart, latestEnd] = [since ?? sinceWithin?.after ?? '', until ?? getEndOfDoubt(untilWithin)]
     if (owner.since === null || latestEnd === null || (owner.until !== null && owner.until < latestEnd)) {
       owner.until = latestEnd
     }
